@@ -4,9 +4,10 @@ import type { Construct } from "constructs";
 import { SecurityGuard } from "../guard/security-guard";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { HOST_MTU } from "../mesos/hosts/host-plan";
+import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
-import { clusterDefaults, recordDefaults } from "./live-cluster-rules/cluster-defaults";
+import { clusterDefaults, hasShopVolumes, recordDefaults } from "./live-cluster-rules/cluster-defaults";
 import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -37,7 +38,7 @@ export class HostsStack extends TerraformStack {
     const variables = new Variables(this, settings, false);
     new NullProvider(this, "Null");
 
-    const { user, ...machines } = hosts;
+    const { user, volumeHost, ...machines } = hosts;
     const cluster = new HostCluster(this, "Cluster", {
       ...{ clusterName: settings.clusterName, tls: settings.tls, forget: settings.forgetCluster },
       ...machines,
@@ -56,14 +57,18 @@ export class HostsStack extends TerraformStack {
       clusterSecret: variables.clusterSecret,
     });
     cluster.allowToAgents("Shop", SHOP_PORT, variables.shopCidrs, "the shop");
+    if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
     addClusterOutputs(this, cluster, settings, variables);
-    const urls = cluster.agents.map(({ host }) => `http://${host}`);
-    addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
-    if (hosts.firewall === false) {
-      const ports = cluster.portsToOpen;
-      addOutput(this, "ports_to_open", "Ports that your own firewall must open, besides SSH", ports);
-    }
+    this.addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, settings, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
+  }
+
+  private addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {
+    const urls = cluster.agents.map(({ host }) => `http://${host}`);
+    addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
+    if (firewall !== false) return;
+    const ports = cluster.portsToOpen;
+    addOutput(this, "ports_to_open", "Ports that your own firewall must open, besides SSH", ports);
   }
 }

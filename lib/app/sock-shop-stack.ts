@@ -3,13 +3,16 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
-import { MesosCluster } from "../mesos/mesos-cluster";
+import { Volume } from "../mesos/imported-volume";
+import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import type { IVolume } from "../mesos/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import type { TerraformData } from "../private/terraform-data";
+import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
 import { AwsProviderIfNeeded } from "./aws-provider";
-import { clusterDefaults, requireDefaults } from "./live-cluster-rules/cluster-defaults";
+import { clusterDefaults, hasShopVolumes, requireDefaults } from "./live-cluster-rules/cluster-defaults";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import { type GroupSettings, groupedAgents } from "./settings/group-settings";
@@ -58,15 +61,26 @@ export class SockShopStack extends TerraformStack {
     });
     const { copies, monitoring, clusterMetrics } = settings;
     const shop = new SockShop(this, "SockShop", {
-      ...{ cluster, copies, monitoring, clusterMetrics },
+      ...{ cluster, copies, monitoring, clusterMetrics, volumes: volumesOf(cluster, settings) },
       startTimeoutSec: variables.taskTimeoutSec,
     });
 
     addOutput(this, "services", "Names of the services", shop.serviceNames);
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
-    checkPrivateKeyFirst(this, variables.privateKeyFile, requireDefaults(record, cluster, deployed));
+    checkPrivateKeyFirst(
+      this,
+      variables.privateKeyFile,
+      requireDefaults(record, settings, cluster, deployed),
+    );
   }
+}
+
+/** The volumes that the stack `mesos` adds for the shop, by the names of their services. */
+function volumesOf(cluster: IMesosCluster, settings: Settings): Record<string, IVolume> {
+  const names = hasShopVolumes(settings, cluster) ? SHOP_VOLUMES : [];
+  const agent = settings.volumeHost ?? "agent-1";
+  return Object.fromEntries(names.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
 }
 
 /** CPUs and memory that each agent offers; undefined if that is unknown, or differs between groups. */

@@ -108,6 +108,19 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   public get defaultsVersion(): DefaultsVersion | undefined {
     return this._launcher.defaultsVersion;
   }
+
+  /**
+   * For programs whose types are not checked.
+   *
+   * @throws ValidationError always
+   */
+  public addVolume(volumeName: string): never {
+    throw new ValidationError(
+      this,
+      `an imported cluster holds no volumes of its own, got ${JSON.stringify(volumeName)}; ` +
+        "add it in the stack that creates the cluster, and refer to it here with Volume.fromId",
+    );
+  }
 }
 
 /** Host keys are recorded by a machine's id, so hosts that share one get their address in front of it. */

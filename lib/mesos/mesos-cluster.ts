@@ -38,6 +38,8 @@ import { ZOOKEEPER_PORT } from "./node/ports";
 import type { MesosHost } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
 import type { DefaultsVersion } from "./task-properties/defaults-version";
+import { CloudVolumes } from "./volumes/cloud-volumes";
+import type { IVolume, VolumeProps } from "./volumes/volume";
 
 // programs of the first release import it from here
 export type { MesosClusterProps } from "./cluster/cluster-props";
@@ -132,6 +134,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   private readonly firewall: Firewall;
   private readonly nodes: Nodes;
   private readonly join: Join;
+  private readonly volumes: CloudVolumes;
   private readonly groups: AgentKind[] = [];
   private readonly visitors: ((agent: MesosHost, number: number) => void)[] = [];
 
@@ -167,8 +170,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
     this.join = this.createJoin(props, plan, privateKey, checks);
     this.ready = [this.join.ready];
+    this.volumes = this.createVolumes(props, plan, privateKey);
     this._launcher = this.createLauncher(props, plan);
-    waitFor(privateKey, [this, props.network]);
+    waitFor(privateKey, [this, props.network], this.volumes.report);
   }
 
   /** Version of the defaults for tasks on this cluster. */
@@ -238,6 +242,17 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   /**
+   * Adds a volume, whose data outlives the `MesosTask` that uses it: an EBS disk of its own, or a folder on an agent. A destroy keeps a
+   * snapshot of the disk.
+   *
+   * @param volumeName at most 32 lower-case letters, digits and hyphens, beginning with a letter. Another name is another volume
+   * @throws ValidationError when the name is not valid or is taken, or a property is not valid
+   */
+  public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
+    return this.volumes.add(volumeName, props);
+  }
+
+  /**
    * Calls a function with each agent and its number, also with those of groups that are added later.
    *
    * @internal
@@ -291,6 +306,16 @@ export class MesosCluster extends Construct implements IMesosCluster {
     validateDescription(this, "why", why);
     this.firewall.allowFromGroup("agents", id, port, securityGroupId, why);
   }
+
+  private createVolumes(
+    { clusterName, forget = false }: MesosClusterProps,
+    { ssh }: ClusterPlan,
+    first: TerraformData,
+  ): CloudVolumes {
+    const [ready, agents] = [this.ready, this.nodes.cloudAgents];
+    return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
+  }
+
   private createJoin(
     options: MesosClusterProps,
     { ssh, startTimeoutSec }: ClusterPlan,
@@ -321,7 +346,8 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: this.masterUrl,
       options,
-      reach: this.ready,
+      // services stop, and agents are drained, before their volumes are released
+      reach: [...this.ready, this.volumes.removal],
       agents: {
         count: agentCount,
         resources: agentResources,

@@ -48,7 +48,7 @@ export class MesosTask extends Construct {
         ...launcher.addService(this, spec),
         ...launcher.allowImage(spec),
         ...this.rights(launcher, spec),
-        ...new Set(spec.volumes.map(({ volume }) => volume._place.offered)),
+        ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
       ],
       provisioners: provisioners(this, launcher, spec, definitions),
     });
@@ -121,9 +121,10 @@ function triggers(launcher: Launcher, definitions: string, tokens: string[]): Re
   };
 }
 
-/** A task with volumes stops while their host is set up again, so that deploy waits until it runs again. */
+/** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {
-  return first === undefined ? {} : { volume_host: first.volume._place.instanceId };
+  const id = first?.volume._place.instanceId;
+  return id === undefined ? {} : { volume_host: id };
 }
 
 /** The definitions of all copies, one a line. */

@@ -29,6 +29,7 @@ const MONGO = {
   tag: "3.4",
   digest: "4e4db7a2f5b2c3c11c905830bb4098ffc8ca5fcfae919974f5e2ef50b8feee58",
   args: ["mongod", "--wiredTigerCacheSizeGB=0.25"],
+  dataPath: "/data/db",
   memoryMiB: 512,
   ports: [27017],
   ...database(27017),
@@ -61,6 +62,8 @@ export const SOCK_SHOP_SERVICES: readonly SockShopService[] = [
     repository: "weaveworksdemos/user-db",
     tag: "0.3.0",
     digest: "695bc22c11396c7ae747118c56e619f3b3295d9d4cbec999d30230b3f399a389",
+    // `dbpath` in its /etc/mongodb.conf. The image has some customers there.
+    dataPath: "/data/db-users",
     memoryMiB: 512,
     ports: [27017],
     ...database(27017),

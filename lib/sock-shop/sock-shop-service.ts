@@ -2,7 +2,7 @@ import type { HealthCheck } from "../mesos/task-properties/health-check";
 import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 
 /** Properties of a task that the shop chooses, not the service. */
-type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread";
+type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes";
 
 /** One service of Sock Shop, as its authors built it: what it declares as a task, its image, and facts about it. */
 export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
@@ -18,6 +18,8 @@ export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
   readonly metricsPort?: number;
   /** Whether it has data of its own, which a second copy would not share. */
   readonly keepsData?: true;
+  /** Folder in which it keeps data of customers. With a volume, that outlives the task. */
+  readonly dataPath?: string;
   /** Whether a copy runs on every agent, so that its `hostPorts` answer at each of them. */
   readonly onEveryAgent?: true;
   /**

@@ -3,6 +3,7 @@ import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
+import type { IVolume } from "../mesos/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
@@ -11,6 +12,7 @@ import { corrections } from "./corrections";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { SOCK_SHOP_SERVICES, type SockShopService } from "./services";
+import { shopVolumes } from "./shop-volumes";
 
 export type { SockShopServiceOptions } from "./service-options";
 
@@ -74,6 +76,13 @@ export interface SockShopProps {
    * @default - none
    */
   readonly services?: Record<string, SockShopServiceOptions>;
+  /**
+   * Volumes for the databases `carts-db`, `orders-db` and `user-db`, by these names. To give one to a live database with its data, run
+   * `sock-shop move-data` instead of a deploy.
+   *
+   * @default - from `DefaultsVersion.V3` on, folders on the first agent, which a destroy deletes; none on an imported cluster
+   */
+  readonly volumes?: Record<string, IVolume>;
 }
 
 /** Default time limit for the start of a service, in seconds: longer than the Java services may take on a busy agent. */
@@ -91,8 +100,9 @@ export class SockShop extends Construct {
     validateWholeNumber(this, "copies", props.copies ?? 1, [1, 1000]);
     refuseCopies(this, props);
     const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => props.services?.[name]?.enabled !== false);
-    for (const service of enabled) this.createTask(service, props, props.services?.[service.name] ?? {});
     this.serviceNames = enabled.map(({ name }) => name);
+    const shop = { ...props, volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes) };
+    for (const service of enabled) this.createTask(service, shop, props.services?.[service.name] ?? {});
     if (props.monitoring === true || props.clusterMetrics === true) this.monitor(enabled, props);
   }
 
@@ -113,7 +123,8 @@ export class SockShop extends Construct {
   }
 
   private createTask(service: SockShopService, shop: SockShopProps, options: SockShopServiceOptions): void {
-    const { name, onEveryAgent, hostPorts = [] } = service;
+    const { name, onEveryAgent, hostPorts = [], dataPath } = service;
+    const volume = shop.volumes?.[name];
     const { amendments, servedPorts } = shop.cluster._launcher;
     const corrected = corrections(service);
     if (corrected !== undefined) amendments.set(name, corrected);
@@ -131,6 +142,7 @@ export class SockShop extends Construct {
       // the services are the same on every cluster
       defaultsVersion: DefaultsVersion.V1,
       taskName: name,
+      volumes: volume === undefined || dataPath === undefined ? undefined : [{ volume, path: dataPath }],
       image: options.image ?? imageName(service, shop),
       environment: { ...service.environment, ...shop.environment, ...options.environment },
     });

@@ -2,6 +2,7 @@ import { Lazy, type TerraformStack } from "cdktf";
 import type { IMesosCluster } from "../../mesos/mesos-cluster";
 import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/task-properties/defaults-version";
 import type { TerraformData } from "../../private/terraform-data";
+import { SHOP_VOLUMES_VERSION } from "../../sock-shop/shop-volumes";
 import type { Settings } from "../settings/settings";
 import type { StateLocation } from "../state/state-location";
 import { type DeployedCluster, readDeployedCluster, SETTINGS_RECORD } from "./deployed-settings";
@@ -36,6 +37,11 @@ export function clusterDefaults(
   return NEWEST_DEFAULTS;
 }
 
+/** Whether the databases of the shop have volumes. */
+export function hasShopVolumes({ shopVolumes }: Settings, { _launcher: launcher }: IMesosCluster): boolean {
+  return shopVolumes || launcher.defaultsVersion >= SHOP_VOLUMES_VERSION;
+}
+
 /**
  * Records the version in the state of the cluster. If none is set, the recorded one stays, and a plan stops that would give tasks another
  * one: the setting was forgotten, or the state was moved to S3.
@@ -54,7 +60,7 @@ export function recordDefaults(
   record.lifecycle = {
     ...lifecycle,
     ignoreChanges: [...ignoreChanges, "input.defaultsVersion"],
-    postcondition: [...postcondition, sameDefaults(cluster, "self.input.defaultsVersion")],
+    postcondition: [...postcondition, sameDefaults(cluster, settings, "self.input.defaultsVersion")],
   };
   return record;
 }
@@ -68,26 +74,30 @@ export function recordDefaults(
  */
 export function requireDefaults(
   record: TerraformData,
+  settings: Settings,
   cluster: IMesosCluster,
   output: string,
 ): TerraformData {
   // the output of an older version has none, nor has that of a cluster that was destroyed
   const live = `try(${output}.defaults_version, ${output}.name == "" ? ${cluster.defaultsVersion} : ${DefaultsVersion.V1})`;
   const { precondition = [], ...lifecycle } = record.lifecycle ?? {};
-  record.lifecycle = { ...lifecycle, precondition: [...precondition, sameDefaults(cluster, live)] };
+  record.lifecycle = { ...lifecycle, precondition: [...precondition, sameDefaults(cluster, settings, live)] };
   return record;
 }
 
 /**
- * Check that tasks have the defaults of the live cluster. It always passes if every task names its own version, as those of Sock Shop do.
+ * Check that tasks have the defaults of the live cluster. If every task names its own version, as those of Sock Shop do, it only checks
+ * that the shop neither gets nor loses its volumes.
  *
  * @param live expression for the version of the live cluster
  */
-function sameDefaults(cluster: IMesosCluster, live: string) {
+function sameDefaults(cluster: IMesosCluster, settings: Settings, live: string) {
   const { _launcher: launcher, defaultsVersion: version } = cluster;
+  const hadVolumes = `(${settings.shopVolumes === true} || ${live} >= ${SHOP_VOLUMES_VERSION})`;
+  const sameVolumes = `${hadVolumes} == ${hasShopVolumes(settings, cluster)}`;
   return {
     condition: Lazy.stringValue({
-      produce: () => `\${${live} == ${version} || ${!launcher.hasTasksWithDefaults}}`,
+      produce: () => `\${${live} == ${version} || (${!launcher.hasTasksWithDefaults} && ${sameVolumes})}`,
     }),
     errorMessage:
       `The tasks of this cluster have version \${${live}} of the defaults, and version ${version} would restart them. ` +

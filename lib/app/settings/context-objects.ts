@@ -81,6 +81,8 @@ export interface HostSettings {
   readonly firewall?: boolean;
   /** Addresses of hosts that do not come back. */
   readonly gone?: string[];
+  /** The agent that holds the volumes of the shop; without it, the first one does. */
+  readonly volumeHost?: string;
 }
 
 const HOST = objectOf<ClusterHost>(
@@ -104,6 +106,7 @@ export const HOSTS = objectOf<HostSettings>(
     agents: HOST_LIST,
     firewall: optional(TRUE_OR_FALSE),
     gone: optional(texts('a list of addresses like ["192.168.1.13"]')),
+    volumeHost: optional(TEXT),
   },
   "an object with user, masters and agents",
 );

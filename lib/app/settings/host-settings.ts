@@ -26,6 +26,7 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
   return {
     ...settings,
     onOwnHosts: true,
+    volumeHost: hosts.volumeHost ?? hosts.agents[0]?.host,
     masterCount: hosts.masters.length,
     agentCount: hosts.agents.length,
     given: [...(settings.given ?? []), "masterCount", "agentCount"],

@@ -97,6 +97,13 @@ const SETTINGS = {
     default: 0,
     description: "Version of the defaults for tasks; 0 to keep that of the cluster",
   },
+  shopVolumes: {
+    name: "shop_volumes",
+    kind: TRUE_OR_FALSE,
+    default: false,
+    description:
+      "true gives the shop's databases volumes also with defaults before version 3; sock-shop move-data sets it",
+  },
   copies: {
     name: "copies",
     kind: COUNT,

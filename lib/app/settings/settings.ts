@@ -6,6 +6,8 @@ export interface Settings extends SettingValues {
   readonly given?: readonly SettingName[];
   /** Whether the cluster is on hosts of the user, and not on AWS. */
   readonly onOwnHosts?: boolean;
+  /** The one of those hosts that holds the volumes of the shop. */
+  readonly volumeHost?: string;
 }
 
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */

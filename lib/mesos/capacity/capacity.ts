@@ -33,9 +33,12 @@ export function capacityProblems(
       ...portsNotOffered(agents, demand),
       ...spreadTooFar(agents, demand),
     ]),
-    ...[...sumsTooLarge(kinds, demands), ...portsTooMany(kinds, demands), ...groups].map(
-      (problem) => `${clusterPath}: ${problem}`,
-    ),
+    ...[
+      ...sumsTooLarge(kinds, demands),
+      ...portsTooMany(kinds, demands),
+      ...groups,
+      ...crowded(kinds, demands),
+    ].map((problem) => `${clusterPath}: ${problem}`),
   ];
 }
 
@@ -106,6 +109,22 @@ function sumsTooLarge(kinds: readonly AgentKind[], demands: readonly Demand[]): 
         `${agentsOf(kinds)}; use fewer or smaller tasks, or more or larger agents`,
     ];
   });
+}
+
+/** Tasks with volumes on one agent, which even the largest agent could not run together. */
+function crowded(kinds: readonly AgentKind[], demands: readonly Demand[]): string[] {
+  return [...new Set(demands.flatMap(({ agent }) => agent ?? []))].flatMap((agent) =>
+    DIMENSIONS.flatMap(({ property, unit }) => {
+      const there = Math.max(...kinds.map(({ resources }) => resources?.[property] ?? Infinity));
+      const own = demands.filter((demand) => demand.agent === agent);
+      const needed = own.reduce((sum, demand) => sum + thousandths(demand[property]), 0);
+      if (own.length === 1 || needed <= thousandths(there)) return [];
+      return [
+        `the tasks with volumes on ${agent} must fit on it, got ${needed / 1000} ${unit} of tasks for ${there} ${unit}; ` +
+          "put some of the volumes on another agent",
+      ];
+    }),
+  );
 }
 
 /** How many agents there are, and of which group if it is a single one: `3 agents of the group "Big"`. */

@@ -97,6 +97,7 @@ export class DeclaredTasks {
       path,
       copies: spec.replicas,
       startsFirst: spec.updateStrategy === UpdateStrategy.START_FIRST,
+      agent: spec.volumes[0]?.volume._place.host,
     }));
   }
 }

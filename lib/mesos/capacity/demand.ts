@@ -12,6 +12,8 @@ export interface Demand extends Pick<
   readonly copies: number;
   /** Whether an update starts a new copy before it ends an old one. */
   readonly startsFirst: boolean;
+  /** The agent with its volumes, if it has any. */
+  readonly agent?: string;
 }
 
 /**

@@ -33,6 +33,8 @@ export interface TaskSummary {
   readonly group?: string;
   readonly hostPorts: readonly number[];
   readonly links: readonly { readonly task: string; readonly port: number }[];
+  /** Absent if it has none. */
+  readonly volumes?: readonly { readonly name: string; readonly path: string }[];
 }
 
 /** Summarizes a cluster. */
@@ -53,6 +55,9 @@ export function clusterSummary(
       group: task.agentGroup,
       hostPorts: task.hostPorts,
       links: task.links.map(({ taskName, port }) => ({ task: taskName, port })),
+      ...(task.volumes.length > 0 && {
+        volumes: task.volumes.map(({ volume, path }) => ({ name: volume.volumeName, path })),
+      }),
     })),
   };
 }

@@ -9,6 +9,7 @@ import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-r
 import { nodeUserData, type NodeSettings } from "../node/node-user-data";
 import type { Role } from "../node/ports";
 import type { MesosHost } from "../ssh/mesos-host";
+import type { CloudAgent } from "../volumes/cloud-volume-plan";
 import { Agents, type AgentsProps, agentSubnets } from "./agents";
 import type { ClusterPlan } from "./cluster-plan";
 import type { MesosClusterProps } from "./cluster-props";
@@ -52,6 +53,8 @@ export class Nodes {
   public readonly agents: MesosHost[] = [];
   /** The agents as masters know them. */
   public readonly members: AgentMember[] = [];
+  /** The agents with their machines and groups. */
+  public readonly cloudAgents: CloudAgent[] = [];
   /** Private addresses of the agents. */
   public readonly agentAddresses: string[] = [];
   /** The machines of all masters and agents. */
@@ -107,6 +110,9 @@ export class Nodes {
     });
     this.agents.push(...hosts);
     this.members.push(...members);
+    this.cloudAgents.push(
+      ...machines.map((machine, index) => ({ group, machine, host: hosts[index] as MesosHost })),
+    );
     this.agentAddresses.push(...members.map(({ address }) => address));
     this.machines.push(...machines);
     return hosts;

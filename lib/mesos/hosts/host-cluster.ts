@@ -29,7 +29,7 @@ import type { ClusterHost, PlannedHost } from "./cluster-host";
 import { nftablesRules, type OpenPort, portsToOpen } from "./host-firewall";
 import { HostPeers } from "./host-peers";
 import { type HostPlan, planHosts } from "./host-plan";
-import { removeAgents, removeMaster, ROOT } from "./host-removal";
+import { removeAgents, removeMaster } from "./host-removal";
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
 
@@ -124,9 +124,9 @@ export class HostCluster extends Construct implements IMesosCluster {
     });
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
-    this.volumes = this.createVolumes(props);
+    this.volumes = this.createVolumes(props, privateKey);
     this._launcher = this.createLauncher(props);
-    waitFor(privateKey, [this]);
+    waitFor(privateKey, [this], this.volumes.report);
   }
 
   /** Version of the defaults for tasks on this cluster. */
@@ -167,14 +167,14 @@ export class HostCluster extends Construct implements IMesosCluster {
    * @param volumeName at most 32 lower-case letters, digits and hyphens, beginning with a letter. Another name is another volume
    * @throws ValidationError when the name is not valid or is taken, or the host is no agent
    */
-  public addVolume(volumeName: string, props: HostVolumeProps): IVolume {
+  public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
     return this.volumes.add(volumeName, props);
   }
 
-  private createVolumes({ forget = false, gone = [] }: HostClusterProps): HostVolumes {
+  private createVolumes({ forget = false, gone = [] }: HostClusterProps, first: TerraformData): HostVolumes {
     const { clusterName, agents, ready } = this;
     const { ssh } = this.plan;
-    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, root: ROOT, forget, gone });
+    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
   }
 
   private createLauncher(props: HostClusterProps): Launcher {

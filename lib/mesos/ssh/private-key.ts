@@ -61,12 +61,21 @@ export function checkPrivateKey(scope: Construct, file: string): TerraformData {
   });
 }
 
-/** Makes every resource that the constructs contain so far wait for a check, except resources of other stacks. */
-export function waitFor(check: TerraformData, constructs: readonly Construct[]): void {
+/**
+ * Makes every resource that the constructs contain so far wait for a check, except resources of other stacks.
+ *
+ * @param earlier a resource that comes before the check
+ */
+export function waitFor(
+  check: TerraformData,
+  constructs: readonly Construct[],
+  earlier?: TerraformData,
+): void {
   const stack = TerraformStack.of(check);
   const address = dependable(check);
   for (const node of new Set(constructs.flatMap((construct) => construct.node.findAll()))) {
-    if (!(node instanceof TerraformResource) || node === check || TerraformStack.of(node) !== stack) continue;
+    if (node === check || node === earlier) continue;
+    if (!(node instanceof TerraformResource) || TerraformStack.of(node) !== stack) continue;
     node.dependsOn = [...(node.dependsOn ?? []), address];
   }
 }

@@ -11,6 +11,8 @@ export enum DefaultsVersion {
   V1 = 1,
   /** 768 for `memoryMiB`, with which MySQL 8 runs, and 10 for `killGraceSec`, as in Docker. */
   V2 = 2,
+  /** As `V2`, and the databases of `SockShop` keep their data in volumes. */
+  V3 = 3,
 }
 
 /** Defaults that differ between versions. */
@@ -29,10 +31,11 @@ export interface TaskDefaults {
 export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V1]: { memoryMiB: 256 },
   [DefaultsVersion.V2]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V2;
+export const NEWEST_DEFAULTS = DefaultsVersion.V3;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {
@@ -40,7 +43,7 @@ export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVers
   const got = Token.isUnresolved(version) ? "a token" : JSON.stringify(version);
   throw new ValidationError(
     scope,
-    `'defaultsVersion' must be a version of this release, ${Object.keys(TASK_DEFAULTS).join(" or ")}, got ${got}; ` +
+    `'defaultsVersion' must be a version of this release, from 1 to ${NEWEST_DEFAULTS}, got ${got}; ` +
       "for a newer one, update cdktf-mesos",
   );
 }

@@ -4,12 +4,12 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKind } from "../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
-import type { MesosTaskProps } from "./mesos-task-props";
+import type { CompleteTask } from "./task-rules";
 import { UpdateStrategy } from "./update-strategy";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
-  /** The volume, from `addVolume` of the task's cluster. */
+  /** The volume, from `addVolume` of the task's cluster, or from `Volume.fromId`. */
   readonly volume: IVolume;
   /**
    * Folder in the container, like `/var/lib/postgresql/data`. An empty volume gets the files that the image has there, with their owners
@@ -73,8 +73,8 @@ function validatePath(scope: Construct, property: string, path: string, taken: r
  *
  * @throws ValidationError naming the property, the value and the fix
  */
-export function validateVolumeUse(scope: Construct, task: MesosTaskProps): void {
-  const { volumes = [], replicas = 1, updateStrategy, cluster } = task;
+export function validateVolumeUse(scope: Construct, task: CompleteTask): void {
+  const { volumes, replicas, updateStrategy, cluster, agentGroup } = task;
   if (volumes.length === 0) return;
   const refuse = (message: string) => new ValidationError(scope, message);
   if (replicas !== 1) {
@@ -90,11 +90,18 @@ export function validateVolumeUse(scope: Construct, task: MesosTaskProps): void 
   const foreign = volumes.find(({ volume }) => volume._place.cluster !== cluster);
   if (foreign !== undefined) {
     throw refuse(
-      `'volumes' must belong to 'cluster', got ${foreign.volume.node.path}; use the cluster that has added it`,
+      `'volumes' must belong to 'cluster', got ${foreign.volume.node.path}; use the cluster that has added it, or Volume.fromId for an imported one`,
     );
   }
   const hosts = [...new Set(volumes.map(({ volume }) => volume._place.host))];
   if (hosts.length > 1) {
-    throw refuse(`'volumes' must be on one agent, got ${hosts.join(" and ")}; give them the same 'host'`);
+    throw refuse(`'volumes' must be on one agent, got ${hosts.join(" and ")}; give them the same one`);
+  }
+  const { offered, host, agentGroup: group } = (volumes[0] as TaskVolume).volume._place;
+  if (offered !== undefined && agentGroup !== undefined && agentGroup !== group) {
+    throw refuse(
+      `'agentGroup' must be that of ${host}, which holds 'volumes', got ${JSON.stringify(agentGroup)}; ` +
+        "give the volumes the same 'agentGroup'",
+    );
   }
 }

@@ -6,14 +6,14 @@ import { scriptDirectory } from "../../machine/script-directory";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
-import type { VolumePlace } from "./volume";
+import type { IVolume } from "./volume";
 
 /** Properties for `VolumeHost`. */
 export interface VolumeHostProps {
   readonly machine: MesosHost;
   readonly ssh: ResolvedSshAccess;
-  /** Directory of the node's own files. */
-  readonly root: string;
+  /** Whether the machine may be replaced by one without the folders of its volumes. */
+  readonly isOnAws: boolean;
   /** Resources that exist once the host is an agent. */
   readonly ready: readonly ITerraformDependable[];
   /** The resource that releases volumes. A volume gets no data before that knows it. */
@@ -25,11 +25,13 @@ const UPLOAD = `${UPLOADS}/volumes`;
 
 /** An agent that holds volumes. It gets their script with the first one, so other hosts stay as they are. */
 export class VolumeHost extends Construct {
+  /** Directory of the node's own files. */
+  public static readonly ROOT = "/opt/cdktf-mesos";
   /** Exists once the host has the script. */
   public readonly scripts: NullResource;
   /** Exists once the agent offers all its volumes. */
   public readonly offered: NullResource;
-  /** Each volume as `RESOURCE:FOLDER`. */
+  /** Each volume as an argument of the script. */
   private readonly volumes: string[] = [];
 
   constructor(
@@ -38,13 +40,13 @@ export class VolumeHost extends Construct {
     private readonly props: VolumeHostProps,
   ) {
     super(scope, id);
-    const { machine, ssh, ready, removal } = props;
+    const { machine, ssh, ready, removal, isOnAws } = props;
     const files = sharedFiles(scope);
-    const instance = { instance_id: machine.instanceId ?? machine.host };
+    const instance = { instance_id: machine.instanceId ?? machine.host, files: files.assetHash };
     const volumes = Lazy.stringValue({ produce: () => [...this.volumes].sort().join(" ") });
 
     this.scripts = new NullResource(this, "Scripts", {
-      triggers: { ...instance, files: files.assetHash },
+      triggers: instance,
       dependsOn: [...ready],
       provisioners: onNode(this, ssh, machine, [
         remote(REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`),
@@ -55,19 +57,23 @@ export class VolumeHost extends Construct {
     this.offered = new NullResource(this, "Offer", {
       triggers: { ...instance, volumes },
       dependsOn: [this.scripts, removal],
-      provisioners: this.run(`offer ${volumes}`),
+      provisioners: this.run(`offer ${isOnAws ? "await" : "require"} ${volumes}`),
     });
   }
 
-  /** Has the agent offer a volume. */
-  public add({ resource, folder }: Pick<VolumePlace, "resource" | "folder">): void {
-    this.volumes.push(`${resource}:${folder}`);
+  /**
+   * Has the agent offer a volume.
+   *
+   * @param disk id, device and size of its disk, with colons between them
+   */
+  public add({ _place: { resource, folder } }: IVolume, disk?: string): void {
+    this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
   /** Provisioners that run the script with these arguments. */
   public run(args: string): ReturnType<typeof onNode> {
-    const { ssh, machine, root } = this.props;
-    return onNode(this, ssh, machine, [remote(`sudo ${root}/bin/volumes ${args}`)]);
+    const { ssh, machine } = this.props;
+    return onNode(this, ssh, machine, [remote(`sudo ${VolumeHost.ROOT}/bin/volumes ${args}`)]);
   }
 }
 

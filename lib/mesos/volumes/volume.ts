@@ -1,10 +1,12 @@
 import type { ITerraformDependable } from "cdktf";
-import type { IConstruct } from "constructs";
+import { Construct, type IConstruct } from "constructs";
 
-/** Storage whose data outlives the task that uses it. `HostCluster.addVolume` creates one. */
+/** Storage whose data outlives the task that uses it. `addVolume` of a cluster creates one. */
 export interface IVolume extends IConstruct {
   /** Name of the volume. */
   readonly volumeName: string;
+  /** Its name and agent, like `notes-data@agent-1`, known at synth. Give it to `Volume.fromId` in other stacks. */
+  readonly volumeId: string;
   /**
    * Where it is, and what a task needs to use it.
    *
@@ -13,37 +15,104 @@ export interface IVolume extends IConstruct {
   readonly _place: VolumePlace;
 }
 
-/** Options for a volume that is a folder on a host of your own. */
-export interface HostVolumeProps {
-  /** The agent that holds the data: a `host` in `agents` of the cluster. It cannot change on a live cluster. */
-  readonly host: string;
+/** Options for volumes of all kinds. */
+export interface VolumeOptions {
   /**
-   * Whether the data is deleted when the volume is removed from the code, renamed or destroyed. It applies once it is deployed; turning it
-   * off applies to a destroy at once.
+   * Whether the data is deleted when the volume is removed from the code, renamed or destroyed. Deploy once after you change it.
    *
    * @default false
    */
   readonly deleteOnRemoval?: boolean;
   /**
-   * Whether a new volume takes over the data that an earlier one of its name has left on the host. The deploy that adds the volume
-   * stops if it finds such data without this, or none with this. It has no effect afterwards.
+   * Whether a new volume takes over the data that an earlier one of its name has left: on AWS its newest snapshot, on a host its folder.
+   * The deploy that adds the volume stops if there is none. It has no effect afterwards.
    *
    * @default false
    */
   readonly useKeptData?: boolean;
+  /**
+   * Whether a new volume starts empty although an earlier one of its name has left data, which is still kept. Without this or
+   * `useKeptData`, the deploy that adds the volume stops if it finds such data. It has no effect afterwards.
+   *
+   * @default false
+   */
+  readonly startEmpty?: boolean;
+}
+
+/** Options for a volume of a cluster on AWS. */
+export interface VolumeProps extends VolumeOptions {
+  /**
+   * Size of the volume's own EBS disk, in GiB, from 1 to 16384. A larger value grows it while its task runs; a smaller one is refused.
+   *
+   * @default - a folder on the agent's own disk. A destroy cannot keep that, so it needs `deleteOnRemoval`
+   */
+  readonly sizeGiB?: number;
+  /**
+   * Number of the agent that holds the volume, from 1. It cannot change on a live cluster.
+   *
+   * @default 1
+   */
+  readonly agent?: number;
+  /**
+   * Group of that agent, from `addAgentGroup`. It cannot change on a live cluster.
+   *
+   * @default - the agents that every cluster has
+   */
+  readonly agentGroup?: string;
+  /**
+   * Name under which AWS attaches the disk, from `/dev/xvdaa` to `/dev/xvddx`. Set it if the synth says that two disks would get the same.
+   *
+   * @default - one that follows from the volume's name
+   */
+  readonly deviceName?: string;
+}
+
+/** Options for a volume that is a folder on a host of your own. */
+export interface HostVolumeProps extends VolumeOptions {
+  /**
+   * The agent that holds the data: a `host` in `agents` of the cluster. It cannot change on a live cluster.
+   *
+   * @default - the first of `agents`. If another one comes first later, a deploy stops and asks for this property
+   */
+  readonly host?: string;
 }
 
 /** Where a volume is, and what a task needs to use it. */
 export interface VolumePlace {
   readonly cluster: IConstruct;
-  /** Address of its agent. */
+  /** Its agent: the address of a host, or a name like `agent-1`. */
   readonly host: string;
-  /** Id of its host, which changes when the host is set up again. */
-  readonly instanceId: string;
-  /** Its folder there. The data is in `data` below it, which is missing if the folder's disk is. */
+  /** Its folder there. The data is in `data` below it. */
   readonly folder: string;
   /** Name of the resource of Mesos that only its agent offers. The launchers know it by the beginning `volume-`. */
   readonly resource: string;
-  /** Exists once the agent offers it. */
-  readonly offered: ITerraformDependable;
+  /** Group of its agent, if that has one. */
+  readonly agentGroup?: string;
+  /** Id of a host of your own, which changes when the host is set up again. */
+  readonly instanceId?: string;
+  /** Exists once the agent offers it; `undefined` for a volume of another stack. */
+  readonly offered?: ITerraformDependable;
+}
+
+/** Folder of all volumes on an agent. On a host of your own, it is not among those that go with the node. */
+const FOLDER = "/var/lib/cdktf-mesos-volumes";
+
+/** A volume as tasks know it. */
+export class PlacedVolume extends Construct implements IVolume {
+  public readonly volumeId: string;
+  /** @internal */
+  public readonly _place: VolumePlace;
+
+  constructor(
+    scope: Construct,
+    public readonly volumeName: string,
+    clusterName: string,
+    place: Omit<VolumePlace, "folder" | "resource">,
+  ) {
+    super(scope, volumeName);
+    this.volumeId = `${volumeName}@${place.host}`;
+    // An agent goes on offering a volume that was removed, as Mesos refuses one whose resources shrink. So the resource names the agent.
+    const resource = `volume-${this.volumeId}`;
+    this._place = { ...place, resource, folder: `${FOLDER}/${clusterName}/${volumeName}` };
+  }
 }

@@ -1,24 +1,25 @@
 # shellcheck shell=bash
-# Lets the first copy of every service start before further copies take its room, as when an agent is lost. Sourced after launcher.sh,
-# periods.sh and view.sh; holds functions and a time only.
+# Lets the first copy of every service start before further copies take its room, as when an agent is lost, and tasks with volumes before
+# all others, as only one agent can run them. Sourced after launcher.sh, periods.sh and view.sh; holds functions and a time only.
 
 # When this unit first let another one go first.
 room_since=''
 
-# Turns a decision to start a further copy into a wait while a first copy lacks room, for at most $ROOM_SEC. The decision is in the
+# Turns a decision to start a copy into a wait while one that goes before it lacks room, for at most $ROOM_SEC. The decision is in the
 # variable RESULT: room_yield RESULT TASK NOW
 room_yield() {
   local copy=${2%-*} now=$3 first
-  if [[ ${!1} != start || ${copy##*-} == 1 ]] || room_is_fixed "$2"; then return; fi
-  first=$(room_lacking "$now")
+  if [[ ${!1} != start ]] || room_is_fixed "$2"; then return; fi
+  first=$(room_lacking "$now" -1 room_awaits_turn)
+  if [[ -z $first && ${copy##*-} != 1 ]]; then first=$(room_lacking "$now"); fi
   if [[ -z $first ]] || ((now - ${room_since:=$now} >= ROOM_SEC)); then return; fi
   printf -v "$1" 'wait %s must start first' "$first"
 }
 
-# A first copy that is wanted here and does not run, or nothing: room_lacking NOW [SUFFIX]. With an empty suffix, any copy counts. One
-# that was stopped by hand has no unit, and one that fails for another reason than a lack of room rests in between.
+# A first copy that is wanted here and does not run, or nothing: room_lacking NOW [SUFFIX [TEST]]. With an empty suffix, any copy
+# counts. One that was stopped by hand has no unit, and one that fails for another reason than a lack of room rests in between.
 room_lacking() {
-  local now=$1 suffix=${2--1} file copy task seen until
+  local now=$1 suffix=${2--1} counts=${3:-room_is_anywhere} file copy task seen until
   seen=$(<"$VIEW")
   for file in "$LAUNCHER_TASKS"/*"$suffix".wanted; do
     copy=${file##*/} copy=${copy%.wanted}
@@ -26,7 +27,7 @@ room_lacking() {
     until=0
     read -r until _ <"$LAUNCHER_RUN/$task/rest" || true
     if [[ -e /etc/systemd/system/multi-user.target.wants/mesos-task@$task.service ]] && ((until <= now)) \
-      && ! room_is_fixed "$task"; then
+      && "$counts" "$task"; then
       echo "$copy"
       return
     fi
@@ -36,4 +37,15 @@ room_lacking() {
 # Whether a task needs a port or a volume of its agent. Such copies wait for an agent, and not for room.
 room_is_fixed() {
   [[ $(<"$LAUNCHER_TASKS/$1.json") =~ '"name":"ports","type":"RANGES"'|'"host_path":"' ]]
+}
+
+room_is_anywhere() {
+  ! room_is_fixed "$1"
+}
+
+# Whether a task has volumes, and does not wait for their agent.
+room_awaits_turn() {
+  local decision=''
+  read -r decision <"$LAUNCHER_RUN/$1/decision" || true
+  [[ $decision != wait*"its volumes"* && $(<"$LAUNCHER_TASKS/$1.json") == *'"host_path":"'* ]]
 }

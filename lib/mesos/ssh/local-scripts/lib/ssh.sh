@@ -53,7 +53,9 @@ ssh_again() { # HOST NAME COMMAND
     ssh_to "$@" </dev/null || status=$?
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
     if grep -q 'Connection refused' "$said"; then
-      if [[ -z $refused_since ]]; then
+      if ((SSH_REFUSED_SEC == 0)); then
+        return "$status"
+      elif [[ -z $refused_since ]]; then
         refused_since=$SECONDS
         echo "$2 refuses connections at $1; trying again for $((SSH_REFUSED_SEC / 60)) minutes, as its firewall may limit them" >&2
       elif ((SECONDS - refused_since >= SSH_REFUSED_SEC)); then
