@@ -17,13 +17,7 @@ import { recordRules } from "./record-rules";
 import { recordedText } from "./recorded-text";
 
 /** Types without other rules. */
-const OTHERS = [
-  "aws_autoscaling_lifecycle_hook",
-  "aws_autoscaling_schedule",
-  "aws_ebs_volume",
-  "aws_ssm_parameter",
-  "aws_volume_attachment",
-];
+const OTHERS = ["aws_autoscaling_lifecycle_hook", "aws_autoscaling_schedule", "aws_ssm_parameter"];
 
 const TYPES: Readonly<Record<Kind, readonly string[]>> = {
   resource: [...Object.keys(AWS_RULES), ...OTHERS].sort(),

@@ -80,6 +80,10 @@ export class Lifecycle {
     if (type.rules.stored === false) return state;
     const object = this.cloud.get(type.name, state.id as string);
     if (object === undefined) return undefined;
+    if (type.rules.exists?.(object, this.world(region)) === false) {
+      this.cloud.remove(type.name, object.id);
+      return undefined;
+    }
     return conform(type.block, { ...object, ...type.rules.read?.(object, this.world(region)) });
   }
 

@@ -57,6 +57,8 @@ export interface Rules {
   create?(object: Fields, world: World): Computed;
   /** The same for an update in place. */
   update?(before: CloudObject, after: Fields, world: World): Computed;
+  /** Whether a stored object still exists. Some go with another one, which a refresh then finds. */
+  exists?(object: CloudObject, world: World): boolean;
   /** Current values, for a refresh, of attributes that other objects influence. */
   read?(object: CloudObject, world: World): Computed;
   /**

@@ -9,6 +9,7 @@ import { AUTO_SCALING_GROUP, LAUNCH_TEMPLATE } from "./auto-scaling";
 import { completeAwsPlan } from "./common-plan";
 import { DATA_SOURCES } from "./data-sources";
 import { DNS_RECORD } from "./dns-record";
+import { EBS_SNAPSHOT, EBS_VOLUME, VOLUME_ATTACHMENT } from "./ebs";
 import { ELASTIC_IP } from "./elastic-ip";
 import { FLOW_LOG } from "./flow-log";
 import { genericIdentity } from "./generic";
@@ -32,6 +33,8 @@ export const AWS_RULES: Readonly<Record<string, Rules>> = {
   aws_autoscaling_group: AUTO_SCALING_GROUP,
   aws_cloudwatch_log_group: LOG_GROUP,
   aws_default_security_group: DEFAULT_SECURITY_GROUP,
+  aws_ebs_snapshot: EBS_SNAPSHOT,
+  aws_ebs_volume: EBS_VOLUME,
   aws_eip: ELASTIC_IP,
   aws_flow_log: FLOW_LOG,
   aws_iam_instance_profile: IAM_INSTANCE_PROFILE,
@@ -56,6 +59,7 @@ export const AWS_RULES: Readonly<Record<string, Rules>> = {
   aws_secretsmanager_secret_version: SECRET_VERSION,
   aws_security_group: SECURITY_GROUP,
   aws_subnet: SUBNET,
+  aws_volume_attachment: VOLUME_ATTACHMENT,
   aws_vpc: VPC,
   aws_vpc_security_group_egress_rule: EGRESS_RULE,
   aws_vpc_security_group_ingress_rule: INGRESS_RULE,

@@ -1,11 +1,22 @@
 import { createHash } from "node:crypto";
 
+import type { Cloud } from "../cloud";
 import type { Computed, DataSource, Settings } from "../rules";
 import type { Fields } from "../value";
 import { text, texts } from "./checks";
 import { filters } from "./filters";
+import { zoneOf } from "./instance";
 import { ACCOUNT, partitionOf } from "./naming";
-import { instances, networkInterfaces, subnets, vpcs } from "./searches";
+import {
+  instances,
+  networkInterfaces,
+  regionOf,
+  snapshot,
+  snapshotIds,
+  subnets,
+  volume,
+  vpcs,
+} from "./searches";
 import { zoneId, zoneNames } from "./zones";
 
 /** Data sources with realistic values. All others return only an id. */
@@ -13,11 +24,15 @@ export const DATA_SOURCES: Readonly<Record<string, DataSource>> = {
   aws_ami: machineImage,
   aws_availability_zones: availabilityZones,
   aws_caller_identity: callerIdentity,
+  aws_ebs_snapshot: snapshot,
+  aws_ebs_snapshot_ids: snapshotIds,
+  aws_ebs_volume: volume,
   aws_ec2_instance_type: instanceType,
   aws_instances: instances,
   aws_network_interfaces: networkInterfaces,
   aws_partition: partition,
   aws_region: thisRegion,
+  aws_subnet: subnet,
   aws_subnets: subnets,
   aws_vpcs: vpcs,
 };
@@ -91,6 +106,18 @@ function partition(_: Fields, settings: Settings): Computed {
   };
 }
 
+/**
+ * A subnet by its id. A stack may name one that the cloud does not have.
+ *
+ * @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/data-sources/subnet
+ */
+function subnet(config: Fields, settings: Settings, cloud: Cloud): Computed {
+  const [id = "aws_subnet", region] = [text(config.id), regionOf(config, settings)];
+  const zone = zoneOf(id, { cloud, region });
+  const place = { region, availability_zone: zone, availability_zone_id: zoneId(zone) };
+  return { ...cloud.get("aws_subnet", id), id, ...place, state: "available" };
+}
+
 /** Memory of an instance by its family, in GiB for each virtual processor. */
 const MEMORY_RATIO: Readonly<Record<string, number>> = { c: 2, m: 4, r: 8, t: 4 };
 
@@ -134,8 +161,4 @@ function instanceType(config: Fields): Computed {
     maximum_network_interfaces: 3,
     maximum_ipv4_addresses_per_interface: 12,
   };
-}
-
-function regionOf(config: Fields, settings: Settings): string {
-  return String(text(config.region) ?? text(settings.region) ?? "");
 }

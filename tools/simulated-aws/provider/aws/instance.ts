@@ -163,6 +163,7 @@ function publicSide(address: string, { region }: World): Computed {
   return { public_ip: address, public_dns: publicDns(address, region) };
 }
 
-function zoneOf(subnet: string | undefined, { cloud, region }: World): string {
+/** Zone of a subnet. One that the cloud does not have is in the first zone. */
+export function zoneOf(subnet: string | undefined, { cloud, region }: World): string {
   return text(cloud.get("aws_subnet", subnet)?.availability_zone) ?? zoneNames(region)[0] ?? region;
 }
