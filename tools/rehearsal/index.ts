@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import { lockDirectory, unlockDirectory } from "../simulated-aws/account/directory-lock";
+import { withDisks } from "../simulated-aws/account/disks";
 import { keptKeyPair } from "../simulated-aws/account/key-pair";
 import { LoopbackCloud, type MachineSummary } from "../simulated-aws/account/loopback-cloud";
 import { LoopbackNetwork } from "../simulated-aws/account/loopback-network";
@@ -10,6 +11,7 @@ import type { SimulatedAccount } from "../simulated-aws/account/simulated-accoun
 import { addImageArchive } from "../simulated-mesos/registry/image-archive";
 import { isOnPath } from "../terminal/find-program";
 import { Bastions } from "./bastions";
+import { FolderDisks } from "./disks";
 import { ExistingHosts } from "./existing-hosts";
 import { Instance } from "./instance";
 import { Machine, sweepMachine } from "./machine";
@@ -99,8 +101,9 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   );
   const sshServerAt = (address: string) => existing.at(address) ?? cloud.sshServerAt(address);
   const instance = (id: string) => existing.instance(id) ?? cloud.instance(id);
+  const disks = new FolderDisks(path.join(directory, "disks"), (id) => instance(id)?.machine);
   return {
-    hooks: cloud,
+    hooks: withDisks(cloud, disks),
     sshPort: network.sshPort,
     sshPorts,
     sshServerAt: (address) => bastions.at(address) ?? sshServerAt(address),
@@ -122,6 +125,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     connections: (id) => cloud.connections(id),
     close: async () => {
       await cloud.close();
+      disks.clear();
       await bastions.powerOff();
       await existing.powerOff();
       clusters.close();

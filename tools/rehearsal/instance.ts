@@ -10,6 +10,7 @@ import type { Cluster } from "./mesos/cluster";
 import type { Clusters, Membership } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
 import { API_PORTS, ApiServer } from "./mesos/http/api-server";
+import { mesosAgent } from "./mesos/mesos-agent";
 import { mesosExecute } from "./mesos/mesos-execute";
 import { type NodeSettings, nodeSettings } from "./mesos/node-settings";
 import { standInForNode } from "./node-stand-ins";
@@ -121,6 +122,7 @@ export class Instance implements CloudMachine {
       systemctl: systemctl(supervisor),
       journalctl: journalctl(supervisor.journal, machine.name),
       "mesos-execute": mesosExecute(machine, membership.cluster),
+      ...(fromUserData?.role === "agent" && { "mesos-agent": mesosAgent(machine, membership) }),
     });
     const apiServer = new ApiServer(machine, membership.cluster, settings === undefined);
     void supervisor.startEnabled();

@@ -11,6 +11,7 @@ import { commandLineOf, FAMILY_VARIABLE, signalProcess } from "../simulated-aws/
 import type { Outcome } from "../simulated-mesos/status-update";
 import { findProgram } from "../terminal/find-program";
 import { MachineCommand } from "./machine-command";
+import { hostPath } from "./machine-path";
 import { Relay } from "./task-network/relay";
 
 /** Options for booting a machine. */
@@ -136,6 +137,11 @@ export class Machine {
   /** Whether it has power and its first process still runs. */
   public get running(): boolean {
     return !this.poweredOff && this.holder.running;
+  }
+
+  /** Path on the host of a file of the running machine, also of one on a disk that it has mounted. */
+  public locate(file: string): string {
+    return hostPath(`/proc/${this.holder.pid}/root`, file);
   }
 
   /** Listener for the machine's stand-ins. Only processes in the machine can reach it. */

@@ -39,12 +39,12 @@ export function silence(state: ClusterState, { at, forSec }: Of<"silence">): Ste
   return { state: { ...state, silentUntil: at + forSec }, effects: [] };
 }
 
-/** Registers an agent. One that is back keeps its id and the tasks that still run on it. */
+/** Registers an agent. One that is back keeps its id and the tasks that still run on it, and may have more resources. */
 export function agentUp(state: ClusterState, event: Of<"agentUp">, rules: ClusterRules): Step {
   const { machine, address, total, attributes, at } = event;
   const known = state.agents.find((agent) => agent.machine === machine);
   if (known) {
-    const back: Agent = { ...known, reregisteredAt: at, downSince: undefined, seemsUp: undefined };
+    const back: Agent = { ...known, total, reregisteredAt: at, downSince: undefined, seemsUp: undefined };
     return { state: replaceAgent(state, back), effects: [] };
   }
   const recovered = state.recovered.find(({ agent }) => agent.machine === machine);

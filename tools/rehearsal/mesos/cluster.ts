@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { type ClusterRules, type ClusterState, runningAnywhere } from "../../simulated-mesos/cluster-state";
+import type { JsonObject } from "../../simulated-mesos/http/json";
 import type { Resources } from "../../simulated-mesos/resources";
 import { type AgentOrder, RunningCluster } from "../../simulated-mesos/running-cluster";
 import { networksOf } from "../../simulated-mesos/task-info";
@@ -9,6 +10,7 @@ import { TaskNetwork } from "../task-network/task-network";
 import { Executor } from "./executor";
 import { faultOf } from "./faults";
 import { OwnImages } from "./own-images";
+import { endingFrameworkJson } from "./volumes";
 
 /** Options for a cluster that may differ from run to run. */
 export interface ClusterOptions {
@@ -118,6 +120,16 @@ export class Cluster extends RunningCluster {
   /** The machine of the agent that answers at an address. */
   public agentAt(address: string): Machine | undefined {
     return [...this.agents.values()].find((machine) => machine.address === address);
+  }
+
+  /** Frameworks whose tasks with volumes still have processes on a machine, although the leader has forgotten them. */
+  public endingOn({ name }: Machine): JsonObject[] {
+    const known = new Set(this.state.frameworks.filter(({ tasks }) => tasks.length > 0).map(({ id }) => id));
+    return [...this.executors].flatMap(([key, { task }]) => {
+      const [on, framework = ""] = key.split("/");
+      const isEnding = on === name && !known.has(framework) && task.container?.volumes !== undefined;
+      return isEnding ? [endingFrameworkJson(framework, task)] : [];
+    });
   }
 
   /** Makes a running task unhealthy. */

@@ -1,6 +1,6 @@
 import { runningAnywhere } from "../../simulated-mesos/cluster-state";
 import { BAD_HABITS } from "../../simulated-mesos/habits";
-import { parseResources } from "../../simulated-mesos/resources";
+import { parseResources, type Resources } from "../../simulated-mesos/resources";
 import { agentTimeoutSec, REFUSE_SEC, REREGISTER_TIMEOUT_SEC } from "../../simulated-mesos/running-cluster";
 import type { Machine } from "../machine";
 import { Cluster, type ClusterOptions } from "./cluster";
@@ -17,8 +17,8 @@ export interface Membership {
   readonly cluster: Cluster;
   /** Stops the machine's master or agent; everything else on it keeps running. */
   stop(): void;
-  /** Starts the master or agent again. */
-  start(): void;
+  /** Starts the master or agent again. @param resources those of an agent from now on */
+  start(resources?: Resources): void;
   /** Removes the machine from the cluster. */
   leave(): void;
 }
@@ -121,9 +121,10 @@ function keyOf({ cluster, masters }: NodeSettings): string {
 /** A machine's master or agent in its cluster. */
 type Part = Omit<Membership, "cluster">;
 
-function asAgent(cluster: Cluster, machine: Machine, { resources }: Pick<NodeSettings, "resources">): Part {
+function asAgent(cluster: Cluster, machine: Machine, first: Pick<NodeSettings, "resources">): Part {
+  let total = first.resources;
   return {
-    start: () => cluster.agentUp(machine, resources),
+    start: (resources = total) => cluster.agentUp(machine, (total = resources)),
     stop: () => cluster.agentSilent(machine),
     leave: () => cluster.agentDown(machine),
   };

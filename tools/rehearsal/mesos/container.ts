@@ -14,6 +14,7 @@ import { imageNameOf, networksOf, type TaskInfo } from "../../simulated-mesos/ta
 import { Machine } from "../machine";
 import { MachineCommand } from "../machine-command";
 import { TASK_RESOLV_CONF } from "../task-network/resolv-conf";
+import { type Provision, withVolumes } from "./volumes";
 
 /** Work directory of an agent, which contains the sandboxes of its tasks. */
 export const WORK_DIRECTORY = "/var/lib/mesos/agent";
@@ -38,13 +39,15 @@ export interface TaskPlace {
  *
  * Its output goes to the files `stdout` and `stderr` of its sandbox, as on a real agent.
  *
+ * @param provision makes the images that are its volumes
  * @throws Error with the reason when the container cannot be launched
  */
-export function launchTask(
+export async function launchTask(
   machine: Machine,
   task: TaskInfo,
   { framework, address }: TaskPlace,
-): MachineCommand {
+  provision: Provision,
+): Promise<MachineCommand> {
   const name = imageNameOf(task);
   const image = name === undefined ? undefined : standInFor(name);
   const unknown = networksOf(task).find((network) => !NETWORKS.includes(network));
@@ -54,8 +57,11 @@ export function launchTask(
   const env = address === undefined ? program.env : { STAND_IN_ADDRESS: address, ...program.env };
   fs.mkdirSync(path.join(machine.root, sandbox), { recursive: true });
   const command = image
-    ? startInContainer(machine, image, { ...program, env }, { sandbox, hostname: task.container?.hostname })
-    : machine.start(program.argv, { env, cwd: program.workdir });
+    ? await startInContainer(machine, image, { ...program, env }, { sandbox, task, provision })
+    : (await withVolumes(machine, task, { root: "/", sandbox }, provision))(program.argv, {
+        env,
+        cwd: program.workdir,
+      });
   for (const stream of ["stdout", "stderr"] as const) {
     // the folder is removed with the machine, and a line written after that is no error
     const file = fs
@@ -72,22 +78,35 @@ export function sandboxOf(framework: string, { task_id: id }: Pick<TaskInfo, "ta
   return path.posix.join(WORK_DIRECTORY, "frameworks", framework, "executors", id.value, "runs/latest");
 }
 
-function startInContainer(
+/** Makes the files of a simulated image in a folder of a machine. */
+export function provisionStandIn(machine: Machine, image: Image, folder: string, hostname: string): void {
+  createMachineRoot(machine.root + folder, { name: hostname, users: [] });
+  unpackImage(image, machine.root + folder);
+}
+
+async function startInContainer(
   machine: Machine,
   image: Image,
   program: ContainerProgram,
-  { sandbox, hostname }: { readonly sandbox: string; readonly hostname?: string },
-): MachineCommand {
+  {
+    sandbox,
+    task,
+    provision,
+  }: { readonly sandbox: string; readonly task: TaskInfo; readonly provision: Provision },
+): Promise<MachineCommand> {
   const id = randomUUID();
   const root = path.posix.join(WORK_DIRECTORY, "provisioner/containers", id);
   const onHost = path.join(machine.root, root);
-  createMachineRoot(onHost, { name: hostname ?? id, users: [] });
-  unpackImage(image, onHost);
+  const remove = () => fs.rmSync(onHost, { recursive: true, force: true });
+  provisionStandIn(machine, image, root, task.container?.hostname ?? id);
   fs.writeFileSync(path.join(onHost, "etc/resolv.conf"), TASK_RESOLV_CONF);
   const { argv, env } = enterContainer({ root, sandbox }, program);
+  const start = await withVolumes(machine, task, { root, sandbox }, provision).catch((error: unknown) => {
+    remove();
+    throw error;
+  });
   // the machine's mounts are private already, and unshare could not change its root, which is not a mount
-  const command = machine.start(["unshare", "--mount", "--propagation", "unchanged", "--", ...argv], { env });
-  const remove = () => fs.rmSync(onHost, { recursive: true, force: true });
+  const command = start(["unshare", "--mount", "--propagation", "unchanged", "--", ...argv], { env });
   void command.untilGone().then(remove);
   return command;
 }

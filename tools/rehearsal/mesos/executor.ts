@@ -69,6 +69,11 @@ export class Executor {
     this.finished = this.start();
   }
 
+  /** Its task. */
+  public get task(): TaskInfo {
+    return this.options.task;
+  }
+
   /** Ends the task as a kill from its framework does. */
   public kill(): void {
     if (this.run !== undefined) return void this.run.kill();
@@ -100,6 +105,7 @@ export class Executor {
     const command = started instanceof OwnTask ? started.command : started;
     // given up while its image was pulled
     if (signal.aborted) return command.end(0);
+    command.followPauses();
     this.run = this.runOf(started);
     const followed = this.run.follow();
     if (fault === "out-of-memory") await this.runOutOfMemory(this.run);
@@ -125,7 +131,8 @@ export class Executor {
           address: own,
         });
       }
-      return launchTask(machine, fault === "crash" ? { ...task, ...CRASH } : task, { framework, address });
+      const planned = fault === "crash" ? { ...task, ...CRASH } : task;
+      return await launchTask(machine, planned, { framework, address }, images.provisionOn(machine));
     } catch (error) {
       this.options.update(launchFailure((error as Error).message));
       return undefined;

@@ -5,7 +5,7 @@ import { childrenOf, firstProcessBelow } from "../../simulated-aws/account/proce
 import { findImage } from "../../simulated-mesos/image";
 import { repositoryFolder } from "../../simulated-mesos/registry/image-archive";
 import { parseImageName } from "../../simulated-mesos/registry/image-name";
-import { containerProgram } from "../../simulated-mesos/task/container";
+import { containerProgram, standInFor } from "../../simulated-mesos/task/container";
 import { probeHealth } from "../../simulated-mesos/task/health-probe";
 import { launchArguments, outcomeOf } from "../../simulated-mesos/task/launch-info";
 import type { TaskProcess } from "../../simulated-mesos/task/task-run";
@@ -14,6 +14,8 @@ import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
 import { IMAGE_RESOLV_CONF } from "../task-network/resolv-conf";
 import { AgentImages } from "./agent-images";
+import { provisionStandIn } from "./container";
+import { type Provision, withVolumes } from "./volumes";
 
 /** Where a task of an image runs. */
 export interface ImagePlace {
@@ -67,7 +69,24 @@ export class OwnImages {
   /** Whether a task runs in its own image. Notes the image if it is neither given nor simulated. */
   public runs(task: TaskInfo): boolean {
     const name = imageNameOf(task);
-    if (name === undefined) return false;
+    return name !== undefined && this.has(name);
+  }
+
+  /** Makes the files of images on a machine, given or simulated. */
+  public provisionOn(machine: Machine): Provision {
+    return async (name, folder) => {
+      if (this.has(name)) await (await this.agent(machine)).provision(name, folder);
+      else provisionStandIn(machine, standInFor(name), folder, machine.name);
+    };
+  }
+
+  private agent(machine: Machine): Promise<AgentImages> {
+    const agent = this.agents.get(machine) ?? AgentImages.open(machine, this.registries ?? "");
+    this.agents.set(machine, agent);
+    return agent;
+  }
+
+  private has(name: string): boolean {
     const repository = this.repositoryOf(name);
     if (repository !== undefined && fs.existsSync(path.join(repository, "manifests"))) {
       this.used.add(repository);
@@ -87,9 +106,7 @@ export class OwnImages {
    * @throws Error with the reason why the container cannot be launched
    */
   public async start(machine: Machine, task: TaskInfo, place: ImagePlace): Promise<OwnTask> {
-    const agent = this.agents.get(machine) ?? AgentImages.open(machine, this.registries ?? "");
-    this.agents.set(machine, agent);
-    const images = await agent;
+    const images = await this.agent(machine);
     const id = randomUUID();
     const files = `/run/containers/${id}`;
     const root = `/var/lib/mesos/agent/provisioner/containers/${id}`;
@@ -107,7 +124,8 @@ export class OwnImages {
       fs.writeFileSync(`${machine.root}${files}/${name}`, text);
     const start = images.start([address, place.sandbox], launchArguments(program, root, images.capabilities));
     const env = { TASK_IMAGE: "whole", TASK_SANDBOX: place.sandbox, TASK_FILES: files };
-    const command = machine.start(start, { env });
+    const places = { root, sandbox: place.sandbox };
+    const command = (await withVolumes(machine, task, places, this.provisionOn(machine)))(start, { env });
     void command.untilGone().then(() => fs.rmSync(machine.root + root, { recursive: true, force: true }));
     return new OwnTask(command);
   }

@@ -93,7 +93,10 @@ export class ApiServer {
     const machine = this.cluster.agentAt(address);
     if (agent === undefined || machine === undefined) return NOT_FOUND;
     const running = tasksOn(this.cluster.state, agent.id).filter(isLive);
-    const frameworks = agentFrameworksJson(this.cluster.state, agent.id);
+    const frameworks = [
+      ...agentFrameworksJson(this.cluster.state, agent.id),
+      ...this.cluster.endingOn(machine),
+    ];
     const view = { ...agent, frameworks, running: running.map(({ resources }) => resources) };
     return answerAsAgent(request, view, (inside) =>
       hostPath(machine.root, path.posix.join(WORK_DIRECTORY, inside)),

@@ -6,12 +6,12 @@ import type { RunnableImage } from "../../../../simulated-mesos/image";
 import { resourcesOf } from "../../../../simulated-mesos/resources";
 import { containerProgram } from "../../../../simulated-mesos/task/container";
 import { networksOf, type TaskInfo, type VolumeInfo } from "../../../../simulated-mesos/task-info";
-import type { ExecutorSettings, Mount } from "../executor/settings";
+import { type Mount, prepareVolumes } from "../../../../simulated-mesos/task/volumes";
+import type { ExecutorSettings } from "../executor/settings";
 import { AgentFlags, isolatorsOf, launcherDirOf } from "./agent-flags";
 import { Cgroup } from "./cgroup";
 import type { ImageStore } from "./image-store";
 import { ContainerNetwork, HOST_NETWORK, Networks } from "./network/container-network";
-import { prepareVolumes } from "./volumes";
 
 /** A container to start. */
 export interface ContainerPlan {

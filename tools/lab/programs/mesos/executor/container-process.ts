@@ -7,7 +7,8 @@ import { probeHealth } from "../../../../simulated-mesos/task/health-probe";
 import { launchArguments, outcomeOf } from "../../../../simulated-mesos/task/launch-info";
 import type { TaskProcess } from "../../../../simulated-mesos/task/task-run";
 import type { HealthCheck } from "../../../../simulated-mesos/task-info";
-import type { ExecutorSettings, Mount } from "./settings";
+import { mountFirst } from "../../../../simulated-mesos/task/volumes";
+import type { ExecutorSettings } from "./settings";
 
 /** The processes of a task, in namespaces of their own. */
 export class ContainerProcess implements TaskProcess {
@@ -103,12 +104,6 @@ export class ContainerProcess implements TaskProcess {
     const { first } = this;
     return first === undefined || !this.hasOwnPids ? first : childOf(first);
   }
-}
-
-/** Beginning of a command line that mounts a volume, and then runs the rest. */
-function mountFirst({ source, target, isReadOnly }: Mount): string[] {
-  const script = 'mount --rbind --options "$1" "$2" "$3" && exec "${@:4}"';
-  return ["bash", "-c", script, "volume", isReadOnly ? "ro" : "rw", source, target];
 }
 
 /** The first child of a process; itself if it has none. */

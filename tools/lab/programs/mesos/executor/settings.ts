@@ -1,12 +1,6 @@
 import type { ContainerProgram } from "../../../../simulated-mesos/task/container";
 import type { TaskInfo } from "../../../../simulated-mesos/task-info";
-
-/** A file or folder of the machine that a container gets, and its place as the machine sees it. */
-export interface Mount {
-  readonly source: string;
-  readonly target: string;
-  readonly isReadOnly: boolean;
-}
+import type { Mount } from "../../../../simulated-mesos/task/volumes";
 
 /** Settings of an executor. They are kept in a file, because the executor can outlive the agent that starts it. */
 export interface ExecutorSettings {

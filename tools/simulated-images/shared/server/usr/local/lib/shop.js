@@ -5,6 +5,7 @@
  * A route takes the request and returns [status, body]; it throws if a service it asks is unreachable, which answers 500.
  */
 const { createHash } = require("node:crypto");
+const fs = require("node:fs");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { FRONT_END } = require("./front-end");
 
@@ -174,14 +175,22 @@ const SHIPPING = {
   },
 };
 
-/** A database, or the message queue: keeps what it is given, by key, until it stops. */
+/** A database, or the message queue: keeps what it is given, by key. If its image names a folder, a journal there has all changes. */
 function store() {
-  const kept = new Map();
+  const { STAND_IN_DATA: folder } = process.env;
+  const journal = folder && `${folder}/journal`;
+  const lines = journal && fs.existsSync(journal) ? fs.readFileSync(journal, "utf8").split("\n") : [];
+  const kept = new Map(lines.slice(0, -1).map((line) => JSON.parse(line)));
+  const set = (...change) => {
+    if (journal) fs.appendFileSync(journal, `${JSON.stringify(change)}\n`);
+    kept.set(...change);
+    return [200, ""];
+  };
   return {
     "GET /": async () => [200, "well\n"],
-    "GET /:id": async ({ id }) => (kept.has(id) ? [200, kept.get(id)] : notFound),
-    "PUT /:id": async ({ id, body }) => [kept.set(id, body) && 200, ""],
-    "DELETE /:id": async ({ id }) => [kept.delete(id) ? 200 : 404, ""],
+    "GET /:id": async ({ id }) => (kept.get(id) === undefined ? notFound : [200, kept.get(id)]),
+    "PUT /:id": async ({ id, body }) => set(id, body),
+    "DELETE /:id": async ({ id }) => (kept.get(id) === undefined ? [404, ""] : set(id)),
   };
 }
 

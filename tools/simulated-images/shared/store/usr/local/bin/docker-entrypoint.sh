@@ -9,6 +9,7 @@ main() {
     echo "docker-entrypoint.sh: exec: ${1-}: not found" >&2
     exit 127
   fi
+  if [[ -n ${STAND_IN_DATA-} ]]; then mkdir -p "$STAND_IN_DATA"; fi
   echo "$*: ready for connections"
   serve "$STAND_IN_PORT" store
 }

@@ -1,7 +1,13 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { VolumeInfo } from "../../../../simulated-mesos/task-info";
-import type { Mount } from "../executor/settings";
+import type { VolumeInfo } from "../task-info";
+
+/** A folder or file of the machine that a container gets. */
+export interface Mount {
+  readonly source: string;
+  readonly target: string;
+  readonly isReadOnly: boolean;
+}
 
 /** Where the volumes of a container go, and where those that are images come from. */
 export interface VolumePlaces {
@@ -10,6 +16,12 @@ export interface VolumePlaces {
   readonly sandbox: string;
   /** Unpacks the image of the volume with this index, and returns its folder. */
   unpack(image: NonNullable<VolumeInfo["image"]>, index: number): Promise<string>;
+  /**
+   * Converts a path on the machine to one for this process.
+   *
+   * @default - this process runs on the machine
+   */
+  readonly locate?: (file: string) => string;
 }
 
 /**
@@ -21,14 +33,22 @@ export interface VolumePlaces {
  */
 export async function prepareVolumes(volumes: readonly VolumeInfo[], places: VolumePlaces): Promise<Mount[]> {
   const mounts: Mount[] = [];
+  const { locate = (file: string) => file } = places;
   for (const [index, { container_path: inside, host_path: given = "", image, mode }] of volumes.entries()) {
     const source = image === undefined ? given : await places.unpack(image, index);
-    if (!fs.existsSync(source)) throw new Error(`Path '${source}' in HOST_PATH volume does not exist`);
+    if (!fs.existsSync(locate(source)))
+      throw new Error(`Path '${source}' in HOST_PATH volume does not exist`);
     const target = path.join(path.isAbsolute(inside) ? places.root : places.sandbox, inside);
-    if (!fs.existsSync(target)) makeLike(source, target);
+    if (!fs.existsSync(locate(target))) makeLike(locate(source), locate(target));
     mounts.push({ source, target, isReadOnly: mode === "RO" });
   }
   return mounts;
+}
+
+/** Beginning of a command line that mounts a volume, and then runs the rest. It needs a mount namespace of its own. */
+export function mountFirst({ source, target, isReadOnly }: Mount): string[] {
+  const script = 'mount --rbind --options "$1" "$2" "$3" && exec "${@:4}"';
+  return ["bash", "-c", script, "volume", isReadOnly ? "ro" : "rw", source, target];
 }
 
 function makeLike(source: string, target: string): void {

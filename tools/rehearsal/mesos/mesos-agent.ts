@@ -1,0 +1,23 @@
+import * as fs from "node:fs";
+import { parseResources } from "../../simulated-mesos/resources";
+import type { Machine } from "../machine";
+import type { StandIn } from "../stand-in/stand-ins";
+import type { Membership } from "./clusters";
+
+/** The simulated agent runs without its unit. A restart of the unit only gives it the resources that drop-ins have added. */
+const UNIT = `[Service]
+Type=oneshot
+EnvironmentFile=/etc/cdktf-mesos/node.env
+ExecStart=/usr/local/bin/mesos-agent \${MESOS_RESOURCES}
+`;
+
+/** Gives an agent its unit, and the file with its address. Returns the program of that unit. */
+export function mesosAgent({ root, address }: Machine, membership: Membership): StandIn {
+  fs.writeFileSync(`${root}/etc/systemd/system/mesos-agent.service`, UNIT);
+  fs.mkdirSync(`${root}/etc/cdktf-mesos`, { recursive: true });
+  fs.writeFileSync(`${root}/etc/cdktf-mesos/facts.env`, `NODE_ADDRESS="${address}"\n`);
+  return async ({ args: [resources = ""] }) => {
+    membership.start(parseResources(resources));
+    return 0;
+  };
+}
