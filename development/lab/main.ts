@@ -15,6 +15,7 @@ import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
 import { resultsTable } from "./results-table";
+import { KEPT_DATA } from "./volumes/kept-data";
 
 const REPOSITORY = join(__dirname, "../..");
 const PAGE = join(REPOSITORY, "docs/contributing/lab.md");
@@ -26,6 +27,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   changes: CHANGED_MACHINES,
   hosts: OWN_HOSTS,
   images: APPLICATIONS,
+  volumes: KEPT_DATA,
 };
 
 /** Drills that had other names, which still work. */
@@ -44,6 +46,7 @@ Parts, each in a lab of its own:
   changes   adds, removes, replaces and reboots machines, while customers use a service with two copies
   hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
+  volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

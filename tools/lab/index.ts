@@ -1,5 +1,6 @@
 import * as path from "node:path";
 import { lockDirectory, unlockDirectory } from "../simulated-aws/account/directory-lock";
+import { withDisks } from "../simulated-aws/account/disks";
 import { keptKeyPair } from "../simulated-aws/account/key-pair";
 import { LoopbackCloud } from "../simulated-aws/account/loopback-cloud";
 import { LoopbackNetwork } from "../simulated-aws/account/loopback-network";
@@ -15,10 +16,11 @@ import {
 import { groupOf as controlGroupOf } from "./group-name";
 import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
+import { LoopDisks } from "./loop-disks";
 import { LabMachine } from "./machine";
 import { privatePlace } from "./private-place";
 import { RESOLVER } from "./seed";
-import { MACHINES, NAMES, sweepLab } from "./sweep-lab";
+import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
 
 export type { Circumstances } from "./circumstances";
@@ -95,7 +97,10 @@ async function openAccount(
   });
   return {
     ...key,
-    hooks: hooksOf(cloud, services, circumstances),
+    hooks: withDisks(
+      hooksOf(cloud, services, circumstances),
+      new LoopDisks(lab, path.join(directory, DISKS)),
+    ),
     sshPort: network.sshPort,
     sshPorts: new Set([22, network.sshPort]),
     sshServerAt: (address) => cloud.sshServerAt(address),

@@ -1,5 +1,3 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { printFailure, runNarrated } from "../project/narrated-run";
 import type { SimulatedProject } from "../project/simulated-project";
@@ -8,7 +6,7 @@ import { timedLine } from "../terminal/timed-line";
 import { bootVerdict, isWell, NamedVerdict, verdictLines } from "./boot-verdict";
 import { howToReach } from "./how-to-reach";
 import type { Lab } from "./index";
-import { keepLogs } from "./machine-logs";
+import { keepAllLogs } from "./machine-logs";
 
 /** Options of a run of the lab. */
 export interface LabRunOptions {
@@ -67,7 +65,7 @@ export class LabRun {
     verdictLines(verdicts).forEach(print);
     const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isWell(verdict));
     const well = booted && (await this.whileUp());
-    if (!well) await this.keepAllLogs();
+    if (!well) await keepAllLogs(this.project.account, this.options.source, print);
     if (keep && !this.interrupt.happened) await this.stayUp();
     return (await this.cdktf("destroy")) && well;
   }
@@ -108,17 +106,6 @@ export class LabRun {
       await sleep(LOOK_AGAIN_MS);
     }
     return { name, address, verdict: undefined };
-  }
-
-  private async keepAllLogs(): Promise<void> {
-    const { source, print } = this.options;
-    const logs = path.join(source, ".lab/logs");
-    fs.rmSync(logs, { recursive: true, force: true });
-    for (const { id, name } of this.project.account.machines()) {
-      const machine = this.project.account.machine(id);
-      if (machine !== undefined) await keepLogs(machine, path.join(logs, name));
-    }
-    if (fs.existsSync(logs)) print(`the logs of all machines are in ${logs}`);
   }
 
   private async stayUp(): Promise<void> {

@@ -2,9 +2,11 @@ import { Footprint, leftBehind } from "../simulated-aws/account/leftovers";
 import { controlGroups } from "./control-groups";
 import * as fs from "node:fs";
 import { groupOf } from "./group-name";
+import { loopDevicesIn } from "./loop-disks";
 
 /** Leftovers of a lab, as the kernel reports them. Its network and mounts end with its last process. */
 export function labLeftovers(footprint: Footprint): string[] {
   const groups = controlGroups(groupOf(footprint.directory)).filter((group) => fs.existsSync(group));
-  return [...leftBehind(footprint), ...groups.map((group) => `control group ${group}`)];
+  const devices = loopDevicesIn(footprint.directory).map((device) => `loop device ${device}`);
+  return [...leftBehind(footprint), ...groups.map((group) => `control group ${group}`), ...devices];
 }

@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { Lab } from "./index";
 import type { LabMachine } from "./machine";
 
 /** Commands for a running machine, by the file in which their output is kept. */
@@ -21,4 +22,15 @@ export async function keepLogs(machine: LabMachine, folder: string): Promise<voi
     const { stdout, stderr } = await machine.run(question);
     fs.writeFileSync(path.join(folder, file), stdout + stderr);
   }
+}
+
+/** Copies the logs of all machines to `.lab/logs` in a project's folder, and prints where they are. */
+export async function keepAllLogs(lab: Lab, source: string, print: (line: string) => void): Promise<void> {
+  const logs = path.join(source, ".lab/logs");
+  fs.rmSync(logs, { recursive: true, force: true });
+  for (const { id, name } of lab.machines()) {
+    const machine = lab.machine(id);
+    if (machine !== undefined) await keepLogs(machine, path.join(logs, name));
+  }
+  if (fs.existsSync(logs)) print(`the logs of all machines are in ${logs}`);
 }

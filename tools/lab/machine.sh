@@ -9,6 +9,9 @@ set -euo pipefail
 # Exit code of systemd-nspawn when the machine wants to reboot.
 readonly REBOOT=133
 
+# Its /dev/disk, into which attach-disk.sh puts devices.
+readonly DISKS=/run/disks/$MACHINE_NAME
+
 VAR=()
 LENT=()
 
@@ -92,6 +95,18 @@ connect_network() {
   bridge link set dev "$link" mcast_flood off
 }
 
+# Gives the attached disks other names, as a boot may do with NVMe devices.
+rename_disks() {
+  local link node
+  mkdir -p "$DISKS/by-id"
+  for link in "$DISKS"/by-id/*; do
+    [[ -e $link ]] || continue
+    node=nvme${SRANDOM}n1
+    mv "$(readlink --canonicalize "$link")" "$DISKS/$node"
+    ln --symbolic --force "../$node" "$link"
+  done
+}
+
 # Boots the machine. Docker's storage has its own mount because it cannot be on an overlay, and Docker's containers need keyrings.
 # Of the kernel's settings, a machine can change only those of its network.
 boot() {
@@ -106,7 +121,7 @@ boot() {
     --network-namespace-path="/run/netns/$MACHINE_NAME" \
     --capability=CAP_NET_ADMIN --system-call-filter="@keyring bpf" \
     --bind-ro="$MACHINE_DIRECTORY/seed:/var/lib/cloud/seed/nocloud" \
-    --bind="$MACHINE_DIRECTORY/disk/docker:/var/lib/docker" \
+    --bind="$MACHINE_DIRECTORY/disk/docker:/var/lib/docker" --bind="$DISKS:/dev/disk" \
     --resolv-conf=off --timezone=off --link-journal=no --console=read-only \
     --setenv=TERM=dumb --setenv=SYSTEMD_COLORS=0 --boot -- --show-status=1
 }
@@ -119,6 +134,7 @@ main() {
   lend_programs
   while ((status == REBOOT)); do
     connect_network
+    rename_disks
     status=0
     boot || status=$?
   done

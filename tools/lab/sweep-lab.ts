@@ -6,13 +6,15 @@ import { groupOf } from "./group-name";
 
 /** Folder of the machines' disks in a lab's folder. */
 export const MACHINES = "machines";
+/** Folder of the EBS disks and snapshots in a lab's folder. */
+export const DISKS = "disks";
 /** Folder of the name server's files in a lab's folder. */
 export const NAMES = "names";
 
 /** Removes the files and control groups of a lab that has ended. */
 export async function sweepLab(directory: string): Promise<void> {
   await Promise.all(controlGroups(groupOf(directory)).map(removeGroups));
-  for (const entry of [MACHINES, NAMES])
+  for (const entry of [MACHINES, DISKS, NAMES])
     fs.rmSync(path.join(directory, entry), { recursive: true, force: true });
 }
 

@@ -6,6 +6,7 @@ import { outcomeLine, timed } from "../../../development/lab/outcome";
 import { chosen } from "../../../development/lab/part";
 import { REFUSED_MACHINES } from "../../../development/lab/refusals/refused-machines";
 import { resultsTable } from "../../../development/lab/results-table";
+import { KEPT_DATA } from "../../../development/lab/volumes/kept-data";
 
 describe("drills", () => {
   it("have each a name of its own, in all parts", () => {
@@ -15,6 +16,7 @@ describe("drills", () => {
       ...REFUSED_MACHINES.drills,
       ...MISSED_FILES.drills,
       ...APPLICATIONS.drills,
+      ...KEPT_DATA.drills,
     ];
     const names = all.map(({ name }) => name);
 

@@ -176,13 +176,13 @@ export async function killProcess(machine: LabMachine, unit: string): Promise<vo
 }
 
 /** Kills the process of a service's task, and waits for another in its place. */
-export async function killTask(cluster: LabCluster): Promise<void> {
-  const taskOf = async () => (await cluster.tasks()).find(({ name }) => name === SERVICE);
+export async function killTask(cluster: LabCluster, service = SERVICE): Promise<void> {
+  const taskOf = async () => (await cluster.tasks()).find(({ name }) => name === service);
   const before = await taskOf();
-  if (before === undefined) throw new Error(`${SERVICE} does not run`);
+  if (before === undefined) throw new Error(`${service} does not run`);
   // the pipe ends with grep's complaints about processes that are gone
   await bash(before.machine, KILL_TASK, before.id);
-  await within(60, SERVICE, async () => {
+  await within(60, service, async () => {
     const now = await taskOf();
     if (now === undefined || now.framework === before.framework) throw new Error("it has not started again");
   });

@@ -54,10 +54,10 @@ export async function bootHosts(
   return hosts;
 }
 
-/** `context.hosts` of cdktf.json for these machines. */
+/** `context.hosts` of cdktf.json for these machines. The last agent holds the volumes, because the drills remove the first. */
 export function hostsContext(hosts: readonly PlainHost[]): object {
   const of = (role: string) => hosts.filter((host) => host.role === role).map(({ host }) => host);
-  return { user: USER, masters: of("master"), agents: of("agent") };
+  return { user: USER, masters: of("master"), agents: of("agent"), volumeHost: of("agent").at(-1) };
 }
 
 /** Id that all machines have, as clones of one have. Weave would give their routers the same name. */

@@ -8,8 +8,10 @@ import { type Drill, recovery } from "../drills/drill";
 import { killProcess } from "../drills/recoveries";
 import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
 
-/** Folder of the volumes of the app's cluster, and the writer's file in it. */
-const VOLUMES = "/var/lib/cdktf-mesos-volumes/sock-shop";
+/** Folder of the volumes of the app's cluster. */
+export const VOLUMES = "/var/lib/cdktf-mesos-volumes/sock-shop";
+
+/** The writer's file. */
 const LINES = `${VOLUMES}/lines/data/lines`;
 
 /** How long the writer may take to start again, in seconds. */
@@ -72,16 +74,17 @@ export async function writtenLines(agent: LabMachine, earlier: readonly string[]
  * @throws Error when it has printed none, or anything else is left of the volumes
  */
 export async function deleteKept(agent: LabMachine, destroyOutput: string): Promise<void> {
-  const command = /volume lines is kept on \S+ To delete it, run there: sudo (rm -r [\w/-]+)/.exec(
-    destroyOutput,
-  );
+  const command =
+    /local-exec.*volume lines is kept on \S+ To delete it, run there: sudo (rm -r [\w/-]+)/.exec(
+      destroyOutput,
+    );
   if (command === null) throw new Error("the destroy must name the volume that it keeps");
   const { code, stderr } = await bash(agent, `${command[1]} && rmdir "$1" "\${1%/*}"`, VOLUMES);
   if (code !== 0) throw new Error(`only the volume "lines" may be left: ${stderr}`);
 }
 
 /** Causes a fault on the writer's agent, and waits until another copy writes. */
-async function withNewWriter(
+export async function withNewWriter(
   cluster: LabCluster,
   fault: (agent: LabMachine) => Promise<void>,
 ): Promise<void> {

@@ -2,7 +2,9 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import type { App } from "cdktf";
 import { HostCluster } from "../../../lib/mesos/hosts/host-cluster";
+import type { MesosCluster } from "../../../lib/mesos/mesos-cluster";
 import { MesosTask } from "../../../lib/mesos/mesos-task";
+import type { IVolume } from "../../../lib/mesos/volumes/volume";
 
 /** `context.labWriter` in the cdktf.json of the lab's copy of the project. */
 export interface WriterContext {
@@ -16,6 +18,18 @@ export interface WriterContext {
 export function addWriter(app: App): void {
   const { host, version } = app.node.getContext("labWriter") as WriterContext;
   const cluster = app.node.findAll().find((one) => one instanceof HostCluster) as HostCluster;
+  addWriterTask(cluster, version, {
+    lines: cluster.addVolume("lines", { host }),
+    filled: cluster.addVolume("filled", { host, deleteOnRemoval: true }),
+  });
+}
+
+/** Adds the task of `write-lines.sh`. It writes to the volume `lines`, and reads a file of its image from `filled`. */
+export function addWriterTask(
+  cluster: HostCluster | MesosCluster,
+  version: string,
+  { lines, filled }: Readonly<Record<"lines" | "filled", IVolume>>,
+): void {
   new MesosTask(cluster, "Writer", {
     cluster,
     taskName: "writer",
@@ -24,12 +38,8 @@ export function addWriter(app: App): void {
     environment: { VERSION: version },
     ...{ cpus: 0.01, memoryMiB: 32, killGraceSec: 12 },
     volumes: [
-      { volume: cluster.addVolume("lines", { host }), path: "/var/lib/lines" },
-      {
-        volume: cluster.addVolume("filled", { host, deleteOnRemoval: true }),
-        path: "/etc/traefik",
-        readOnly: true,
-      },
+      { volume: lines, path: "/var/lib/lines" },
+      { volume: filled, path: "/etc/traefik", readOnly: true },
     ],
   });
 }

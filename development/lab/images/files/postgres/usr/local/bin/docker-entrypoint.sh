@@ -10,6 +10,6 @@ fi
 if [[ ! -s $PGDATA/PG_VERSION ]]; then
   chmod 700 "$PGDATA"
   initdb --username=postgres --pwfile=<(echo "$POSTGRES_PASSWORD") --auth=scram-sha-256
-  echo "host all all all scram-sha-256" >>"$PGDATA/pg_hba.conf"
+  echo "host all all all ${POSTGRES_HOST_AUTH_METHOD:-scram-sha-256}" >>"$PGDATA/pg_hba.conf"
 fi
 exec "$@" -c listen_addresses='*'

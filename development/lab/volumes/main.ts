@@ -1,0 +1,32 @@
+import "../../../lib/app/plain-packages";
+import { App } from "cdktf";
+import { HealthCheck, MesosCluster, MesosTask } from "../../../lib";
+import { MesosStack, readContext, StateLocation } from "../../../lib/app";
+import { addWriterTask } from "../hosts/volume-program";
+import { pullName } from "../images/image-layout";
+import { DATABASE, type Declared, POSTGRES } from "./declared";
+
+/** The stack `mesos` of the app, with two tasks on its first agent: PostgreSQL on a disk, and the writer on another disk and a folder. */
+function main(): void {
+  const app = new App();
+  const { settings, artifacts } = readContext(
+    process.env,
+    app.node.getAllContext() as Record<string, unknown>,
+  );
+  const { version, useKeptData } = app.node.getContext("labVolumes") as Declared;
+  const state = StateLocation.from(process.cwd(), undefined, process.env);
+  const stack = new MesosStack(app, "mesos", settings, state, artifacts);
+  const cluster = stack.node.findChild("Cluster") as MesosCluster;
+  const disk = (name: string) => cluster.addVolume(name, { sizeGiB: 1, useKeptData });
+  new MesosTask(stack, "Database", {
+    ...{ cluster, taskName: DATABASE, image: pullName(POSTGRES), hostPorts: [POSTGRES.port] },
+    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust", VERSION: version },
+    healthCheck: HealthCheck.tcp(POSTGRES.port, { graceSec: 300, timeoutSec: 30 }),
+    volumes: [{ volume: disk(DATABASE), path: "/var/lib/postgresql/data" }],
+  });
+  const filled = cluster.addVolume("filled", { deleteOnRemoval: true });
+  addWriterTask(cluster, version, { lines: disk("lines"), filled });
+  app.synth();
+}
+
+main();
