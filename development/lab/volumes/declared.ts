@@ -15,3 +15,6 @@ export const DISKS = [DATABASE, "lines"];
 
 /** The image of the database. */
 export const POSTGRES = APP_IMAGES.find((image) => taskNameOf(image) === "postgres") as AppImage;
+
+/** Its port on the agent, at which the client reaches it. */
+export const PORT = 31432;

@@ -2,7 +2,7 @@ import type { Drill } from "../drills/drill";
 import { killTask, RECOVERIES } from "../drills/recoveries";
 import { VOLUME_DRILLS, VOLUMES, withNewWriter } from "../hosts/volume-drills";
 import { mustSucceed } from "../lab-cluster";
-import { DATABASE, POSTGRES } from "./declared";
+import { DATABASE, PORT } from "./declared";
 import type { VolumeStack } from "./volume-stack";
 
 /** Something that the data of volumes must survive. */
@@ -68,7 +68,7 @@ function like(drill: string, name: string, title: string): VolumeEvent {
 
 function crash({ cluster }: VolumeStack): Promise<void> {
   return withNewWriter(cluster, async (agent) => {
-    await mustSucceed(agent, "bash", "-c", KILL_SERVER, "bash", String(POSTGRES.port));
+    await mustSucceed(agent, "bash", "-c", KILL_SERVER, "bash", String(PORT));
     await killTask(cluster, "writer");
   });
 }

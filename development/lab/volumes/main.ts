@@ -4,7 +4,7 @@ import { HealthCheck, MesosCluster, MesosTask } from "../../../lib";
 import { MesosStack, readContext, StateLocation } from "../../../lib/app";
 import { addWriterTask } from "../hosts/volume-program";
 import { pullName } from "../images/image-layout";
-import { DATABASE, type Declared, POSTGRES } from "./declared";
+import { DATABASE, type Declared, PORT, POSTGRES } from "./declared";
 
 /** The stack `mesos` of the app, with two tasks on its first agent: PostgreSQL on a disk, and the writer on another disk and a folder. */
 function main(): void {
@@ -19,9 +19,14 @@ function main(): void {
   const cluster = stack.node.findChild("Cluster") as MesosCluster;
   const disk = (name: string) => cluster.addVolume(name, { sizeGiB: 1, useKeptData });
   new MesosTask(stack, "Database", {
-    ...{ cluster, taskName: DATABASE, image: pullName(POSTGRES), hostPorts: [POSTGRES.port] },
-    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust", VERSION: version },
-    healthCheck: HealthCheck.tcp(POSTGRES.port, { graceSec: 300, timeoutSec: 30 }),
+    ...{ cluster, taskName: DATABASE, image: pullName(POSTGRES), hostPorts: [PORT] },
+    environment: {
+      ...POSTGRES.environment,
+      POSTGRES_HOST_AUTH_METHOD: "trust",
+      PGPORT: String(PORT),
+      VERSION: version,
+    },
+    healthCheck: HealthCheck.tcp(PORT, { graceSec: 300, timeoutSec: 30 }),
     volumes: [{ volume: disk(DATABASE), path: "/var/lib/postgresql/data" }],
   });
   const filled = cluster.addVolume("filled", { deleteOnRemoval: true });

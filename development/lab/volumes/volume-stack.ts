@@ -12,7 +12,7 @@ import { writtenLines } from "../hosts/volume-drills";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
-import { type Declared, DISKS, POSTGRES } from "./declared";
+import { type Declared, DISKS, PORT } from "./declared";
 import { RowClient } from "./row-client";
 
 const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
@@ -37,7 +37,7 @@ export interface VolumeStackOptions extends RunOptions {
 /** The stack of `main.ts` in a lab, and the data that its tasks must keep. */
 export class VolumeStack {
   public readonly cluster: LabCluster;
-  public readonly client = new RowClient(async () => this.agent.connect(POSTGRES.port));
+  public readonly client = new RowClient(async () => this.agent.connect(PORT));
   /** The newest backup. */
   public backup?: Backup;
   private declared: Declared = { version: "1" };
