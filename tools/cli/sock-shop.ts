@@ -2,6 +2,7 @@ import { InvalidArgumentError, Option, program } from "commander";
 import { openConsole } from "../sock-shop/console";
 import { startKeyAgent } from "../sock-shop/connection/key-agent";
 import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster";
+import type { DeployedProject } from "../sock-shop/deployed-project";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
 import { loadTestCommand } from "../sock-shop/load-test";
@@ -11,12 +12,16 @@ import { openMonitoring } from "../sock-shop/monitoring";
 import { open } from "../sock-shop/open";
 import { readPastTime } from "../sock-shop/past-time";
 import { renew, type RenewOptions } from "../sock-shop/renew/renew";
+import { replace } from "../sock-shop/renew/replace";
 import { readTimeWindow, type TimeWindow } from "../sock-shop/renew/time-window";
 import { restart } from "../sock-shop/restart";
 import { defaultStack } from "../sock-shop/stack-name";
 import { start } from "../sock-shop/start";
 import { status, type StatusOptions } from "../sock-shop/status";
 import { stop } from "../sock-shop/stop";
+import { backup } from "../sock-shop/volumes/backup";
+import { moveData } from "../sock-shop/volumes/move-data";
+import { restore, type RestoreOptions } from "../sock-shop/volumes/restore";
 
 const PLACE = `
 Run it in the project's folder: it finds the cluster in the stack's outputs.`;
@@ -47,7 +52,9 @@ program
 
 program
   .command("status")
-  .description("Show the state, health, agent, address, restarts and image of each copy of each service.")
+  .description(
+    "Show the state, health, agent, address, restarts and image of each copy of each service, and the volumes.",
+  )
   .option("--json", "print JSON, for programs")
   .option("--watch", "repeat it every 2 seconds until Ctrl-C")
   .action(async (options: StatusOptions) => status(await cluster(), options));
@@ -93,12 +100,45 @@ program
       "that need it for updates: one by one, each once all services are healthy. Run cdktf synth before.",
   )
   .option("--dry-run", "only list them")
-  .option("--accept", "replace the only master too: services stop, and databases lose their data")
+  .option(
+    "--accept",
+    "replace the only master too: services stop, and databases without volumes lose their data",
+  )
   .option("--between <times>", "only in this part of the day, in local time, like 02:00-05:00", timeWindow)
-  .action((options: RenewOptions) => {
-    const folder = process.cwd();
-    return renew({ folder, stack: stackOf(folder), cluster }, options);
-  });
+  .action((options: RenewOptions) => renew(deployedProject(), options));
+
+program
+  .command("replace")
+  .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")
+  .argument("<node...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
+  .option("--accept", "also if folder volumes cannot be copied and start empty, or if it is the only master")
+  .action((nodes: string[], options: { accept?: boolean }) => replace(deployedProject(), nodes, options));
+
+program
+  .command("backup")
+  .description("Back up volumes: a disk as a snapshot in AWS, or any volume to a repository of restic.")
+  .argument("[volume...]", "default: all")
+  .option("--to <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
+  .action(async (names: string[], options: { to?: string }) => backup(await cluster(), names, options));
+
+program
+  .command("restore")
+  .description("Give a volume the data of a backup, and restart its service.")
+  .argument("<volume>")
+  .argument("[backup]", "id of a snapshot in AWS, or of a backup in restic (default: its newest in restic)")
+  .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
+  .option("--accept", "replace a disk with deleteOnRemoval, of which no snapshot is made")
+  .action((name: string, id: string | undefined, options: RestoreOptions) =>
+    restore(deployedProject(), name, id, options),
+  );
+
+program
+  .command("move-data")
+  .description(
+    "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
+      "Run cdktf synth before, and do not deploy. For the shop's databases, it declares the volumes itself.",
+  )
+  .action(() => moveData(deployedProject()));
 
 program
   .command("ssh")
@@ -126,6 +166,11 @@ async function cluster(): Promise<DeployedCluster> {
   const project = process.cwd();
   const found = findCluster(project, stackOf(project));
   return { ...found, keyAgent: await startKeyAgent(found.privateKeyFile) };
+}
+
+function deployedProject(): DeployedProject {
+  const folder = process.cwd();
+  return { folder, stack: stackOf(folder), cluster };
 }
 
 function stackOf(project: string): string {

@@ -18,6 +18,8 @@ export interface CopyStatus {
   readonly last_state?: string | null;
   /** Why it runs nowhere, if the master knows. */
   readonly why?: string;
+  /** Its volumes, with their paths in the container. Absent if it has none. */
+  readonly volumes?: readonly { readonly name: string; readonly path: string }[];
   /** Its tasks in Mesos: exactly one when all is in order. */
   readonly mesos: readonly {
     readonly framework: string;

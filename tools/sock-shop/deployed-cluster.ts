@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
 import type { Bastion } from "./connection/bastion";
 import { readOutputs } from "./stack-outputs";
+import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
 export interface DeployedCluster {
@@ -20,6 +21,8 @@ export interface DeployedCluster {
   readonly outdated: readonly string[];
   /** Host through which ssh connects; without one, it connects directly. */
   readonly bastion?: Bastion;
+  /** Absent if it has none. */
+  readonly volumes?: readonly DeployedVolume[];
 }
 
 /**
@@ -28,7 +31,9 @@ export interface DeployedCluster {
  * @throws Error with the fix, if the stack is not deployed or lacks an output
  */
 export function findCluster(project: string, stack: string): DeployedCluster {
-  const { cluster, agent_addresses: agents, exports, shop_urls: urls } = readOutputs(project, stack);
+  const outputs = readOutputs(project, stack);
+  const { cluster, agent_addresses: agents, exports, shop_urls: urls } = outputs;
+  const volumes = volumesIn(outputs, agents.value);
   const { ssh_user: user, masters, agents: withIds = [], outdated = [], bastion } = cluster.value;
   const [privateKeyFile = "", sshPort = ""] = shellVariables(exports.value, ["KEY", "SSH_PORT"]);
   return {
@@ -41,6 +46,7 @@ export function findCluster(project: string, stack: string): DeployedCluster {
     instanceIds: new Map([...masters, ...withIds].map(({ host, instance_id: id }) => [host, id ?? host])),
     outdated,
     bastion,
+    ...(volumes.length > 0 && { volumes }),
   };
 }
 

@@ -15,8 +15,9 @@ export class StackFolder {
 
   /** @throws Error if the stack was not synthesized, or if Terraform could not save its state during the last deploy */
   constructor(
-    project: string,
+    private readonly project: string,
     public readonly stack: string,
+    private readonly environment: Readonly<Record<string, string>> = {},
   ) {
     this.folder = stackFolder(project, stack);
     if (!hasStack(this.folder))
@@ -28,6 +29,11 @@ export class StackFolder {
           "run npx cdktf synth, which prints the commands that save it",
       );
     }
+  }
+
+  /** The same folder, in which Terraform gets these environment variables too. */
+  public withEnvironment(environment: Readonly<Record<string, string>>): StackFolder {
+    return new StackFolder(this.project, this.stack, environment);
   }
 
   /** Whether it has services, which new masters must get too. */
@@ -71,7 +77,12 @@ export class StackFolder {
     hear: (line: string) => void,
     warn: (line: string) => void,
   ): Promise<number> {
-    const child = spawn(terraformProgram(), args, { cwd: this.folder, stdio: ["ignore", "pipe", "pipe"] });
+    const env = { ...process.env, ...this.environment };
+    const child = spawn(terraformProgram(), args, {
+      cwd: this.folder,
+      env,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     createInterface(child.stdout).on("line", hear);
     createInterface(child.stderr).on("line", warn);
     // Terraform gets an interrupt too, and ends in order

@@ -8,8 +8,13 @@ const TABLE_WIDTH = 80;
  * Table for people: the copies of all services, and remarks on them. The last line, which scripts read, is how many are healthy.
  *
  * @param others more remarks
+ * @param volumes lines of the table of volumes
  */
-export function statusLines(copies: readonly CopyStatus[], others: readonly string[] = []): string[] {
+export function statusLines(
+  copies: readonly CopyStatus[],
+  others: readonly string[] = [],
+  volumes: readonly string[] = [],
+): string[] {
   const head = ["copy", "state", "health", "agent", "address", "restarts"];
   const sorted = [...copies].sort((one, other) =>
     one.task.localeCompare(other.task, "en", { numeric: true }),
@@ -28,8 +33,8 @@ export function statusLines(copies: readonly CopyStatus[], others: readonly stri
     rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
   );
   const remarks = [...absenceLines(sorted), ...silenceLines(copies), ...others];
-  const end = ["", `${well} of ${copies.length} are well`];
-  return remarks.length === 0 ? [...table, ...end] : [...table, "", ...remarks, ...end];
+  const parts = [table, volumes, remarks].filter((lines) => lines.length > 0);
+  return [...parts.flatMap((lines) => [...lines, ""]), `${well} of ${copies.length} are well`];
 }
 
 /** Why copies run nowhere: a line for each reason. */

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { statusLines } from "./status-table";
+import { askVolumes, type SeenVolume, volumeRemarks, volumeTable } from "./volumes/volume-states";
 
 /** Options of the `status` command. */
 export interface StatusOptions {
@@ -14,21 +15,34 @@ const WATCH_MS = 2_000;
 
 /** Prints the status of all copies. The exit code is 0 if all are healthy, otherwise 1. */
 export async function status(cluster: DeployedCluster, { json, watch }: StatusOptions): Promise<void> {
-  const tell = (copies: readonly CopyStatus[]) => {
-    const lines = json === true ? [JSON.stringify(copies)] : statusLines(copies, outdatedLines(cluster));
+  const tell = async (copies: readonly CopyStatus[]) => {
+    const volumes = await askVolumes(cluster);
+    const remarks = [...volumeRemarks(volumes), ...outdatedLines(cluster)];
+    const lines =
+      json === true
+        ? [JSON.stringify(copies.map((copy) => withStates(copy, volumes)))]
+        : statusLines(copies, remarks, volumeTable(volumes));
     process.stdout.write(`${lines.join("\n")}\n`);
     process.exitCode = copies.length > 0 && copies.every(isWell) ? 0 : 1;
   };
-  tell(askCopies(cluster));
+  await tell(askCopies(cluster));
   while (watch === true) {
     await sleep(WATCH_MS);
     try {
-      tell(askCopies(cluster));
+      await tell(askCopies(cluster));
     } catch (error) {
       // a master that boots or is replaced will answer again
       process.stderr.write(`sock-shop: ${(error as Error).message}\n`);
     }
   }
+}
+
+function withStates(copy: CopyStatus, seen: readonly SeenVolume[]): CopyStatus {
+  const volumes = copy.volumes?.map((one) => ({
+    ...one,
+    ...seen.find(({ name }) => name === one.name)?.seen,
+  }));
+  return { ...copy, volumes };
 }
 
 function outdatedLines({ outdated }: DeployedCluster): string[] {

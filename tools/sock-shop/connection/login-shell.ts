@@ -15,6 +15,8 @@ const BEGIN = "cdktf-mesos: begin\n";
 
 /** Exit code where ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
 const RAN_NOTHING = 254;
+const NO_SHELL =
+  "the login succeeded, but the command did not run; give this user an ordinary login shell: chsh";
 
 /** Command line with which any login shell runs a command of sh. */
 export function loginShellLine(command: string): string {
@@ -32,12 +34,39 @@ export function ownOutput({ status, stdout, stderr }: Run): Run {
   const [own, errors] = [afterBegin(stdout), afterBegin(stderr)];
   if (own !== undefined) return { status, stdout: own, stderr: errors ?? stderr };
   if (status !== 0) return { status, stdout, stderr: stderr || stdout };
-  const words =
-    "the login succeeded, but the command did not run; give this user an ordinary login shell: chsh";
-  return { status: RAN_NOTHING, stdout: "", stderr: `${stderr}${words}` };
+  return { status: RAN_NOTHING, stdout: "", stderr: `${stderr}${NO_SHELL}` };
 }
 
 function afterBegin(text: string): string | undefined {
   const at = text.indexOf(BEGIN);
   return at < 0 ? undefined : text.slice(at + BEGIN.length);
+}
+
+/** Removes the output of the login shell from the errors of a `readableLine`. */
+export function ownErrors(stderr: string): string {
+  return afterBegin(stderr) ?? stderr;
+}
+
+/**
+ * The same for output that may be binary.
+ *
+ * @param ended rejects if ssh has failed
+ * @throws Error if the command did not run
+ */
+export async function* ownBytes(output: AsyncIterable<Buffer>, ended: Promise<void>): AsyncGenerator<Buffer> {
+  let greeting: Buffer | undefined = Buffer.alloc(0);
+  for await (const chunk of output) {
+    if (greeting === undefined) {
+      yield chunk;
+      continue;
+    }
+    greeting = Buffer.concat([greeting, chunk]);
+    const at = greeting.indexOf(BEGIN);
+    if (at < 0) continue;
+    yield greeting.subarray(at + BEGIN.length);
+    greeting = undefined;
+  }
+  if (greeting === undefined) return;
+  await ended;
+  throw new Error(NO_SHELL);
 }

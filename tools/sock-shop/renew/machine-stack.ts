@@ -3,8 +3,16 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { masterLosses } from "../../inspect/plan-guard";
 import type { Plan } from "../../inspect/plan-guard/plan";
+import type { DeployedCluster } from "../deployed-cluster";
 import type { StackFolder } from "../stack-folder";
-import { changedMachines, type OutdatedMachine, outdatedMachines, targetsBesideSubnets } from "./outdated";
+import { allowingLoss, type DeployedVolume, foldersOnAws } from "../volumes/deployed-volumes";
+import {
+  changedMachines,
+  type NamedMachine,
+  type OutdatedMachine,
+  outdatedMachines,
+  targetsBesideSubnets,
+} from "./outdated";
 import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
 
 /** A stack with machines, and those that differ from what it declares. */
@@ -14,11 +22,12 @@ export class MachineStack {
    *
    * @throws Error if Terraform fails
    */
-  public static async plan(folder: StackFolder): Promise<MachineStack> {
+  public static async plan(folder: StackFolder, cluster: DeployedCluster): Promise<MachineStack> {
     await folder.read("init", "-input=false");
     const addresses = (await folder.read("state", "list")).split("\n");
     const instances = addresses.filter((address) => /^(?:module\..+\.)?aws_instance\./.test(address));
-    return withPlan(folder, replacing(instances), async (plan) => {
+    const allowed = folder.withEnvironment(allowingLoss(foldersOnAws(cluster)));
+    return withPlan(allowed, replacing(instances), async (plan) => {
       const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
       const [machines, groups] = [outdatedMachines(plan), outdatedGroups(plan)];
@@ -46,23 +55,39 @@ export class MachineStack {
   /**
    * Replaces machines.
    *
+   * @param folders the folder volumes that go with them
    * @throws Error if the stack would change other machines at the same time
    */
-  public async replace(machines: readonly OutdatedMachine[]): Promise<void> {
+  public async replace(machines: readonly NamedMachine[], folders: readonly DeployedVolume[]): Promise<void> {
     const addresses = machines.map(({ address }) => address);
     const limits = this.targets.map((address) => `-target=${address}`);
-    await withPlan(this.folder, [...replacing(addresses), ...limits], async (plan, file) => {
-      const others = changedMachines(plan).filter(({ address }) => !addresses.includes(address));
-      if (others.length > 0) {
-        const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
-        throw new Error(
-          `renew replaces one machine at a time, but the stack would also ${changes}; run cdktf deploy first, or take that ` +
-            "change back until the machines are renewed",
-        );
-      }
-      await this.folder.run("apply", "-input=false", file);
-    });
+    const folder = this.folder.withEnvironment(allowingLoss(folders));
+    await applyKeepingMachines(folder, [...replacing(addresses), ...limits], addresses);
   }
+}
+
+/**
+ * Applies a plan with these options.
+ *
+ * @param except addresses of the machines that it may change
+ * @throws Error if it would change others
+ */
+export async function applyKeepingMachines(
+  folder: StackFolder,
+  options: readonly string[],
+  except: readonly string[] = [],
+): Promise<void> {
+  await withPlan(folder, options, async (plan, file) => {
+    const others = changedMachines(plan).filter(({ address }) => !except.includes(address));
+    if (others.length > 0) {
+      const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
+      throw new Error(
+        `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
+          "If machines are lost, name them all: npx sock-shop replace NODE…",
+      );
+    }
+    await folder.run("apply", "-input=false", file);
+  });
 }
 
 function replacing(addresses: readonly string[]): string[] {

@@ -6,12 +6,16 @@ import {
   type Values,
 } from "../../inspect/plan-guard/plan";
 
-/** A machine that differs from what its stack declares. */
-export interface OutdatedMachine {
+/** A machine of a stack. */
+export interface NamedMachine {
   /** Its address in Terraform. */
   readonly address: string;
   /** Its tag `Name`. */
   readonly name: string;
+}
+
+/** A machine that differs from what its stack declares. */
+export interface OutdatedMachine extends NamedMachine {
   /** Differences from the declaration, such as `type t3.large, now m7i.large`. */
   readonly differences: readonly string[];
   /** Whether it has another type than declared. Until the first machine of a kind has the new type, Terraform refuses every plan. */
@@ -78,9 +82,7 @@ function outdated({ address, change: { before, after } }: ResourceChange): Outda
 }
 
 /** A machine that a plan changes, and how, as in "resize NAME". */
-export interface ChangedMachine {
-  readonly address: string;
-  readonly name: string;
+export interface ChangedMachine extends NamedMachine {
   readonly verb: string;
 }
 

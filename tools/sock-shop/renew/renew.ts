@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { stackNames } from "../../stacks/stack-files";
 import { askCopies, copyName, isWell } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
+import type { DeployedProject } from "../deployed-project";
 import { StackFolder } from "../stack-folder";
+import { finishCarrying } from "../volumes/carry";
 import { MachineStack } from "./machine-stack";
-import { isMaster, nextMachines, type OutdatedMachine } from "./outdated";
+import { nextMachines, type OutdatedMachine } from "./outdated";
 import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
+import { replaceMachines } from "./replace";
 import { refreshAdvice } from "./scaling-groups";
 import { isWithin, type TimeWindow } from "./time-window";
 
@@ -19,15 +21,6 @@ export interface RenewOptions {
   readonly between?: TimeWindow;
 }
 
-/** A project with a deployed cluster. */
-export interface RenewedProject {
-  readonly folder: string;
-  /** Stack with the machines. */
-  readonly stack: string;
-  /** Finds the cluster, whose addresses change with its machines. */
-  readonly cluster: () => Promise<DeployedCluster>;
-}
-
 /** How long the services may take to be well again after each machine, in seconds. */
 const WELL_SEC = 900;
 const AGAIN_MS = 3_000;
@@ -39,9 +32,10 @@ const AGAIN_MS = 3_000;
  *
  * @throws Error if Terraform fails, a machine or a service is not well in time, or the time window has closed
  */
-export async function renew(project: RenewedProject, options: RenewOptions): Promise<void> {
+export async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
   const deployed = await project.cluster();
-  const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack));
+  if (options.dryRun !== true) await finishCarrying(deployed);
+  const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
   const todo = toReplace(stack, options.accept === true);
   const waiting = await waitingMachines(deployed);
   for (const { name } of waiting) say(`${name}: needs a reboot for updates`);
@@ -63,8 +57,8 @@ function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): Ou
   for (const machine of outdated) {
     say(
       isKept(machine)
-        ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases lose ` +
-            "their data. To replace it, add --accept"
+        ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases ` +
+            "without volumes lose their data. To replace it, add --accept"
         : `${machine.name}: ${machine.differences.join("; ")}`,
     );
   }
@@ -72,31 +66,23 @@ function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): Ou
 }
 
 async function replaceAll(
-  project: RenewedProject,
+  project: DeployedProject,
   stack: MachineStack,
   outdated: readonly OutdatedMachine[],
   { between }: RenewOptions,
 ): Promise<void> {
-  const services = otherStacks(project).filter((other) => other.hasServices);
   for (let left = outdated; left.length > 0;) {
     requireTime(between, left);
     const next = nextMachines(left);
     left = left.filter((machine) => !next.includes(machine));
     say(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
-    await stack.replace(next);
-    // a new master has no services yet
-    if (next.some(isMaster)) {
-      for (const other of services) {
-        await other.read("init", "-input=false");
-        await other.run("apply", "-input=false", "-auto-approve");
-      }
-    }
+    await replaceMachines(project, stack, next);
     await untilWell(project);
   }
 }
 
 async function rebootAll(
-  project: RenewedProject,
+  project: DeployedProject,
   waiting: readonly WaitingMachine[],
   { between }: RenewOptions,
 ): Promise<void> {
@@ -115,13 +101,7 @@ function requireTime(window: TimeWindow | undefined, left: readonly { readonly n
   throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
 }
 
-function otherStacks({ folder, stack }: RenewedProject): StackFolder[] {
-  return stackNames(folder)
-    .filter((name) => name !== stack)
-    .map((name) => new StackFolder(folder, name));
-}
-
-async function untilWell({ cluster }: RenewedProject): Promise<void> {
+async function untilWell({ cluster }: DeployedProject): Promise<void> {
   const deployed = await cluster();
   const deadline = Date.now() + WELL_SEC * 1000;
   for (;;) {

@@ -1,0 +1,83 @@
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import type { Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+import type { DeployedCluster } from "../deployed-cluster";
+import { ownBytes, ownErrors, readableLine } from "./login-shell";
+import { sshArgs } from "./ssh-args";
+
+/** A running program whose input or output may be too large for memory. */
+export interface Stream {
+  readonly input: Writable;
+  readonly output: AsyncIterable<Buffer>;
+  /** Rejects with the program's error output, if it fails. */
+  readonly ended: Promise<void>;
+  /** Ends the program without closing its input. */
+  kill(): void;
+}
+
+/** Time in which an interrupted program can clean up, in milliseconds. */
+const CLEAN_UP_MS = 5_000;
+
+/** @param name begins the message if the program fails */
+export function streamOf(name: string, child: ChildProcessWithoutNullStreams): Stream {
+  // a write reports its own error
+  child.stdin.on("error", () => undefined);
+  const ended = Promise.all([once(child, "close"), text(child.stderr)]).then(([[code, signal], errors]) => {
+    if (code !== 0) throw new Error(`${name}: ${ownErrors(errors).trim() || `ended with ${code ?? signal}`}`);
+  });
+  // it may fail before anybody waits for it
+  ended.catch(() => undefined);
+  const kill = () => {
+    child.kill("SIGINT");
+    child.stdout.destroy();
+    setTimeout(() => child.kill("SIGKILL"), CLEAN_UP_MS).unref();
+  };
+  // Node drops the output of a program that ends before anybody listens.
+  child.stdout.on("readable", () => undefined);
+  return { input: child.stdin, output: child.stdout, ended, kill };
+}
+
+/** Starts a command on a host. */
+export function streamOn(cluster: DeployedCluster, host: string, command: string): Stream {
+  const stream = streamOf(host, spawn("ssh", ["-T", ...sshArgs(cluster, host), readableLine(command)]));
+  return { ...stream, output: ownBytes(stream.output, stream.ended) };
+}
+
+/** The output of a program that has succeeded. */
+export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
+  const kill = () => stream.kill();
+  // If this process ended instead, the program that gets the output would take a part for the whole.
+  const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
+  for (const signal of signals) process.on(signal, kill);
+  try {
+    stream.input.end();
+    yield* stream.output;
+    await stream.ended;
+  } finally {
+    for (const signal of signals) process.off(signal, kill);
+    kill();
+  }
+}
+
+/**
+ * Gives data to a program, and returns what that prints. If the data breaks off, the program is killed and never sees an end of its input.
+ *
+ * @throws Error of the side that has failed
+ */
+export async function feed(data: AsyncIterable<Buffer>, to: Stream): Promise<string> {
+  const printed = text(to.output);
+  printed.catch(() => undefined);
+  try {
+    for await (const chunk of data) {
+      if (await new Promise((resolve) => to.input.write(chunk, resolve))) break;
+    }
+  } catch (error) {
+    to.kill();
+    await to.ended.catch(() => undefined);
+    throw error;
+  }
+  to.input.end();
+  await to.ended;
+  return printed;
+}

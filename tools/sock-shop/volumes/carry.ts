@@ -1,0 +1,124 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { pipeline } from "node:stream/promises";
+import { outputOf } from "../connection/stream";
+import type { DeployedCluster } from "../deployed-cluster";
+import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
+import { progress, startVolumeData, switchData, unpack, volumeData } from "./volume-data";
+import { askVolumes, type SeenVolume } from "./volume-states";
+import { startUsers, stopUsers, usersOf } from "./volume-users";
+
+/** The replacement of machines that may hold folder volumes. */
+export interface Replacement {
+  /** Finds the cluster, whose addresses change with its machines. */
+  readonly cluster: () => Promise<DeployedCluster>;
+  /** Their tags `Name`. */
+  readonly machines: readonly string[];
+  /** Whether a folder that cannot be copied may start empty. */
+  readonly acceptLoss: boolean;
+  /** Replaces the machines, and with them these folders. */
+  readonly replace: (folders: readonly DeployedVolume[]) => Promise<void>;
+}
+
+/**
+ * Replaces machines, and carries the data of their folder volumes to the new ones, through files on this computer.
+ *
+ * @throws Error if data would be lost, or a step fails; a file stays until its data is in place
+ */
+export async function carryFolders({ cluster, machines, acceptLoss, replace }: Replacement): Promise<void> {
+  const old = await cluster();
+  const folders = await askVolumes(
+    old,
+    foldersOnAws(old).filter(({ machine = "" }) => machines.includes(machine)),
+  );
+  if (folders.length === 0) return replace([]);
+  const lost = folders.filter((one) => !isListed(one) && !fs.existsSync(savedFile(one)));
+  if (!acceptLoss) refuseLoss(lost);
+  const services = usersOf(old, folders);
+  try {
+    await save(
+      old,
+      folders.filter(({ seen }) => seen.state === "ok"),
+    );
+    await replace(folders);
+  } catch (error) {
+    await cluster()
+      .then(finishCarrying)
+      .catch((other: Error) => progress(other.message));
+    for (const one of folders.filter((folder) => fs.existsSync(savedFile(folder))))
+      progress(
+        `the data of ${one.name} is in ${savedFile(one)}; to go on, run: npx sock-shop replace ${one.agent}`,
+      );
+    throw error;
+  }
+  const renewed = await cluster();
+  const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
+  for (const volume of carried) {
+    if (fs.existsSync(savedFile(volume))) await putBack(renewed, volume);
+    else if (lost.some(({ name }) => name === volume.name))
+      await volumeData(renewed, volume.host, "start-empty", volume.folder);
+  }
+  await startUsers(renewed, services);
+  carried.forEach(forget);
+}
+
+/** Finishes what an interrupted run has left, as far as the agents answer: puts saved data in place, and starts the services. */
+export async function finishCarrying(cluster: DeployedCluster): Promise<void> {
+  const begun = foldersOnAws(cluster).filter((one) => [savedFile(one), partFile(one)].some(fs.existsSync));
+  const left = (await askVolumes(cluster, begun)).filter(isListed);
+  if (left.length === 0) return;
+  for (const volume of left) {
+    if (volume.seen.state === "no-data" && fs.existsSync(savedFile(volume))) await putBack(cluster, volume);
+  }
+  await startUsers(cluster, usersOf(cluster, left));
+  left.forEach(forget);
+}
+
+function isListed({ seen }: SeenVolume): boolean {
+  return ["ok", "no-data"].includes(seen.state);
+}
+
+function refuseLoss(lost: readonly DeployedVolume[]): void {
+  if (lost.length === 0) return;
+  const agents = [...new Set(lost.map(({ agent }) => agent))].join(" ");
+  throw new Error(
+    `the data of ${lost.map(({ name }) => name).join(", ")} cannot be copied, because ${agents} does not answer or does not have it. ` +
+      `To go on with empty volumes, run: npx sock-shop replace ${agents} --accept`,
+  );
+}
+
+async function save(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<void> {
+  for (const volume of volumes) {
+    fs.mkdirSync(path.dirname(partFile(volume)), { recursive: true, mode: 0o700 });
+    // The next run sees by this file that the service was stopped here.
+    fs.writeFileSync(partFile(volume), "", { mode: 0o600 });
+  }
+  await stopUsers(cluster, usersOf(cluster, volumes), volumes);
+  for (const volume of volumes) {
+    progress(`saving ${volume.name} in ${savedFile(volume)}`);
+    const archive = outputOf(startVolumeData(cluster, volume.host, "pack", volume.folder));
+    await pipeline(archive, fs.createWriteStream(partFile(volume)));
+    const file = await fs.promises.open(partFile(volume), "r+");
+    await file.sync().finally(() => file.close());
+    fs.renameSync(partFile(volume), savedFile(volume));
+  }
+}
+
+async function putBack(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
+  progress(`copying ${volume.name} to the new ${volume.agent}`);
+  await unpack(cluster, volume, fs.createReadStream(savedFile(volume)));
+  await switchData(cluster, volume);
+}
+
+function forget(volume: DeployedVolume): void {
+  for (const file of [savedFile(volume), partFile(volume)]) fs.rmSync(file, { force: true });
+}
+
+function savedFile({ cluster, name, id }: DeployedVolume): string {
+  return path.join(os.homedir(), ".cdktf-mesos/volumes", `${cluster}-${name}-${id}.tar`);
+}
+
+function partFile(volume: DeployedVolume): string {
+  return `${savedFile(volume)}.part`;
+}

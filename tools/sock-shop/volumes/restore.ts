@@ -1,0 +1,92 @@
+import type { DeployedCluster } from "../deployed-cluster";
+import type { DeployedProject } from "../deployed-project";
+import { applyKeepingMachines } from "../renew/machine-stack";
+import { StackFolder } from "../stack-folder";
+import { isWellInTime } from "../start";
+import { allowingLoss, type DeployedVolume, volumeNamed } from "./deployed-volumes";
+import { repositoryFor, Restic } from "./restic";
+import { progress, switchData, unpack } from "./volume-data";
+import { startUsers, stopUsers, usersOf } from "./volume-users";
+
+/** Options of the `restore` command. */
+export interface RestoreOptions {
+  /** Repository of restic. */
+  readonly from?: string;
+  /** Replace a disk of which AWS makes no snapshot. */
+  readonly accept?: boolean;
+}
+
+/**
+ * Gives a volume the data of a backup. The exit code is 1 if its service is not healthy in time then.
+ *
+ * @param backup id of a snapshot in AWS or of a backup in restic; by default the newest in restic
+ */
+export async function restore(
+  project: DeployedProject,
+  name: string,
+  backup: string | undefined,
+  { from, accept }: RestoreOptions,
+): Promise<void> {
+  const cluster = await project.cluster();
+  const volume = volumeNamed(cluster, name);
+  const services = usersOf(cluster, [volume]);
+  const change = backup?.startsWith("snap-")
+    ? await prepareDisk(project, volume, backup, accept === true)
+    : await prepareFiles(cluster, volume, backup, from);
+  try {
+    await stopUsers(cluster, services, [volume]);
+    await change();
+  } finally {
+    await startUsers(cluster, services);
+  }
+  if (services.every((service) => isWellInTime(cluster, service)))
+    process.stdout.write(`${name} is restored\n`);
+}
+
+/** The step for which the task must be stopped. */
+type Change = () => Promise<void>;
+
+async function prepareFiles(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  id?: string,
+  from?: string,
+): Promise<Change> {
+  const repository = repositoryFor(volume, from);
+  if (repository === undefined) {
+    const other =
+      volume.disk === undefined ? "in RESTIC_REPOSITORY" : "a snapshot, like snap-0123456789abcdef0";
+    throw new Error(`name a repository of restic with --from, or ${other}`);
+  }
+  const restic = new Restic(repository);
+  const backup = await restic.find(volume, id);
+  progress(
+    `unpacking the backup ${backup.short_id} of ${backup.hostname}${backup.paths.join()}, made at ${backup.time.slice(0, 19)}`,
+  );
+  await unpack(cluster, volume, restic.load(backup));
+  return () => switchData(cluster, volume);
+}
+
+async function prepareDisk(
+  project: DeployedProject,
+  volume: DeployedVolume,
+  snapshot: string,
+  accept: boolean,
+): Promise<Change> {
+  const { name, disk } = volume;
+  if (disk === undefined) throw new Error(`${name} is a folder, and only a disk can be made from a snapshot`);
+  if (!disk.kept && !accept) {
+    throw new Error(
+      `${name} has 'deleteOnRemoval', so its present data would be deleted without a snapshot. ` +
+        `To keep it, first run: npx sock-shop backup ${name}. Then add --accept`,
+    );
+  }
+  const folder = new StackFolder(project.folder, project.stack).withEnvironment(
+    allowingLoss([volume], snapshot),
+  );
+  const options = [`-replace=${disk.address}`];
+  await folder.read("init", "-input=false");
+  // a wrong snapshot must not stop the task
+  await folder.read("plan", "-input=false", ...options);
+  return () => applyKeepingMachines(folder, options);
+}
