@@ -117,8 +117,11 @@ describe("the public API", () => {
       "TaskSecret",
       "TaskVolume",
       "UpdateStrategy",
+      "Volume",
       "HostVolumeProps",
       "IVolume",
+      "VolumeOptions",
+      "VolumeProps",
       "MonitoredTask",
       "Monitoring",
       "MonitoringProps",
@@ -161,6 +164,7 @@ describe("the public API", () => {
       "SockShop",
       "TaskSecret",
       "UpdateStrategy",
+      "Volume",
       "WeaveNetwork",
     ]);
   });

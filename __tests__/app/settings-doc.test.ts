@@ -46,7 +46,8 @@ describe("docs/settings.md", () => {
       const [shownType, shownDefault = ""] = ROWS.get(name) ?? [];
       expect([name, shownType]).toEqual([name, type]);
       if (value === undefined) expect([name, shownDefault]).toEqual([name, "required"]);
-      else if (String(value) !== "") expect([name, shownDefault]).toEqual([name, `\`${value}\``]);
+      else if (!["", "[]", "{}"].includes(typeof value === "object" ? JSON.stringify(value) : String(value)))
+        expect([name, shownDefault]).toEqual([name, `\`${value}\``]);
       else expect([name, shownDefault]).not.toEqual([name, "required"]);
     }
   });

@@ -13,6 +13,7 @@ const DEFAULTS = {
   agentCpus: 0,
   agentMemoryMiB: 0,
   defaultsVersion: 0,
+  shopVolumes: false,
   copies: 1,
   monitoring: false,
   clusterMetrics: false,
@@ -42,6 +43,7 @@ const OTHERS = {
   agentCpus: 4,
   agentMemoryMiB: 12000,
   defaultsVersion: 2,
+  shopVolumes: true,
   copies: 2,
   monitoring: true,
   clusterMetrics: true,
@@ -87,7 +89,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(25);
+    expect(Object.keys(env)).toHaveLength(26);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
@@ -104,6 +106,7 @@ describe("readSettings", () => {
         CDKTF_MESOS_AGENT_CPUS: "4",
         CDKTF_MESOS_AGENT_MEMORY_MIB: "12000",
         CDKTF_MESOS_DEFAULTS_VERSION: "2",
+        CDKTF_MESOS_SHOP_VOLUMES: "true",
         CDKTF_MESOS_COPIES: "2",
         CDKTF_MESOS_MONITORING: "true",
         CDKTF_MESOS_CLUSTER_METRICS: "true",

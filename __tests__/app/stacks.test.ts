@@ -52,6 +52,7 @@ const VARIABLES = {
   agent_cpus: 0,
   agent_memory_mib: 0,
   defaults_version: 0,
+  shop_volumes: false,
   copies: 1,
   monitoring: false,
   cluster_metrics: false,
@@ -71,12 +72,12 @@ const VARIABLES = {
 
 describe("variables", () => {
   it("of mesos have these names and defaults", () => {
-    expect(defaults(mesosJson)).toEqual(VARIABLES);
+    expect(defaults(mesosJson)).toEqual({ ...VARIABLES, mesos_volume_sources: {} });
   });
 
   it("of sock-shop are the same, but it does not ask for networks, as it opens none", () => {
     expect(defaults(sockShopJson)).toEqual({ ...VARIABLES, admin_cidrs: [] });
-    expect(Object.keys(sockShopJson.variable)).toEqual(Object.keys(mesosJson.variable));
+    expect(Object.keys(sockShopJson.variable)).toEqual(Object.keys(VARIABLES).sort());
   });
 
   it("are never null, and each says what it is", () => {
@@ -153,7 +154,15 @@ describe("the app", () => {
     });
 
     expect(outputs).toEqual([
-      ["agent_addresses", "cluster", "exports", "master_addresses", "shop_urls", "ssh"],
+      [
+        "agent_addresses",
+        "cluster",
+        "exports",
+        "master_addresses",
+        "mesos_volumes_sock-shop",
+        "shop_urls",
+        "ssh",
+      ],
       ["services"],
     ]);
   });
@@ -236,6 +245,20 @@ describe("the stack mesos", () => {
       },
       master_addresses: { description: "Addresses of the masters", value: [master] },
       agent_addresses: { description: "Addresses of the agents", value: agents },
+      "mesos_volumes_sock-shop": {
+        description: "Volumes of the cluster, for the command sock-shop",
+        value: Object.fromEntries(
+          ["carts-db", "orders-db", "user-db"].map((name) => [
+            name,
+            {
+              id: expect.stringContaining(`Cluster_Volumes_${name}_Record_`),
+              agent: "agent-1",
+              machine: "sock-shop-agent-1",
+              host: "${aws_instance.Cluster_Agents_Agent1_701C7305.public_ip}",
+            },
+          ]),
+        ),
+      },
       shop_urls: {
         description: "URLs of the shop, once it is deployed",
         value: agents.map((agent) => `http://${agent}`),
@@ -558,7 +581,7 @@ describe.each<[string, TerraformStack]>([
     const names = allResources(stack).flatMap(({ block }) => block.depends_on ?? []);
 
     expect(names.length).toBeGreaterThan(0);
-    expect(names.filter((name: string) => !/^\w+\.\w+$/.test(name))).toEqual([]);
+    expect(names.filter((name: string) => !/^\w+\.[\w-]+$/.test(name))).toEqual([]);
   });
 
   it("keeps AWS credentials out of everything but the provider", () => {

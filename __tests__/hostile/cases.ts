@@ -28,6 +28,8 @@ import {
   type SockShopProps,
   type SshAccess,
   TaskSecret,
+  Volume,
+  type VolumeProps,
   WeaveNetwork,
 } from "../../lib";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
@@ -50,6 +52,12 @@ export interface Case<Value> {
 }
 
 type Places<Value> = Record<string, Case<Value>>;
+
+const volume = (stack: TerraformStack, props: VolumeProps, name = "data") => {
+  const cluster = testCluster(stack, { agentCount: 2 });
+  if (props.agentGroup !== undefined) cluster.addAgentGroup("Large7", { agentType: "t3.large" });
+  cluster.addVolume(name, { sizeGiB: 1, ...props });
+};
 
 const task = (stack: TerraformStack, props: Partial<MesosTaskProps>) =>
   void new MesosTask(stack, "Task", {
@@ -347,6 +355,31 @@ export const TEXTS: Places<string> = {
   "HostVolumeProps.host": {
     like: ["192.168.1.12"],
     put: (stack, host) => void hosts(stack).addVolume("data", { host }),
+  },
+  "MesosCluster.addVolume.volumeName": { like: ["a-volume"], put: (stack, name) => volume(stack, {}, name) },
+  "VolumeProps.agentGroup": { like: ["Large7"], put: (stack, agentGroup) => volume(stack, { agentGroup }) },
+  "VolumeProps.deviceName": {
+    like: ["/dev/xvdcq"],
+    put: (stack, deviceName) => volume(stack, { deviceName }),
+  },
+  "Volume.fromId.volumeId": {
+    like: ["seven@agent-7"],
+    put: (stack, id) => {
+      const cluster = importedCluster(stack);
+      const volumes = [{ volume: Volume.fromId(cluster, id), path: "/data" }];
+      new MesosTask(stack, "Task", { cluster, taskName: "task", image: "nginx", volumes });
+    },
+  },
+  "SockShopProps.volumes": {
+    like: ["carts-db"],
+    put: (stack, name) => {
+      const cluster = importedCluster(stack);
+      new SockShop(stack, "Shop", {
+        cluster,
+        services: FEW,
+        volumes: { [name]: Volume.fromId(cluster, "a@b") },
+      });
+    },
   },
   "TaskVolume.path": {
     like: ["/var/lib/seven"],
@@ -711,6 +744,8 @@ export const NUMBERS: Places<number> = {
     like: [7],
     put: (stack, agentCount) => void importedCluster(stack, { agentCount }),
   },
+  "VolumeProps.agent": { like: [2], put: (stack, agent) => volume(stack, { agent }) },
+  "VolumeProps.sizeGiB": { like: [77], put: (stack, sizeGiB) => volume(stack, { sizeGiB }) },
   "AgentGroupProps.agentCount": {
     like: [2],
     put: (stack, agentCount) => group(stack, "Big", { agentCount }),

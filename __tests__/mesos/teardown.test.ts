@@ -128,6 +128,7 @@ describe("Teardown", () => {
       configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24.depends_on,
     ).toEqual([
       expect.stringContaining("null_resource.Cluster_Join_Ready_"),
+      expect.stringContaining("terraform_data.Cluster_Volumes_Removal_"),
       expect.stringContaining("terraform_data.Cluster_Launcher_Teardown_Agents_"),
     ]);
   });
@@ -151,7 +152,10 @@ describe("Teardown", () => {
           'drain-agent "${self.output.address}" || echo "its tasks end with the machine, and start elsewhere once Mesos notices that it is gone"',
         ),
       ],
-      depends_on: [expect.stringContaining("null_resource.Cluster_Join_Ready_")],
+      depends_on: [
+        expect.stringContaining("null_resource.Cluster_Join_Ready_"),
+        expect.stringContaining("terraform_data.Cluster_Volumes_Removal_"),
+      ],
     });
   });
 

@@ -69,6 +69,19 @@ describe("a further copy of a service that could start", () => {
     expect(await decisions("web-2", 1000)).toEqual(["start"]);
   });
 
+  it("waits, also as a first copy, for a task with volumes, unless that waits for their agent", async () => {
+    const task = `db-1-${GENERATION}`;
+    sandbox.write(
+      `launcher/tasks/${task}.json`,
+      JSON.stringify({ volumes: [{ host_path: "/volumes/db/data" }] }),
+    );
+    runs();
+
+    expect(await decisions("web-1", 1000, 1120)).toEqual([WAITS, "start"]);
+    sandbox.write(`run/${task}/decision`, "wait no active agent offers its volumes: volume-db@agent-1\n");
+    expect(await decisions("web-1", 1000)).toEqual(["start"]);
+  });
+
   it("starts if its service runs on every agent", async () => {
     want("web-2", PORT);
 

@@ -5,6 +5,7 @@ import {
   readFileSync,
   readlinkSync,
   rmdirSync,
+  rmSync,
   statSync,
   symlinkSync,
 } from "node:fs";
@@ -22,6 +23,13 @@ describe("volumes", () => {
     sandbox = new NodeSandbox("agent", "host");
     sandbox.settings();
     sandbox.write(SCRIPT, readFileSync(shipped("mesos/volumes/agent/bin/volumes"), "utf8"), 0o755);
+    for (const library of ["lib/volume-disks.sh", "lib/volume-status.sh"]) {
+      sandbox.write(
+        `opt/cdktf-mesos/${library}`,
+        readFileSync(shipped(`mesos/volumes/agent/${library}`), "utf8"),
+      );
+    }
+    sandbox.relocate("opt/cdktf-mesos/lib/volume-disks.sh", "/dev/disk");
     sandbox.relocate(SCRIPT, "/opt/cdktf-mesos");
     sandbox.relocate(SCRIPT, "/run/");
     sandbox.program("opt/cdktf-mesos/bin/node-status", "");
@@ -47,10 +55,66 @@ describe("volumes", () => {
     });
     expect((await sandbox.node("volumes", "create", folder, "kept")).code).toBe(0);
     expect(sandbox.read("volumes/home/db/data/.kept")).toBe("rows");
+
+    const [, aside] =
+      /is now in (\S+)/.exec((await sandbox.node("volumes", "create", folder, "fresh")).stderr) ?? [];
+    expect([existsSync(`${folder}/data`), existsSync(`${aside}/data/.kept`)]).toEqual([false, true]);
+  });
+
+  it("formats only a blank disk of a new volume, finds it by its id, and lets no task start without it", async () => {
+    const device = sandbox.write("dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol01", "");
+    const status = async () => (await sandbox.node("volumes", "status")).stdout;
+    for (const name of ["mkfs.ext4", "resize2fs"]) sandbox.command(name, "");
+    sandbox.command("blockdev", `echo ${2 * 2 ** 30}`);
+    sandbox.command("mount", ': >"$HOME/mounted"; rm "${*: -1}/filled"');
+    sandbox.command("mountpoint", "[[ -e $HOME/mounted ]]");
+    // a file system, an error, and nothing
+    for (const [found, data] of [
+      [0, "empty"],
+      [4, "empty"],
+      [2, "kept"],
+      [2, "empty"],
+    ] as const) {
+      sandbox.command("blkid", `exit ${found}`);
+      await sandbox.node("volumes", "create-disk", "vol-01:/dev/xvdaa", data);
+    }
+
+    const offer = await sandbox.node(
+      "volumes",
+      "offer",
+      "await",
+      `volume-db@a:${folder}:vol-01:/dev/xvdaa:2`,
+    );
+    expect([offer.code, sandbox.calls("resize2fs")]).toEqual([0, [[device]]]);
+    expect(await status()).toMatch(/^db ok \d+ \d+ none 0\n$/);
+    rmSync(sandbox.path("mounted"));
+    expect(await status()).toBe("db no-disk 0 0 none 0\n");
+    expect((await sandbox.node("volumes", "mount-disks")).code).toBe(0);
+
+    expect(sandbox.calls("mount").map((call) => call.slice(-2))).toEqual([
+      [device, folder],
+      [device, folder],
+    ]);
+    expect(sandbox.calls("mkfs.ext4")).toHaveLength(1);
+  });
+
+  it("has a folder on a new machine wait for its data, and reports that and failed backups as metrics", async () => {
+    await sandbox.node("volumes", "offer", "await", `volume-db@a:${folder}`);
+    const metrics = async () =>
+      (await sandbox.node("volumes", "metrics")).stdout.replace(/agent="[^"]*",/g, "");
+    expect(await metrics()).toBe('mesos_volume_present{volume="db"} 0\n');
+
+    mkdirSync(`${folder}/data`);
+    for (const result of ["ok", "failed"]) await sandbox.node("volumes", "note-backup", "db", result);
+
+    expect((await metrics()).replaceAll('{volume="db"}', "")).toMatch(
+      /^\w+_present 1\n\w+_used_bytes \d+\n\w+_free_bytes \d+\n\w+_backup_failed 1\n\w+_backup_timestamp_seconds \d{10}\n$/,
+    );
   });
 
   it("restarts the agent only for a new volume, goes on offering earlier ones, and makes no empty one for one that is missing", async () => {
-    const offer = (name: string) => sandbox.node("volumes", "offer", `volume-${name}@nas:${folder}`);
+    const offer = (name: string) =>
+      sandbox.node("volumes", "offer", "require", `volume-${name}@nas:${folder}`);
 
     expect(await offer("a")).toMatchObject({
       code: 1,
@@ -169,7 +233,8 @@ describe("scripts around volumes", () => {
 
     expect((await release("delete", { GONE_HOSTS: "nas" })).code).toBe(0);
     expect(sandbox.calls("ssh")).toEqual([]);
-    expect(await release("keep")).toMatchObject(kept);
+    expect((await release("keep")).code).toBe(0);
+    expect((await release("delete", { ON_AWS: "true" })).code).toBe(0);
     expect(await release("delete")).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("was not deleted"),

@@ -9,7 +9,6 @@ import {
   MesosTask,
   Network,
   TaskSecret,
-  UpdateStrategy,
 } from "cdktf-mesos";
 
 const app = new App();
@@ -23,7 +22,7 @@ const password = TaskSecret.fromTerraform(variable.stringValue);
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
-  defaultsVersion: DefaultsVersion.V2,
+  defaultsVersion: DefaultsVersion.V3,
   network: new Network(stack, "Network", { networkName: "notes" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
@@ -39,7 +38,7 @@ const database = new MesosTask(stack, "Database", {
   secrets: { POSTGRES_PASSWORD: password },
   secretsVersion: "1",
   healthCheck: HealthCheck.tcp(5432),
-  updateStrategy: UpdateStrategy.STOP_FIRST,
+  volumes: [{ volume: cluster.addVolume("notes-data", { sizeGiB: 20 }), path: "/var/lib/postgresql/data" }],
 });
 new MesosTask(stack, "Web", {
   cluster,

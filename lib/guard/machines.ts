@@ -34,12 +34,12 @@ const INSTANCES = [
   "aws_launch_configuration",
 ];
 
-interface Volume {
+interface BlockDevice {
   readonly property: string;
   readonly encrypted: unknown;
 }
 
-function volumesOf({ type, block }: Resource): Volume[] {
+function volumesOf({ type, block }: Resource): BlockDevice[] {
   switch (type) {
     case "aws_ebs_volume":
       return [{ property: "encrypted", encrypted: block.encrypted }];
@@ -57,13 +57,13 @@ function volumesOf({ type, block }: Resource): Volume[] {
 }
 
 /** Root volume of an instance, which exists even if the configuration does not mention it. */
-function rootVolume(block: Block): Volume[] {
+function rootVolume(block: Block): BlockDevice[] {
   const written = blocksOf(block.root_block_device);
   return block.launch_template === undefined || written.length > 0
     ? volumes("root_block_device", written.length > 0 ? written : [{}])
     : [];
 }
 
-function volumes(property: string, blocks: readonly Block[]): Volume[] {
+function volumes(property: string, blocks: readonly Block[]): BlockDevice[] {
   return blocks.map(({ encrypted }) => ({ property: `${property}.encrypted`, encrypted }));
 }

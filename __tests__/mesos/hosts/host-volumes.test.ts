@@ -66,7 +66,7 @@ describe("a volume on a host of your own", () => {
   it("is claimed before it can be deleted, offered before its task starts, and released after that has stopped", () => {
     const cluster = hostCluster();
     task(cluster, { volumes: [{ volume: cluster.addVolume("data", { host: NAS }), path: "/data" }] });
-    cluster.addVolume("cache", { host: OTHER, deleteOnRemoval: true, useKeptData: true });
+    cluster.addVolume("cache", { deleteOnRemoval: true, useKeptData: true });
 
     const all = resources(cluster);
 
@@ -78,6 +78,13 @@ describe("a volume on a host of your own", () => {
       },
     });
     expect(JSON.stringify(all.Mesos_Volumes_Removal)).toContain('"KEPT_VOLUMES":"data"');
+    expect(all.Mesos_Volumes_Kept?.for_each).toEqual({
+      data: `The data of the volume data is kept on ${NAS}. To delete it, run there: sudo rm -r ${FOLDER}/data\n`,
+      cache: "",
+    });
+    expect(all.Mesos_PrivateKey?.depends_on).toEqual(["terraform_data.Mesos_Volumes_Kept"]);
+    // a new value there would release the volumes of a live cluster, and delete those that may go
+    expect(all.Mesos_Volumes_Removal).not.toHaveProperty("triggers_replace");
     expect(all.Db?.triggers).toMatchObject({ volume_host: NAS });
     expect(JSON.stringify(all.Mesos_Volumes_data_Record)).toContain(`volumes create ${FOLDER}/data empty"`);
     expect(JSON.stringify(all.Mesos_Volumes_cache_Record)).toContain(`volumes create ${FOLDER}/cache kept"`);
@@ -122,13 +129,12 @@ describe("a volume on a host of your own", () => {
       "192.168.1.11",
       `'host' of the volume "new" must be one of 'agents', got "192.168.1.11"; keep an agent`,
     ],
-    ["new", undefined, "'host' must be a string, got nothing"],
     ["new", Token.asString({ resolve: () => NAS }), `'host' of the volume "new" must be known at synth`],
   ])("is refused as %s on %s", (name, host, words) => {
     const cluster = hostCluster();
     cluster.addVolume("data", { host: NAS });
 
-    expect(() => cluster.addVolume(name, { host: host as string })).toThrow(`home/Mesos: ${words}`);
+    expect(() => cluster.addVolume(name, { host })).toThrow(`home/Mesos: ${words}`);
   });
 
   it("is refused for a task that could lose or share its data", () => {

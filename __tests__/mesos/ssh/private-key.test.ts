@@ -18,7 +18,11 @@ describe("checkPrivateKey", () => {
     const stack = testStack();
     testCluster(stack, { agentCount: 1 });
 
-    expect(hasty(stack)).toEqual(["terraform_data.Cluster_PrivateKey_7A75363C"]);
+    expect(hasty(stack)).toEqual([
+      "terraform_data.Cluster_PrivateKey_7A75363C",
+      // it creates nothing, and ends a destroy
+      "terraform_data.Cluster_Volumes_Kept_E0E6308B",
+    ]);
   });
 
   it("comes before a connection to hosts that are there already", () => {
