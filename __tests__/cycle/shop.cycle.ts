@@ -9,6 +9,7 @@ import { leftBehind, namespaceHoldersOf } from "../../tools/simulated-aws/accoun
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import { openShop, type Shop } from "../../tools/rehearsal/shop";
 import { VISIT } from "../../tools/sock-shop/load-test/visit";
+import { Shopper } from "../tools/sock-shop/shopper";
 import { expectInDocs } from "./transcript";
 import { withoutCli } from "./without-cli";
 
@@ -19,6 +20,8 @@ const PAGE = join(SOURCE, "docs/sock-shop.md");
 let directory: string;
 let project: RehearsedProject;
 let shop: Shop;
+/** A customer with one order. */
+let regular: Shopper;
 
 beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-shop-"));
@@ -26,6 +29,9 @@ beforeAll(async () => {
   const { code, output } = await withoutCli(project, "deploy", ["mesos", "sock-shop"]);
   if (code !== 0) throw new Error(output);
   shop = await openShop(project.account);
+  regular = new Shopper(shop.url, "regular");
+  expect(await sockShop("health")).toMatchObject({ code: 0 });
+  await regular.visit();
 });
 
 afterAll(async () => {
@@ -191,7 +197,7 @@ describe("the shop of a rehearsal", () => {
     expect(runs()).toBe(false);
   });
 
-  it("restarts user after its database, and is well again once all run", async () => {
+  it("restarts user after its database, and is well again once all run, with its customers", async () => {
     const user = () =>
       project.account.placements().find(({ task }) => /^user-\d+-\d+$/.test(task))?.framework;
     const before = user();
@@ -200,6 +206,25 @@ describe("the shop of a rehearsal", () => {
 
     expect(await eventually(() => ![undefined, before].includes(user()), 60_000)).toBe(true);
     expect(await sockShop("health")).toMatchObject({ code: 0 });
+    await regular.expectOrders(1);
+  });
+
+  it("has the orders of a backup again after a restore", async () => {
+    const restic = { RESTIC_PASSWORD: "rehearsal", RESTIC_REPOSITORY: join(directory, "backups") };
+    const backup = await sockShopWith(restic, "backup", "orders-db");
+    const late = new Shopper(shop.url, "late");
+    await late.visit();
+
+    const restore = await sockShopWith(restic, "restore", "orders-db");
+
+    expect(backup).toMatchObject({ code: 0, stdout: expect.stringMatching(/^orders-db: backup \w{8}\n$/) });
+    expect(restore).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/ rm -r \S+\/data\.before-\d+\n/),
+    });
+    await regular.expectOrders(1);
+    await late.expectOrders(0);
+    expect((await sockShop("status")).stdout).toMatch(/^orders-db +agent-1 +\d+% of \S+ GiB +\d min ago$/m);
   });
 
   const changed = {
@@ -226,7 +251,7 @@ describe("the shop of a rehearsal", () => {
     expect(code).toBe(0);
   });
 
-  it("runs on new agents when renew has replaced them one after another", async () => {
+  it("runs on new agents when renew has replaced them one after another, with its customers and orders", async () => {
     const ids = (role: string) =>
       project.account.machines().flatMap(({ id, name }) => (name.includes(role) ? [id] : []));
     const [master, agents] = [ids("-master-"), ids("-agent-")];
@@ -240,5 +265,6 @@ describe("the shop of a rehearsal", () => {
     expect(ids("-master-")).toEqual(master);
     expect(ids("-agent-").filter((id) => agents.includes(id))).toEqual([]);
     expect((await sockShopWith(changed, "renew", "--dry-run")).stdout).toMatch(/\nnothing to do\n$/);
+    await regular.expectOrders(1);
   });
 });

@@ -1,14 +1,19 @@
+import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
+import { openShop } from "../../tools/rehearsal/shop";
 import { checkOutRelease, FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { updateApp } from "../support/release";
+import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
 import { runningTasks } from "./running-tasks";
 import { withoutCli } from "./without-cli";
 
+const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 const STACKS = ["mesos", "sock-shop"];
 const SHAPE = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
@@ -29,6 +34,7 @@ function addOwnTask(project: string): void {
 describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (commit) => {
   let directory: string;
   let project: RehearsedProject;
+  const connected = commit === SECOND_RELEASE;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-takeover-"));
@@ -36,7 +42,7 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
     mkdirSync(release);
     checkOutRelease(release, commit);
     addOwnTask(release);
-    project = await startRehearsedProject({ source: release, directory });
+    project = await startRehearsedProject({ source: release, directory, connected });
     await mustSucceed("deploy", SHAPE);
   });
 
@@ -120,6 +126,28 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
     expect(added).toMatch(/^[0-9a-f]{64}$/);
     expect(added).toBe(old);
   });
+
+  if (connected) {
+    it("keeps customers and orders when move-data gives its databases volumes", async () => {
+      const env = { ...process.env, ...project.variables(), ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" };
+      const sockShop = async (...args: string[]) =>
+        (await promisify(execFile)(process.execPath, [COMMAND, ...args], { cwd: project.project, env }))
+          .stdout;
+      const shop = await openShop(project.account);
+      try {
+        const customer = new Shopper(shop.url, "early");
+        await customer.visit();
+
+        expect(await sockShop("move-data")).toMatch(/ volumes now: carts-db, orders-db, user-db\n$/);
+
+        await Promise.all(["orders-db", "user-db"].map((service) => sockShop("restart", service)));
+        await customer.expectOrders(1);
+        expect(await sockShop("move-data")).toMatch(/^nothing to do/);
+      } finally {
+        shop.close();
+      }
+    });
+  }
 
   it("is destroyed, and nothing is left", async () => {
     await mustSucceed("destroy", { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" });

@@ -10,7 +10,7 @@ import { sshArgs } from "./ssh-args";
 export interface Stream {
   readonly input: Writable;
   readonly output: AsyncIterable<Buffer>;
-  /** Rejects with the program's error output, if it fails. */
+  /** Settles once the output has been read. Rejects with the program's error output, if it fails. */
   readonly ended: Promise<void>;
   /** Ends the program without closing its input. */
   kill(): void;
@@ -44,19 +44,28 @@ export function streamOn(cluster: DeployedCluster, host: string, command: string
   return { ...stream, output: ownBytes(stream.output, stream.ended) };
 }
 
-/** The output of a program that has succeeded. */
+/** The user has pressed Ctrl-C, or this process was told to end. */
+export class Interrupted extends Error {}
+
+/** The output of a program. Its end is only reached if the program has succeeded. */
 export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
-  const kill = () => stream.kill();
+  let interrupt: Interrupted | undefined;
+  const listener = () => {
+    interrupt = new Interrupted("interrupted");
+    stream.kill();
+  };
   // If this process ended instead, the program that gets the output would take a part for the whole.
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
-  for (const signal of signals) process.on(signal, kill);
+  for (const signal of signals) process.on(signal, listener);
   try {
     stream.input.end();
     yield* stream.output;
     await stream.ended;
+  } catch (error) {
+    throw interrupt ?? error;
   } finally {
-    for (const signal of signals) process.off(signal, kill);
-    kill();
+    for (const signal of signals) process.off(signal, listener);
+    stream.kill();
   }
 }
 
@@ -70,7 +79,13 @@ export async function feed(data: AsyncIterable<Buffer>, to: Stream): Promise<str
   printed.catch(() => undefined);
   try {
     for await (const chunk of data) {
-      if (await new Promise((resolve) => to.input.write(chunk, resolve))) break;
+      const refused = await new Promise<Error | null | undefined>((resolve) =>
+        to.input.write(chunk, resolve),
+      );
+      if (!refused) continue;
+      // the program's own message says more
+      await to.ended;
+      throw refused;
     }
   } catch (error) {
     to.kill();

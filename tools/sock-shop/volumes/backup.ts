@@ -1,5 +1,5 @@
 import { onEach } from "../connection/run";
-import { outputOf } from "../connection/stream";
+import { Interrupted, outputOf } from "../connection/stream";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type DeployedVolume, volumeNamed } from "./deployed-volumes";
 import { repositoryFor, Restic } from "./restic";
@@ -28,6 +28,7 @@ export async function backup(
     try {
       process.stdout.write(`${name}: backup ${await backUp(cluster, volume, to)}\n`);
     } catch (error) {
+      if (error instanceof Interrupted) throw error;
       progress(`${name}: ${(error as Error).message}`);
       failed.push(name);
     }
