@@ -66,7 +66,7 @@ export class Disk extends Construct {
     return (
       `The data of the volume ${volumeName} is kept as a snapshot. To delete all its snapshots, also its backups, run:\n` +
       `  aws ec2 describe-snapshots ${region} --owner-ids self --filters ${filters} --query 'Snapshots[].SnapshotId' --output text` +
-      ` | xargs -n 1 aws ec2 delete-snapshot ${region} --snapshot-id\n`
+      ` | xargs -r -n 1 aws ec2 delete-snapshot ${region} --snapshot-id\n`
     );
   }
 
@@ -96,15 +96,8 @@ export class Disk extends Construct {
 
   private createVolume(): EbsVolume {
     const { clusterName, volumeName, sizeGiB, machine, restored, useKeptData, deleteOnRemoval } = this.props;
-    const snapshot = new DataAwsEbsSnapshot(this, "Restored", { snapshotIds: [`\${${restored}}`] });
-    snapshot.addOverride("count", `\${${restored} == "" ? 0 : 1}`);
-    const given = `data.aws_ebs_snapshot.${snapshot.friendlyUniqueId}`;
+    const given = this.readSnapshot("Restored", restored);
     const kept = useKeptData === true ? `${this.snapshotIds}[0], ` : "";
-    // checked in the plan, because a restore deletes the old disk first
-    const fits = this.check(
-      `alltrue([for one in ${given} : one.volume_size <= ${sizeGiB} && one.state == "completed"])`,
-      `the snapshot must be completed, and of at most ${sizeGiB} GiB. Wait until it is, or deploy a larger 'sizeGiB'.`,
-    );
     return new EbsVolume(this, "Resource", {
       availabilityZone: machine.instance.availabilityZone,
       size: sizeGiB,
@@ -120,7 +113,8 @@ export class Disk extends Construct {
       lifecycle: {
         // A change of the first four would replace the disk. You may change the type by hand.
         ignoreChanges: ["availability_zone", "encrypted", "kms_key_id", "snapshot_id", "type"],
-        precondition: [fits],
+        // checked in the plan, because a restore deletes the old disk first
+        precondition: [this.fitCheck(given)],
       },
     });
   }
@@ -134,9 +128,28 @@ export class Disk extends Construct {
     const found =
       `an earlier volume of this name has left data, last in the snapshot \${try(${ids}[0], "")}. ` +
       "To use it, set 'useKeptData' of the volume to true. For an empty volume, set 'startEmpty'.";
-    return useKeptData === true
-      ? [this.check(`!(${isNew}) || length(${ids}) > 0`, missing)]
-      : [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
+    if (useKeptData !== true) return [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
+    const newest = this.readSnapshot("Newest", `try(${ids}[0], "")`);
+    return [
+      this.check(`!(${isNew}) || length(${ids}) > 0`, missing),
+      this.fitCheck(`[for newest in ${newest} : newest if ${isNew}]`),
+    ];
+  }
+
+  /** Expression for a list with the snapshot whose id an expression gives. It is empty if that id is. */
+  private readSnapshot(id: string, snapshotId: string): string {
+    const snapshot = new DataAwsEbsSnapshot(this, id, { snapshotIds: [`\${${snapshotId}}`] });
+    snapshot.addOverride("count", `\${${snapshotId} == "" ? 0 : 1}`);
+    return `data.aws_ebs_snapshot.${snapshot.friendlyUniqueId}`;
+  }
+
+  /** Checks that the disk can be made from the snapshot in a list. */
+  private fitCheck(snapshots: string): Postcondition {
+    const { sizeGiB } = this.props;
+    return this.check(
+      `alltrue([for one in ${snapshots} : one.volume_size <= ${sizeGiB} && one.state == "completed"])`,
+      `the snapshot must be completed, and of at most ${sizeGiB} GiB. Wait until it is, or deploy a larger 'sizeGiB'.`,
+    );
   }
 
   private get snapshotIds(): string {
