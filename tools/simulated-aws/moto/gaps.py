@@ -3,10 +3,13 @@
 Each function takes the place of one method of moto, and gets that method as its first argument. Its comment is the reason.
 """
 
+import copy
+
 from flask import has_request_context, request
 from moto.ec2 import utils
 from moto.ec2.models import (
     amis,
+    elastic_block_store,
     elastic_network_interfaces,
     instances,
     launch_templates,
@@ -15,7 +18,7 @@ from moto.ec2.models import (
     spot_requests,
     subnets,
 )
-from moto.ec2.exceptions import DependencyViolationError
+from moto.ec2.exceptions import DependencyViolationError, EC2ClientError
 from moto.ec2.responses import instances as instance_calls
 from moto.ec2.utils import random_spot_request_id
 from moto.iam import access_control
@@ -199,6 +202,27 @@ def check_block_device(mapping):
 
 
 instance_calls.InstanceResponse._validate_block_device_mapping = staticmethod(check_block_device)
+
+
+# A snapshot keeps the size that its volume had. moto would let it grow with the volume.
+@instead_of(elastic_block_store.Snapshot, "__init__")
+def _(former, self, *values, **named):
+    former(self, *values, **named)
+    self.volume = copy.copy(self.volume)
+
+
+# A volume is attached to one machine, which is in its zone.
+@instead_of(elastic_block_store.EBSBackend, "attach_volume")
+def _(former, self, volume_id, instance_id, *values, **named):
+    volume = self.get_volume(volume_id)
+    if volume.attachment:
+        raise EC2ClientError("VolumeInUse", f"{volume_id} is already attached to an instance")
+    if volume.zone and volume.zone.name != self.get_instance(instance_id)._placement.zone:
+        raise EC2ClientError(
+            "InvalidVolume.ZoneMismatch",
+            f"The volume '{volume_id}' is not in the same availability zone as instance '{instance_id}'",
+        )
+    return former(self, volume_id, instance_id, *values, **named)
 
 
 # A subnet with interfaces cannot be deleted, which shows a destroy in the wrong order.

@@ -3,11 +3,13 @@ import type { AddressInfo } from "node:net";
 
 import type { CloudHooks, CloudObject } from "../provider";
 
-/** A change of an instance, an address or a DNS record in moto, as `machines.py` reports it. */
+/** A change of an instance, a disk, an address or a DNS record in moto, as `machines.py` reports it. */
 interface Report {
   readonly event: "created" | "updated" | "deleted";
   readonly type: string;
   readonly object: CloudObject;
+  /** Attributes that an update has changed, with their former values. */
+  readonly before?: Partial<CloudObject> | null;
 }
 
 /** Receives the changes in moto that concern machines. */
@@ -22,14 +24,14 @@ export interface MachineReports {
 /** Listens on loopback, and makes instances and addresses of moto machines of an account. */
 export async function receiveMachineReports(hooks: CloudHooks): Promise<MachineReports> {
   const records = new Map<string, unknown>();
-  const follow = async ({ event, type, object }: Report) => {
+  const follow = async ({ event, type, object, before }: Report) => {
     if (type === "aws_route53_record") {
       if (event === "deleted") records.delete(object.id);
       else records.set(object.id, [object.records].flat()[0]);
       return undefined;
     }
     if (event === "created") return hooks.created?.(type, object);
-    if (event === "updated") return hooks.updated?.(type, object, object);
+    if (event === "updated") return hooks.updated?.(type, { ...object, ...before } as CloudObject, object);
     return hooks.deleted?.(type, object);
   };
   const server = createServer((request, response) => {

@@ -1,4 +1,4 @@
-"""Makes the instances and addresses of moto machines of a rehearsal, which listens at MACHINES_URL.
+"""Makes the instances, addresses and volumes of moto machines and disks of a rehearsal, which listens at MACHINES_URL.
 
 It reports them as the simulated provider does: by the type and the attributes of Terraform's resource.
 """
@@ -9,6 +9,7 @@ import sys
 import urllib.request
 
 from moto.ec2.models import elastic_ip_addresses, elastic_network_interfaces, instances
+from moto.ec2.responses.elastic_block_store import ElasticBlockStore
 from moto.route53 import models as route53
 
 from gaps import instead_of
@@ -19,10 +20,13 @@ HOST, PORT = URL.removeprefix("http://").split(":")
 Instances = instances.InstanceBackend
 Addresses = elastic_ip_addresses.ElasticAddressBackend
 
+# Ids of the volumes and snapshots that the rehearsal knows.
+disks = set()
 
-def report(event, kind, **attributes):
+
+def report(event, kind, before=None, **attributes):
     """Reports a change, and waits until the rehearsal has followed it. Returns what the rehearsal decides, such as an address."""
-    change = json.dumps({"event": event, "type": kind, "object": attributes}).encode()
+    change = json.dumps({"event": event, "type": kind, "object": attributes, "before": before}).encode()
     with urllib.request.urlopen(urllib.request.Request(URL, change), timeout=120) as answer:
         result = json.load(answer)
     if "error" in result:
@@ -99,6 +103,55 @@ def described(address):
         "allocation_id": address.allocation_id,
         "network_interface": address.eni.id if address.eni else None,
     }
+
+
+# These replace API calls, because moto's backend also creates the root volumes, which belong to the machines.
+@instead_of(ElasticBlockStore, "create_volume")
+def _(former, self):
+    answer = former(self)
+    volume = answer.result
+    report("created", "aws_ebs_volume", id=volume.id, size=int(volume.size), snapshot_id=volume.snapshot_id)
+    disks.add(volume.id)
+    return answer
+
+
+@instead_of(ElasticBlockStore, "modify_volume")
+def _(former, self):
+    volume = self.ec2_backend.get_volume(self._get_param("VolumeId"))
+    before = {"size": int(volume.size)}
+    answer = former(self)
+    if volume.id in disks:
+        report("updated", "aws_ebs_volume", before, id=volume.id, size=int(volume.size))
+    return answer
+
+
+@instead_of(ElasticBlockStore, "create_snapshot")
+def _(former, self):
+    answer = former(self)
+    snapshot = answer.result
+    if snapshot.volume_id in disks:
+        report("created", "aws_ebs_snapshot", id=snapshot.id, volume_id=snapshot.volume_id)
+        disks.add(snapshot.id)
+    return answer
+
+
+def report_call(action, event, kind, **parameters):
+    """Reports an API call for a disk or snapshot. `parameters` names the request's parameter for each attribute."""
+
+    @instead_of(ElasticBlockStore, action)
+    def _(former, self):
+        answer = former(self)
+        attributes = {name: self._get_param(parameter) for name, parameter in parameters.items()}
+        if attributes["id"] in disks:
+            report(event, kind, **attributes)
+        return answer
+
+
+ATTACHMENT = {"id": "VolumeId", "volume_id": "VolumeId", "instance_id": "InstanceId", "device_name": "Device"}
+report_call("attach_volume", "created", "aws_volume_attachment", **ATTACHMENT)
+report_call("detach_volume", "deleted", "aws_volume_attachment", **ATTACHMENT)
+report_call("delete_volume", "deleted", "aws_ebs_volume", id="VolumeId")
+report_call("delete_snapshot", "deleted", "aws_ebs_snapshot", id="SnapshotId")
 
 
 # Terraform and scripts may log in to machines by the names of the stack's DNS records.

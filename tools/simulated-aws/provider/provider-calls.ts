@@ -101,8 +101,12 @@ function configurationCalls({ definition, schemas, cloud }: Workshop): Record<st
     ReadDataSource: ({ type_name, config }, { settings }) => {
       const block = schemas.data(type_name);
       const written = fields(config);
-      const found = definition.dataSource(type_name)?.(written, settings, cloud) ?? { id: type_name };
-      return { state: encodeValue(settle(block, answered(conform(block, found), written))) };
+      try {
+        const found = definition.dataSource(type_name)?.(written, settings, cloud) ?? { id: type_name };
+        return { state: encodeValue(settle(block, answered(conform(block, found), written))) };
+      } catch (error) {
+        return validated([problemOf(`reading ${type_name}`, error)]);
+      }
     },
   };
 }
