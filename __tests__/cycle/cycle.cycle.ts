@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { synthesizedMachines } from "../../development/lab/synthesized-user-data";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
+import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { plainText } from "../../tools/project/deploy-log";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
@@ -107,13 +108,15 @@ describe("the cycle of a deployment", () => {
     await expectAllRunning();
   });
 
-  it("opens at most three connections to a master for each service, and none to an agent that has joined", () => {
+  it("opens at most three connections to a master for each service, and none to an agent that has joined, except for its volumes", () => {
     const { [MASTER]: toMaster, ...toAgents } = sshConnections(project.account);
 
     const ofItself = JOIN + READY + LAUNCHER;
     expect(toMaster).toBeGreaterThan(ofItself);
     expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * SOCK_SHOP_SERVICES.length);
-    expect(Object.values(toAgents)).toEqual([JOIN, JOIN, JOIN]);
+    // three for their scripts, one for each, and one to offer them
+    const ofVolumes = 3 + SHOP_VOLUMES.length + 1;
+    expect(Object.values(toAgents).sort((a, b) => a - b)).toEqual([JOIN, JOIN, JOIN + ofVolumes]);
   });
 
   it("finds nothing to do the second time: no connection is opened, every process and framework is the same", async () => {
@@ -142,7 +145,7 @@ describe("the cycle of a deployment", () => {
     expect(code).toBe(0);
     // the checks of the key, one of the stack and one of the cluster
     expect(plans(output)).toEqual([
-      "2 to add, 3 to change, 2 to destroy",
+      `2 to add, ${3 + SHOP_VOLUMES.length} to change, 2 to destroy`,
       `2 to add, ${SOCK_SHOP_SERVICES.length + 1} to change, 2 to destroy`,
     ]);
     expect(sshConnections(project.account)).toEqual(before.connections);
