@@ -50,10 +50,11 @@ function absenceLines(copies: readonly CopyStatus[]): string[] {
 /** Agents that do not answer Mesos. */
 function silenceLines(copies: readonly CopyStatus[]): string[] {
   const silent = copies.flatMap(({ mesos }) => mesos.filter(({ reachable }) => reachable === false));
+  const tasks = copies.some(({ volumes }) => volumes) ? "tasks without volumes" : "tasks";
   return [...new Set(silent.map(({ agent }) => agent))]
     .sort()
     .map(
-      (agent) => `${agent} does not answer; if it stays away, its tasks start elsewhere in about a minute`,
+      (agent) => `${agent} does not answer; if it stays away, its ${tasks} start elsewhere in about a minute`,
     );
 }
 

@@ -56,26 +56,38 @@ export class MachineStack {
    * Replaces machines.
    *
    * @param folders the folder volumes that go with them
+   * @param before runs once the plan is accepted
    * @throws Error if the stack would change other machines at the same time
    */
-  public async replace(machines: readonly NamedMachine[], folders: readonly DeployedVolume[]): Promise<void> {
+  public async replace(
+    machines: readonly NamedMachine[],
+    folders: readonly DeployedVolume[],
+    before?: () => Promise<void>,
+  ): Promise<void> {
     const addresses = machines.map(({ address }) => address);
     const limits = this.targets.map((address) => `-target=${address}`);
     const folder = this.folder.withEnvironment(allowingLoss(folders));
-    await applyKeepingMachines(folder, [...replacing(addresses), ...limits], addresses);
+    await applyKeepingMachines(folder, [...replacing(addresses), ...limits], { except: addresses, before });
   }
 }
 
+/** Options for `applyKeepingMachines`. */
+export interface ApplyOptions {
+  /** Addresses of the machines that the plan may change. */
+  readonly except?: readonly string[];
+  /** Runs once the plan is accepted, so that a refused one stops no task. */
+  readonly before?: () => Promise<void>;
+}
+
 /**
- * Applies a plan with these options.
+ * Applies a plan with these options of Terraform.
  *
- * @param except addresses of the machines that it may change
- * @throws Error if it would change others
+ * @throws Error if it would change machines
  */
 export async function applyKeepingMachines(
   folder: StackFolder,
   options: readonly string[],
-  except: readonly string[] = [],
+  { except = [], before }: ApplyOptions = {},
 ): Promise<void> {
   await withPlan(folder, options, async (plan, file) => {
     const others = changedMachines(plan).filter(({ address }) => !except.includes(address));
@@ -86,6 +98,7 @@ export async function applyKeepingMachines(
           "If machines are lost, name them all: npx sock-shop replace NODE…",
       );
     }
+    await before?.();
     await folder.run("apply", "-input=false", file);
   });
 }

@@ -52,7 +52,7 @@ export async function replaceMachines(
     cluster: project.cluster,
     machines: machines.map(({ name }) => name),
     acceptLoss,
-    replace: (folders) => stack.replace(machines, folders),
+    replace: (folders, before) => stack.replace(machines, folders, before),
   });
   if (!machines.some(isMaster)) return;
   for (const other of services) {

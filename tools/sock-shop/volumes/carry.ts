@@ -17,8 +17,8 @@ export interface Replacement {
   readonly machines: readonly string[];
   /** Whether a folder that cannot be copied may start empty. */
   readonly acceptLoss: boolean;
-  /** Replaces the machines, and with them these folders. */
-  readonly replace: (folders: readonly DeployedVolume[]) => Promise<void>;
+  /** Replaces the machines, and with them these folders. It calls `before` once its plan is accepted. */
+  readonly replace: (folders: readonly DeployedVolume[], before?: () => Promise<void>) => Promise<void>;
 }
 
 /**
@@ -35,44 +35,63 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   if (folders.length === 0) return replace([]);
   const lost = folders.filter((one) => !isListed(one) && !fs.existsSync(savedFile(one)));
   if (!acceptLoss) refuseLoss(lost);
-  const services = usersOf(old, folders);
+  const services = usersIfKnown(old, folders, acceptLoss);
   try {
-    await save(
-      old,
-      folders.filter(({ seen }) => seen.state === "ok"),
-    );
-    await replace(folders);
+    const intact = folders.filter(({ seen }) => seen.state === "ok");
+    await replace(folders, () => save(old, intact));
   } catch (error) {
     await cluster()
-      .then(finishCarrying)
+      .then((now) => finishCarrying(now, true))
       .catch((other: Error) => progress(other.message));
-    for (const one of folders.filter((folder) => fs.existsSync(savedFile(folder))))
+    for (const one of folders.filter(copyOf))
       progress(
-        `the data of ${one.name} is in ${savedFile(one)}; to go on, run: npx sock-shop replace ${one.agent}`,
+        `a copy of ${one.name} is in ${copyOf(one)}; to go on, run: npx sock-shop replace ${one.agent}`,
       );
     throw error;
   }
   const renewed = await cluster();
   const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
   for (const volume of carried) {
-    if (fs.existsSync(savedFile(volume))) await putBack(renewed, volume);
-    else if (lost.some(({ name }) => name === volume.name))
+    if (copyOf(volume) === undefined && lost.some(({ name }) => name === volume.name))
       await volumeData(renewed, volume.host, "start-empty", volume.folder);
+    await putBack(renewed, volume);
   }
   await startUsers(renewed, services);
   carried.forEach(forget);
 }
 
-/** Finishes what an interrupted run has left, as far as the agents answer: puts saved data in place, and starts the services. */
-export async function finishCarrying(cluster: DeployedCluster): Promise<void> {
-  const begun = foldersOnAws(cluster).filter((one) => [savedFile(one), partFile(one)].some(fs.existsSync));
+/**
+ * Finishes what an interrupted run has left, as far as the agents answer: puts saved data in place, and starts the services.
+ *
+ * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so copies are kept
+ */
+export async function finishCarrying(cluster: DeployedCluster, justFailed = false): Promise<void> {
+  const begun = foldersOnAws(cluster).filter((one) => filesOf(one).some(fs.existsSync));
   const left = (await askVolumes(cluster, begun)).filter(isListed);
   if (left.length === 0) return;
   for (const volume of left) {
-    if (volume.seen.state === "no-data" && fs.existsSync(savedFile(volume))) await putBack(cluster, volume);
+    if (volume.seen.state === "no-data") await putBack(cluster, volume);
+    if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
   await startUsers(cluster, usersOf(cluster, left));
-  left.forEach(forget);
+  for (const volume of left) {
+    if (justFailed) fs.rmSync(partFile(volume), { force: true });
+    else forget(volume);
+  }
+}
+
+/** The only master may be lost together with the agent. Its successor starts all services. */
+function usersIfKnown(
+  cluster: DeployedCluster,
+  volumes: readonly DeployedVolume[],
+  acceptLoss: boolean,
+): string[] {
+  try {
+    return usersOf(cluster, volumes);
+  } catch (error) {
+    if (acceptLoss) return [];
+    throw error;
+  }
 }
 
 function isListed({ seen }: SeenVolume): boolean {
@@ -84,11 +103,12 @@ function refuseLoss(lost: readonly DeployedVolume[]): void {
   const agents = [...new Set(lost.map(({ agent }) => agent))].join(" ");
   throw new Error(
     `the data of ${lost.map(({ name }) => name).join(", ")} cannot be copied, because ${agents} does not answer or does not have it. ` +
-      `To go on with empty volumes, run: npx sock-shop replace ${agents} --accept`,
+      `To go on with ${lost.some(copyOf) ? "the older copies of a failed run" : "empty volumes"}, run: npx sock-shop replace ${agents} --accept`,
   );
 }
 
 async function save(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<void> {
+  if (volumes.length === 0) return;
   for (const volume of volumes) {
     fs.mkdirSync(path.dirname(partFile(volume)), { recursive: true, mode: 0o700 });
     // The next run sees by this file that the service was stopped here.
@@ -105,18 +125,35 @@ async function save(cluster: DeployedCluster, volumes: readonly DeployedVolume[]
   }
 }
 
+/** Fills a volume from its copy, if there is one. */
 async function putBack(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
+  const file = copyOf(volume);
+  if (file === undefined) return;
   progress(`copying ${volume.name} to the new ${volume.agent}`);
-  await unpack(cluster, volume, fs.createReadStream(savedFile(volume)));
+  await unpack(cluster, volume, fs.createReadStream(file));
   await switchData(cluster, volume);
 }
 
 function forget(volume: DeployedVolume): void {
-  for (const file of [savedFile(volume), partFile(volume)]) fs.rmSync(file, { force: true });
+  for (const file of filesOf(volume)) fs.rmSync(file, { force: true });
 }
 
+function filesOf(volume: DeployedVolume): string[] {
+  return [savedFile(volume), olderFile(volume), partFile(volume)];
+}
+
+function copyOf(volume: DeployedVolume): string | undefined {
+  return [savedFile(volume), olderFile(volume)].find(fs.existsSync);
+}
+
+/** A copy with all that the task has written. */
 function savedFile({ cluster, name, id }: DeployedVolume): string {
   return path.join(os.homedir(), ".cdktf-mesos/volumes", `${cluster}-${name}-${id}.tar`);
+}
+
+/** A copy after which the task may have run again. */
+function olderFile(volume: DeployedVolume): string {
+  return `${savedFile(volume)}.older`;
 }
 
 function partFile(volume: DeployedVolume): string {

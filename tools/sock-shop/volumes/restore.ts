@@ -33,18 +33,21 @@ export async function restore(
   const change = backup?.startsWith("snap-")
     ? await prepareDisk(project, volume, backup, accept === true)
     : await prepareFiles(cluster, volume, backup, from);
+  let stopped: readonly string[] = [];
   try {
-    await stopUsers(cluster, services, [volume]);
-    await change();
+    await change(() => {
+      stopped = services;
+      return stopUsers(cluster, services, [volume]);
+    });
   } finally {
-    await startUsers(cluster, services);
+    await startUsers(cluster, stopped);
   }
   if (services.every((service) => isWellInTime(cluster, service)))
     process.stdout.write(`${name} is restored\n`);
 }
 
-/** The step for which the task must be stopped. */
-type Change = () => Promise<void>;
+/** Changes the data of a volume. It stops the task as late as it can. */
+type Change = (stop: () => Promise<void>) => Promise<void>;
 
 async function prepareFiles(
   cluster: DeployedCluster,
@@ -64,7 +67,7 @@ async function prepareFiles(
     `unpacking the backup ${backup.short_id} of ${backup.hostname}${backup.paths.join()}, made at ${backup.time.slice(0, 19)}`,
   );
   await unpack(cluster, volume, restic.load(backup));
-  return () => switchData(cluster, volume);
+  return (stop) => stop().then(() => switchData(cluster, volume));
 }
 
 async function prepareDisk(
@@ -84,9 +87,6 @@ async function prepareDisk(
   const folder = new StackFolder(project.folder, project.stack).withEnvironment(
     allowingLoss([volume], snapshot),
   );
-  const options = [`-replace=${disk.address}`];
   await folder.read("init", "-input=false");
-  // a wrong snapshot must not stop the task
-  await folder.read("plan", "-input=false", ...options);
-  return () => applyKeepingMachines(folder, options);
+  return (stop) => applyKeepingMachines(folder, [`-replace=${disk.address}`], { before: stop });
 }
