@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { createExpected } from "../../development/real-provider/app-account";
 import { changeByHand, type StateResource } from "../../development/real-provider/changes-by-hand";
 import { checkPolicies, enforcePolicy } from "../../development/real-provider/enforced-policy";
-import { RECORDED_FILE } from "../../development/real-provider/guide-policy";
+import { recordActions, recordedActions } from "../../development/real-provider/guide-policy";
 import { FIRST_VERSION, writeTerraformSettings } from "../../development/real-provider/installed";
 import { inventory } from "../../development/real-provider/inventory";
 import { oldestProvider, writeBackend, writeOneProject } from "../../development/real-provider/one-project";
@@ -141,9 +141,10 @@ describe("every stack, deployed with the real provider", () => {
   it("has called only what the policies in the manual are made from", () => {
     const called = [...actions].sort();
     if (process.env.UPDATE_GOLDEN === "1") {
-      writeFileSync(RECORDED_FILE, `${JSON.stringify(called, undefined, 2)}\n`);
+      // volumes.real.ts records those of volumes
+      recordActions([...called, ...recordedActions().filter((action) => /Volume|Snapshot/.test(action))]);
     }
-    const recorded = JSON.parse(readFileSync(RECORDED_FILE, "utf8")) as string[];
+    const recorded = recordedActions();
 
     expect(called.length).toBeGreaterThan(80);
     expect(called.filter((action) => !recorded.includes(action))).toEqual([]);

@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** File with the API actions that the real provider called when all stacks were deployed, changed, repaired and destroyed. */
-export const RECORDED_FILE = join(__dirname, "api-actions.json");
+const RECORDED_FILE = join(__dirname, "api-actions.json");
 
 /**
  * Actions that no recording shows. AWS checks the first ones although nobody calls them: `PassRole` for the role of a machine, and
@@ -41,13 +41,23 @@ const OF_SETTINGS = /^iam:(?:Delete|Get|Put)RolePolicy$/;
 /** Actions that read, and so need no entry of their own. */
 const READS = ["ec2:Describe*", "ec2:Get*"];
 
+/** The recorded API actions, such as `ec2:CreateVpc`. */
+export function recordedActions(): string[] {
+  return JSON.parse(readFileSync(RECORDED_FILE, "utf8")) as string[];
+}
+
+/** Replaces the recorded API actions. */
+export function recordActions(actions: readonly string[]): void {
+  writeFileSync(RECORDED_FILE, `${JSON.stringify([...new Set(actions)].sort(), undefined, 2)}\n`);
+}
+
 /**
  * The IAM policy in the guide.
  *
  * @param manual text of all pages, whose `aws ec2` commands must be allowed, too
  */
 export function guidePolicy(manual: string): object {
-  const recorded = JSON.parse(readFileSync(RECORDED_FILE, "utf8")) as readonly string[];
+  const recorded = recordedActions();
   const commands = [...manual.matchAll(/\baws ec2 ([a-z-]+)/g)].map(
     ([, name = ""]) => `ec2:${pascalCase(name)}`,
   );
