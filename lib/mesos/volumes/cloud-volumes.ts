@@ -163,6 +163,7 @@ function declareSources(stack: TerraformStack): void {
   new TerraformVariable(stack, SOURCES, {
     type: "map(string)",
     default: {},
+    nullable: false,
     description: "Set by sock-shop renew, replace and restore, for the volumes whose data they take care of",
   }).overrideLogicalId(SOURCES);
 }
