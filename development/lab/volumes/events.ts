@@ -86,7 +86,12 @@ async function renew(stack: VolumeStack): Promise<void> {
 
 async function loseMachine(stack: VolumeStack): Promise<void> {
   await stack.agent.pullPlug();
-  await mustFail(stack.sockShop("status"), "sock-shop replace agent-1");
+  const status = await stack.sockShop("status").then(
+    () => "exit code 0",
+    (error: Error) => error.message,
+  );
+  if (!status.includes("sock-shop replace agent-1"))
+    throw new Error(`the status must fail and name the fix, got ${status}`);
   // accepts the loss of the folder
   await onNewMachine(stack, "replace", "agent-1", "--accept");
 }
@@ -101,8 +106,7 @@ async function onNewMachine(stack: VolumeStack, ...args: string[]): Promise<void
 async function startAfresh(stack: VolumeStack): Promise<void> {
   await stack.destroy();
   stack.startAfresh();
-  await mustFail(stack.deploy(), "useKeptData");
-  if (stack.cluster.all.length > 0) throw new Error("the refused deploy must create no machine");
+  await stack.refusedDeploy("'useKeptData'");
   await stack.deploy({ useKeptData: true });
 }
 
@@ -117,13 +121,4 @@ async function restore(stack: VolumeStack): Promise<void> {
   if (later.length > 1) throw new Error(`the rows after the backup must be gone, got ${later.length}`);
   client.forgetAfter(firstMoment);
   client.start();
-}
-
-/** Waits for a command that must fail with a text in its output. */
-async function mustFail(command: Promise<void>, text: string): Promise<void> {
-  const output = await command.then(
-    () => "success",
-    (error: Error) => error.message,
-  );
-  if (!output.includes(text)) throw new Error(`it must fail and print "${text}", got ${output}`);
 }

@@ -79,6 +79,17 @@ export class VolumeStack {
     this.client.start();
   }
 
+  /**
+   * Tries a deploy that must be refused.
+   *
+   * @throws Error unless it fails with this text, before it has created a machine
+   */
+  public async refusedDeploy(text: string): Promise<void> {
+    const { code, output } = await this.project.cdktf(["deploy", ...STACK], { env: this.env });
+    if (code !== 0 && output.includes(text) && this.cluster.all.length === 0) return;
+    throw new Error(`the deploy must create no machine and print "${text}", got:\n${output}`);
+  }
+
   /** Declares another type for the agents, without a deploy. */
   public async outdateAgents(): Promise<void> {
     this.env[settingEnvName("agentType")] = "m7i.large";
@@ -144,7 +155,7 @@ export class VolumeStack {
   /** Deletes the project with its state, and the records in the user's home, and copies the project again. */
   public startAfresh(): void {
     const { source, artifacts } = this.options;
-    stageProject(source, this.project.project, { artifacts });
+    stageProject(source, this.project.project, { artifacts, labVolumes: this.declared });
     this.useOwnProgram();
     // The folder itself is mounted in the sandbox of Terraform.
     const records = path.join(String(this.project.variables().HOME), ".cdktf-mesos");
