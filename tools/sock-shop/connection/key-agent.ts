@@ -12,20 +12,19 @@ import { readPrivateKey } from "./private-key";
 export async function startKeyAgent(file: string): Promise<string | undefined> {
   const key = keyIn(file.replace(/^~(?=\/)/, os.homedir()));
   if (key === undefined) return undefined;
-  // The agent ends with its command, which ends when this process closes the pipe, even if it is killed.
-  const agent = spawn("ssh-agent", ["sh", "-c", 'echo "$SSH_AGENT_PID $SSH_AUTH_SOCK"; exec cat'], {
+  // The pipe closes when this process ends, even if it is killed. By itself, the agent would take up to 10 seconds to notice.
+  const script = 'echo "$SSH_AUTH_SOCK"; read -r _; kill "$SSH_AGENT_PID"';
+  const agent = spawn("ssh-agent", ["sh", "-c", script], {
     detached: true,
     stdio: ["pipe", "pipe", "ignore"],
   });
-  const line = await new Promise<string>((resolve) => {
+  const socket = await new Promise<string>((resolve) => {
     agent.once("error", () => resolve(""));
     agent.stdout
       .once("data", (data: Buffer) => resolve(data.toString().trim()))
       .once("end", () => resolve(""));
   });
-  const [, pid, socket] = /^(\d+) (.+)$/.exec(line) ?? [];
-  if (socket === undefined) return undefined;
-  process.once("exit", () => process.kill(Number(pid)));
+  if (socket === "") return undefined;
   agent.stdout.destroy();
   agent.unref();
   (agent.stdin as unknown as { unref(): void }).unref();
