@@ -8,6 +8,7 @@ const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
   [/\b\d+(\.\d+){3}\b/g, "ADDRESS"],
   [/-\d{14}\b/g, "-TIME"],
   [/operator:[^"]+/g, "operator:PASSWORD"],
+  [/\b\d+% of [\d.]+ [MGT]iB/g, "USAGE"],
   // how much a load test does in its time
   [/(^\d+ s: \d+ answers, 0 failed\n)+/gm, "PROGRESS\n"],
   [/\b\d+ ms\b/g, "TIME"],
