@@ -196,7 +196,8 @@ async function losePower(machines: readonly LabMachine[]): Promise<void> {
 async function reboot(machines: readonly LabMachine[]): Promise<void> {
   const before = machines.map(bootOf);
   await Promise.all(machines.map((machine) => machine.run(["systemctl", "reboot"])));
-  await within(120, "reboot", async () => {
+  // systemd waits 90 seconds for a task that ignores SIGTERM, as the writer of the drills with volumes does
+  await within(180, "reboot", async () => {
     const waiting = machines.filter((machine, index) => [undefined, before[index]].includes(bootOf(machine)));
     if (waiting.length > 0)
       throw new Error(`${waiting.map(({ address }) => address).join(", ")} not up again`);
