@@ -83,18 +83,16 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const sshPorts = new Set([SSH_PORT, network.sshPort]);
   const forwardTo: Forwarding = (host, port) =>
     sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined;
-  const bastions = new Bastions({ directory: machines, mode, publicKey, forwardTo });
-  const existing = new ExistingHosts({ directory: machines, mode, publicKey, clusters, forwardTo });
+  const ofMachines = { directory: machines, mode, publicKey, forwardTo };
+  const bastions = new Bastions(ofMachines);
+  const existing = new ExistingHosts({ ...ofMachines, clusters });
   let faults: Faults = {};
   const cloud = new LoopbackCloud<Instance>(network, ({ id, private_ip, user_data_base64 }) =>
     Instance.launch({
-      directory: machines,
+      ...ofMachines,
       id,
-      mode,
-      publicKey,
       faults,
       clusters,
-      forwardTo,
       files: userDataFiles(user_data_base64),
       address: typeof private_ip === "string" ? private_ip : undefined,
     }),
