@@ -215,7 +215,7 @@ describe("the shop of a rehearsal", () => {
     const late = new Shopper(shop.url, "late");
     await late.visit();
 
-    const restore = await sockShopWith(restic, "restore", "orders-db");
+    const restore = await sockShopWith(restic, "restore", "orders-db", "latest");
 
     expect(backup).toMatchObject({ code: 0, stdout: expect.stringMatching(/^orders-db: backup \w{8}\n$/) });
     expect(restore).toMatchObject({

@@ -7,7 +7,12 @@ import { HOST_MTU } from "../mesos/hosts/host-plan";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
-import { clusterDefaults, hasShopVolumes, recordDefaults } from "./live-cluster-rules/cluster-defaults";
+import {
+  clusterDefaults,
+  hasShopVolumes,
+  recordDefaults,
+  withShopVolumes,
+} from "./live-cluster-rules/cluster-defaults";
 import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -32,7 +37,9 @@ export class HostsStack extends TerraformStack {
     super(scope, id);
     state.store(this);
     const live = readDeployedCluster(state.selectedFile(this));
-    warnOfDefaults(this, settings, live.recorded);
+    const defaultsVersion = clusterDefaults(this, settings, state, id, live);
+    const recorded = withShopVolumes(settings, defaultsVersion);
+    warnOfDefaults(this, recorded, live.recorded);
     warnOfUnreadKeys(this, false);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, false);
@@ -43,7 +50,7 @@ export class HostsStack extends TerraformStack {
       ...{ clusterName: settings.clusterName, tls: settings.tls, forget: settings.forgetCluster },
       ...machines,
       ...artifacts,
-      defaultsVersion: clusterDefaults(this, settings, state, id, live),
+      defaultsVersion,
       agentResources: agentResources(settings),
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined
@@ -60,7 +67,7 @@ export class HostsStack extends TerraformStack {
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
     addClusterOutputs(this, cluster, settings, variables);
     this.addOutputs(cluster, hosts);
-    const record = recordDefaults(recordSettings(this, settings, {}), settings, cluster);
+    const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
   }
 

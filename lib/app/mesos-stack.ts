@@ -14,7 +14,12 @@ import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
 import { addAwsProvider } from "./aws-provider";
 import { importNetwork } from "./existing-network";
-import { clusterDefaults, hasShopVolumes, recordDefaults } from "./live-cluster-rules/cluster-defaults";
+import {
+  clusterDefaults,
+  hasShopVolumes,
+  recordDefaults,
+  withShopVolumes,
+} from "./live-cluster-rules/cluster-defaults";
 import { type DeployedSettings, readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { keepNetwork, recordWithNetwork } from "./live-cluster-rules/kept-network";
 import { keepRegion } from "./live-cluster-rules/kept-region";
@@ -80,7 +85,8 @@ export class MesosStack extends TerraformStack {
     const stateFile = state.selectedFile(this);
     const live = readDeployedCluster(stateFile);
     const deployed = { ...live.unrecorded, ...(stateFile === state.localFile(id) ? given : {}) };
-    warnOfDefaults(this, settings, { ...deployed, ...live.recorded });
+    const defaultsVersion = clusterDefaults(this, settings, state, id, live);
+    warnOfDefaults(this, withShopVolumes(settings, defaultsVersion), { ...deployed, ...live.recorded });
     warnOfUnreadKeys(this);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, true, bastion !== undefined);
@@ -92,7 +98,7 @@ export class MesosStack extends TerraformStack {
     const failSynth = !state.mayExist(this);
     new CostReport(this, "Costs", { region: variables.region, monthlyBudget, failSynth });
 
-    const versioned = { ...settings, defaultsVersion: clusterDefaults(this, settings, state, id, live) };
+    const versioned = { ...settings, defaultsVersion };
     const cluster = this.createCluster(versioned, artifacts, variables, { network, bastion });
     addGroups(cluster, groups);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
@@ -112,10 +118,11 @@ export class MesosStack extends TerraformStack {
     deployed: DeployedSettings,
     network: NetworkSettings["network"],
   ): TerraformData {
+    const recorded = withShopVolumes(settings, cluster._launcher.defaultsVersion);
     const record =
       network === undefined
-        ? recordSettings(this, settings, deployed)
-        : recordWithNetwork(this, settings, deployed, network);
+        ? recordSettings(this, recorded, deployed)
+        : recordWithNetwork(this, recorded, deployed, network);
     if (network !== undefined) keepNetwork(this, cluster, network);
     return recordDefaults(record, settings, cluster);
   }

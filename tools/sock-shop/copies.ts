@@ -45,6 +45,11 @@ export function isWell({ mesos }: CopyStatus): boolean {
   return mesos.length === 1 && mesos.every(isTaskWell);
 }
 
+/** Whether a copy was stopped on purpose. */
+export function isStopped({ unit }: CopyStatus): boolean {
+  return unit === "inactive";
+}
+
 /** An older release leaves it to us, and does not tell whether a task has a health check. */
 function isTaskWell({ well, state, healthy, declared, reachable }: TaskStatus): boolean {
   return well ?? (state === "TASK_RUNNING" && ![healthy, declared, reachable].includes(false));

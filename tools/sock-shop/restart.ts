@@ -13,7 +13,6 @@ const END_SEC = 60;
 export async function restart(cluster: DeployedCluster, service: string): Promise<void> {
   const tasks = copiesOf(cluster, service);
   const copies = [...new Set(tasks.map(copyName))];
-  const others = restartedAfter(cluster, tasks);
   await resume(cluster, service);
   for (const copy of copies) {
     const before = frameworksOf(copiesOf(cluster, service), copy);
@@ -22,7 +21,13 @@ export async function restart(cluster: DeployedCluster, service: string): Promis
     if (!isWellInTime(cluster, service)) return;
     process.stdout.write(`${copy} was restarted and is healthy\n`);
   }
-  for (const other of others) process.stdout.write(`${other} restarts too, within half a minute\n`);
+  tellOfOthers(cluster, tasks);
+}
+
+/** Prints the services that restart because these tasks have started. */
+export function tellOfOthers(cluster: DeployedCluster, tasks: readonly CopyStatus[]): void {
+  for (const other of restartedAfter(cluster, tasks))
+    process.stdout.write(`${other} restarts too, within half a minute\n`);
 }
 
 /** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */

@@ -1,5 +1,5 @@
 import { textTable } from "../terminal/text-table";
-import { copyName, type CopyStatus, isWell, type TaskStatus } from "./copies";
+import { copyName, type CopyStatus, isStopped, isWell, type TaskStatus } from "./copies";
 
 /** Maximum width of the table, in columns. */
 const TABLE_WIDTH = 80;
@@ -56,10 +56,6 @@ function silenceLines(copies: readonly CopyStatus[]): string[] {
     .map(
       (agent) => `${agent} does not answer; if it stays away, its ${tasks} start elsewhere in about a minute`,
     );
-}
-
-function isStopped({ unit }: CopyStatus): boolean {
-  return unit === "inactive";
 }
 
 function rowsOf(copy: CopyStatus): string[][] {

@@ -43,6 +43,14 @@ export function hasShopVolumes({ shopVolumes }: Settings, { _launcher: launcher 
 }
 
 /**
+ * The settings to record and compare. Version 3 counts as `shopVolumes`, so that a lower one deletes the shop's data only if that
+ * setting is false on purpose.
+ */
+export function withShopVolumes(settings: Settings, version: DefaultsVersion): Settings {
+  return version >= SHOP_VOLUMES_VERSION ? { ...settings, shopVolumes: true } : settings;
+}
+
+/**
  * Records the version in the state of the cluster. If none is set, the recorded one stays, and a plan stops that would give tasks another
  * one: the setting was forgotten, or the state was moved to S3.
  *

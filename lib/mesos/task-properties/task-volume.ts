@@ -40,7 +40,7 @@ export function validateVolumes(scope: Construct, property: string, volumes: Tas
     if ((volume as Partial<IVolume> | undefined)?._place === undefined) {
       throw new ValidationError(
         scope,
-        `'${property}.volume' must be a result of addVolume, got something else`,
+        `'${property}.volume' must be a result of addVolume, got something else; write each entry as { volume, path }`,
       );
     }
     validatePath(scope, `${property}.path`, path, taken);

@@ -51,6 +51,7 @@ export function planCloudVolume(
   validateKinds(scope, props, { required: {}, optional });
   const refuse = (property: string, rule: string) =>
     new ValidationError(scope, `'${property}' of the volume "${name}" must ${rule}`);
+  if ("host" in props) throw refuse("host", "be left out on AWS, got one; choose the agent with 'agent'");
   const agent = agentOf(scope, props, agents, refuse);
   const { sizeGiB, deviceName = deviceNameOf(name) } = props;
   if (sizeGiB === undefined) {

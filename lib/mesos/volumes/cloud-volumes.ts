@@ -1,4 +1,10 @@
-import { dependable, type Postcondition, TerraformStack, TerraformVariable } from "cdktf";
+import {
+  dependable,
+  type LocalExecProvisioner,
+  type Postcondition,
+  TerraformStack,
+  TerraformVariable,
+} from "cdktf";
 import type { Construct } from "constructs";
 import { keepValue } from "../../private/kept-value";
 import { TerraformData } from "../../private/terraform-data";
@@ -105,6 +111,7 @@ export class CloudVolumes extends Volumes {
     agent.offered.addOverride(`triggers.attachment_${volumeName}`, disk.attachment.id);
     record.dependsOn = [...(record.dependsOn ?? []), dependable(disk.attachment)];
     const isKept = props.deleteOnRemoval !== true;
+    guardDestroy(volume, record, isKept);
     const facts = { disk: { id, region, address: `aws_ebs_volume.${friendlyUniqueId}`, kept: isKept } };
     return { record, fate: "keep", kept: disk.kept, mount: disk.attachment.id, facts };
   }
@@ -166,6 +173,25 @@ function declareSources(stack: TerraformStack): void {
     nullable: false,
     description: "Set by sock-shop renew, replace and restore, for the volumes whose data they take care of",
   }).overrideLogicalId(SOURCES);
+}
+
+/**
+ * Stops a destroy before it deletes a disk that the code wants kept. Terraform takes `final_snapshot` from the state, so it makes no
+ * snapshot until a deploy has recorded the change.
+ */
+function guardDestroy({ node }: IVolume, record: TerraformData, isKept: boolean): void {
+  record.addOverride("input.kept", isKept);
+  if (!isKept) return;
+  const guard: LocalExecProvisioner = {
+    type: "local-exec",
+    when: "destroy",
+    command: '[ "$KEPT" = true ] || { echo "$REFUSAL"; exit 1; }',
+    environment: {
+      KEPT: "${self.input.kept}",
+      REFUSAL: `${node.path}: the last deploy had 'deleteOnRemoval', so AWS would make no snapshot. Deploy once, then destroy.`,
+    },
+  };
+  record.provisioners = [...(record.provisioners ?? []), guard];
 }
 
 /** Error message for a live volume with another agent, or of the other kind. */

@@ -1,4 +1,4 @@
-import { dependable, type ITerraformDependable, Lazy, TerraformOutput } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateOwnerName } from "../../private/owner-name";
@@ -78,13 +78,22 @@ export abstract class Volumes extends Construct {
     this.forEachVolume(this.report, ({ kept }) => kept);
   }
 
-  /** @throws ValidationError when the name is not valid or is taken, or the options contradict each other */
+  /** @throws ValidationError when the name is not valid or is taken, or the options are no booleans or contradict each other */
   protected validate(name: string, options: VolumeOptions): void {
     const { cluster } = this;
     validateKind(cluster, "volumeName", name, { kind: "text", isRequired: true });
     validateOwnerName(cluster, "volumeName", name);
     if (this.node.tryFindChild(name) !== undefined) {
       throw new ValidationError(cluster, `'volumeName' must be unique on the cluster, got "${name}" again`);
+    }
+    for (const flag of ["deleteOnRemoval", "useKeptData", "startEmpty"] as const) {
+      const value: unknown = options[flag] ?? false;
+      if (typeof value === "boolean") continue;
+      const got = Token.isUnresolved(value) ? "a token" : JSON.stringify(value);
+      throw new ValidationError(
+        cluster,
+        `'${flag}' of the volume "${name}" must be true or false, got ${got}`,
+      );
     }
     if (options.useKeptData === true && options.startEmpty === true) {
       throw new ValidationError(

@@ -5,7 +5,7 @@ import { masterLosses } from "../../inspect/plan-guard";
 import type { Plan } from "../../inspect/plan-guard/plan";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { StackFolder } from "../stack-folder";
-import { allowingLoss, type DeployedVolume, foldersOnAws } from "../volumes/deployed-volumes";
+import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
 import {
   changedMachines,
   type NamedMachine,
@@ -82,7 +82,7 @@ export interface ApplyOptions {
 /**
  * Applies a plan with these options of Terraform.
  *
- * @throws Error if it would change machines
+ * @throws Error if it would change machines or remove volumes
  */
 export async function applyKeepingMachines(
   folder: StackFolder,
@@ -96,6 +96,12 @@ export async function applyKeepingMachines(
       throw new Error(
         `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
           "If machines are lost, name them all: npx sock-shop replace NODE…",
+      );
+    }
+    const removed = removedVolumes(plan);
+    if (removed.length > 0) {
+      throw new Error(
+        `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf synth, or deploy first`,
       );
     }
     await before?.();

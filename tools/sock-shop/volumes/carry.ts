@@ -3,6 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { outputOf } from "../connection/stream";
+import { askCopies, isStopped } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
 import { progress, startVolumeData, switchData, unpack, volumeData } from "./volume-data";
@@ -33,8 +34,8 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
     foldersOnAws(old).filter(({ machine = "" }) => machines.includes(machine)),
   );
   if (folders.length === 0) return replace([]);
-  const lost = folders.filter((one) => !isListed(one) && !fs.existsSync(savedFile(one)));
-  if (!acceptLoss) refuseLoss(lost);
+  const unlisted = folders.filter((one) => !isListed(one));
+  if (!acceptLoss) refuseLoss(unlisted.filter((one) => !hasCurrentCopy(old, one)));
   const services = usersIfKnown(old, folders, acceptLoss);
   try {
     const intact = folders.filter(({ seen }) => seen.state === "ok");
@@ -52,7 +53,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
   const renewed = await cluster();
   const carried = foldersOnAws(renewed).filter((one) => folders.some(({ name }) => name === one.name));
   for (const volume of carried) {
-    if (copyOf(volume) === undefined && lost.some(({ name }) => name === volume.name))
+    if (copyOf(volume) === undefined && unlisted.some(({ name }) => name === volume.name))
       await volumeData(renewed, volume.host, "start-empty", volume.folder);
     await putBack(renewed, volume);
   }
@@ -96,6 +97,13 @@ function usersIfKnown(
 
 function isListed({ seen }: SeenVolume): boolean {
   return ["ok", "no-data"].includes(seen.state);
+}
+
+/** Whether an interrupted run has saved the volume, and nobody has started its service since. */
+function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): boolean {
+  if (!fs.existsSync(savedFile(volume))) return false;
+  const users = usersOf(cluster, [volume]);
+  return askCopies(cluster).every((copy) => !users.includes(copy.service) || isStopped(copy));
 }
 
 function refuseLoss(lost: readonly DeployedVolume[]): void {

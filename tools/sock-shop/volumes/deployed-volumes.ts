@@ -1,3 +1,4 @@
+import type { Plan } from "../../inspect/plan-guard/plan";
 import type { DeployedCluster } from "../deployed-cluster";
 
 /** A volume as the output of its stack lists it. */
@@ -61,6 +62,13 @@ export function volumeNamed({ volumes = [] }: DeployedCluster, name: string): De
 /** The volumes whose data goes with their machine on AWS. */
 export function foldersOnAws({ volumes = [] }: DeployedCluster): DeployedVolume[] {
   return volumes.filter(({ machine, disk }) => machine !== undefined && disk === undefined);
+}
+
+/** Names of the volumes that a plan removes. The resource `Kept` of `lib/mesos/volumes/volumes.ts` has a key for each. */
+export function removedVolumes({ resource_changes: changes = [] }: Plan): string[] {
+  return changes
+    .filter(({ change }) => change.actions.join() === "delete")
+    .flatMap(({ address }) => /\bterraform_data\.[\w-]*Volumes_Kept_\w+\["(.+)"\]$/.exec(address)?.[1] ?? []);
 }
 
 /**

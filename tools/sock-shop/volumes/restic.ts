@@ -58,7 +58,9 @@ export class Restic {
    *
    * @throws Error if there is none
    */
-  public async find({ cluster, name }: Named, id?: string): Promise<Backup> {
+  public async find({ cluster, name }: Named, named?: string): Promise<Backup> {
+    // for restic, that is the newest of any volume
+    const id = named === "latest" ? undefined : named;
     const which = id === undefined ? ["--host", cluster, "--path", `/${name}.tar`] : ["--", id];
     const found = (JSON.parse(await this.read("snapshots", "--json", ...which)) ?? []) as Backup[];
     const [newest] = found.sort((one, other) => Date.parse(other.time) - Date.parse(one.time));
@@ -68,7 +70,7 @@ export class Restic {
         ? `of ${name} in the cluster ${cluster}`
         : `of a volume with the id ${JSON.stringify(id)}`;
     throw new Error(
-      `the repository has no backup ${wanted}; name one that this lists: restic --repo REPOSITORY snapshots`,
+      `the repository has no backup ${wanted}; to see those that it has, run restic snapshots with it`,
     );
   }
 

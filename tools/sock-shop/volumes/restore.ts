@@ -1,6 +1,8 @@
+import { copiesOf } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
 import { applyKeepingMachines } from "../renew/machine-stack";
+import { tellOfOthers } from "../restart";
 import { StackFolder } from "../stack-folder";
 import { isWellInTime } from "../start";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "./deployed-volumes";
@@ -42,8 +44,9 @@ export async function restore(
   } finally {
     await startUsers(cluster, stopped);
   }
-  if (services.every((service) => isWellInTime(cluster, service)))
-    process.stdout.write(`${name} is restored\n`);
+  if (!services.every((service) => isWellInTime(cluster, service))) return;
+  process.stdout.write(`${name} is restored\n`);
+  for (const service of services) tellOfOthers(cluster, copiesOf(cluster, service));
 }
 
 /** Changes the data of a volume. It stops the task as late as it can. */
@@ -64,7 +67,7 @@ async function prepareFiles(
   const restic = new Restic(repository);
   const backup = await restic.find(volume, id);
   progress(
-    `unpacking the backup ${backup.short_id} of ${backup.hostname}${backup.paths.join()}, made at ${backup.time.slice(0, 19)}`,
+    `unpacking the backup ${backup.short_id} of ${backup.hostname}${backup.paths.join()}, made at ${backup.time.replace(/\.\d+/, "")}`,
   );
   await unpack(cluster, volume, restic.load(backup));
   return (stop) => stop().then(() => switchData(cluster, volume));
@@ -88,5 +91,11 @@ async function prepareDisk(
     allowingLoss([volume], snapshot),
   );
   await folder.read("init", "-input=false");
-  return (stop) => applyKeepingMachines(folder, [`-replace=${disk.address}`], { before: stop });
+  return async (stop) => {
+    await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before: stop });
+    if (disk.kept)
+      progress(
+        `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx sock-shop backup ${name}`,
+      );
+  };
 }

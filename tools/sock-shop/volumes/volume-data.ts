@@ -38,8 +38,10 @@ export async function unpack(
 export async function switchData(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
   const old = await volumeData(cluster, volume.host, "switch", volume.folder);
   if (old === "") return;
+  const until =
+    volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";
   process.stdout.write(
-    `the old data of ${volume.name} is kept; to delete it, run:\n  npx sock-shop ssh ${volume.host} -- sudo rm -r ${old}\n`,
+    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx sock-shop ssh ${volume.host} -- sudo rm -r ${old}\n`,
   );
 }
 
