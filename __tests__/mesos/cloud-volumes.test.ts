@@ -47,6 +47,7 @@ describe("a volume on AWS", () => {
     [{ sizeGiB: 1, agent: 3 }, "'agent' of the volume \"db\" must be at most 2, the number of agents, got 3"],
     [{ sizeGiB: 1, agentGroup: "Burst" }, "agents whose number AWS changes hold no volumes"],
     [{ sizeGiB: 1, useKeptData: true, startEmpty: true }, "at most one of 'useKeptData' and 'startEmpty'"],
+    [{ sizeGiB: 1, startEmpty: "true" as unknown as boolean }, 'must be true or false, got "true"'],
     [{ sizeGiB: 1, deviceName: "/dev/xvdaa" }, 'got "/dev/xvdaa" for both; set it to "/dev/xvdab"'],
   ])("is refused with %j", (props, words) => {
     const cluster = withGroups();

@@ -21,8 +21,8 @@ export interface VolumeStack {
 }
 
 /**
- * Synthesizes the stack `test` of a project: the smallest cluster, named `small`, with volumes. Its only provisioner is the one that lists
- * the kept data, so it needs no machines.
+ * Synthesizes the stack `test` of a project: the smallest cluster, named `small`, with volumes. Its only provisioners are those that
+ * guard and list the kept data, so it needs no machines.
  */
 export function volumeStack(project: string, volumes: Readonly<Record<string, VolumeProps>>): VolumeStack {
   mkdirSync(join(project, ".ssh"), { recursive: true });
@@ -45,8 +45,11 @@ export function volumeStack(project: string, volumes: Readonly<Record<string, Vo
 
 function withoutLogins(folder: string): VolumeStack {
   const { resource = {}, terraform, ...template } = readStack(folder);
-  const stripped = (id: string, args: Block) =>
-    id.includes("_Volumes_Kept_") ? args : { ...args, provisioner: undefined, connection: undefined };
+  const stripped = (id: string, args: Block) => {
+    const own = /_Volumes_(Kept|\w+_Record)_/.test(id) ? ((args.provisioner ?? []) as Block[]) : [];
+    const local = own.filter((one) => "local-exec" in one);
+    return { ...args, provisioner: local.length > 0 ? local : undefined, connection: undefined };
+  };
   const resources = Object.entries(resource).map(([type, ofType]) => [
     type,
     Object.fromEntries(Object.entries(ofType).map(([id, args]) => [id, stripped(id, args)])),

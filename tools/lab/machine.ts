@@ -6,7 +6,12 @@ import * as path from "node:path";
 import { eventually } from "../simulated-aws/account/eventually";
 import type { CloudMachine } from "../simulated-aws/account/loopback-cloud";
 import { refuse } from "../simulated-aws/account/loopback-network";
-import { firstProcessBelow, innerPidOf, signalProcess } from "../simulated-aws/account/process-family";
+import {
+  firstProcessBelow,
+  followPauses,
+  innerPidOf,
+  signalProcess,
+} from "../simulated-aws/account/process-family";
 import { findProgram } from "../terminal/find-program";
 import type { OddImage } from "./circumstances";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
@@ -283,6 +288,9 @@ async function runOnHost([program = "", ...args]: readonly string[]): Promise<La
   let stderr = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
   child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-  const [code] = (await once(child, "close")) as [number | null];
+  const closed = once(child, "close");
+  // A shutdown stops all processes before it kills them, and cannot end until nsenter has noticed the end of its command.
+  followPauses(child.pid ?? 0, closed);
+  const [code] = (await closed) as [number | null];
   return { code: code ?? undefined, stdout, stderr };
 }

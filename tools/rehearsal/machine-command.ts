@@ -1,10 +1,10 @@
 import { ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../simulated-aws/account/eventually";
 import {
   childrenOf,
+  followPauses,
   commandLineOf,
   familyOf,
   innerPidOf,
@@ -17,9 +17,6 @@ const DRAIN_MS = 100;
 
 /** Interval at which killing is repeated, in milliseconds: a process may fork while it is killed. */
 const KILL_AGAIN_MS = 50;
-
-/** Interval at which a command is checked for the end of a pause, in milliseconds. */
-const PAUSE_MS = 500;
 
 /** A command that runs in a machine, with everything it started. */
 export class MachineCommand {
@@ -90,14 +87,9 @@ export class MachineCommand {
     await this.exited.catch(() => undefined);
   }
 
-  /** Lets the command be stopped and continued from inside the machine. `nsenter` stops with it, and would never notice its end. */
+  /** Lets the command be stopped and continued from inside the machine. */
   public followPauses(): void {
-    const { pid: entering = 0 } = this.child;
-    const timer = setInterval(() => {
-      if (isStopped(entering) && !childrenOf(entering).some(isStopped)) signalProcess(entering, "SIGCONT");
-    }, PAUSE_MS).unref();
-    const end = () => clearInterval(timer);
-    this.exited.then(end, end);
+    followPauses(this.child.pid ?? 0, this.exited);
   }
 
   /** Whether the command itself has ended. */
@@ -141,14 +133,6 @@ export class MachineCommand {
     if (await eventually(() => this.gone, graceMs)) return;
     do await this.signal("SIGKILL");
     while (!(await eventually(() => this.gone, KILL_AGAIN_MS)));
-  }
-}
-
-function isStopped(pid: number): boolean {
-  try {
-    return /\) T [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, "utf8"));
-  } catch {
-    return false; // it has ended
   }
 }
 

@@ -110,3 +110,23 @@ function orIfGone<T>(read: () => T, otherwise: T): T {
     return otherwise;
   }
 }
+
+/** Interval at which a command is checked for the end of a pause, in milliseconds. */
+const PAUSE_MS = 500;
+
+/** Wakes `nsenter` when its command has gone on or ended. It stops with the command, and would never notice either. */
+export function followPauses(entering: number, ended: Promise<unknown>): void {
+  const timer = setInterval(() => {
+    if (isStopped(entering) && !childrenOf(entering).some(isStopped)) signalProcess(entering, "SIGCONT");
+  }, PAUSE_MS).unref();
+  const end = () => clearInterval(timer);
+  ended.then(end, end);
+}
+
+function isStopped(pid: number): boolean {
+  try {
+    return /\) T [^)]*$/.test(fs.readFileSync(`/proc/${pid}/stat`, "utf8"));
+  } catch {
+    return false; // it has ended
+  }
+}

@@ -1,5 +1,7 @@
 import type { VolumeProps } from "../../../../lib";
+import type { Plan } from "../../../../tools/inspect/plan-guard/plan";
 import type { CloudObject } from "../../../../tools/simulated-aws/provider";
+import { removedVolumes } from "../../../../tools/sock-shop/volumes/deployed-volumes";
 import {
   awsChanges,
   refused,
@@ -50,6 +52,17 @@ describeTerraform("volumes in the simulated cloud", () => {
     expect(errors).toContain("'useKeptData' is true, but this region has no snapshot");
   });
 
+  it("stops a destroy that would not keep a disk, because no deploy has recorded that", async () => {
+    declare({ data: { sizeGiB: 2 }, scratch: { sizeGiB: 1 } });
+
+    expect(refused(await terraform.destroy())).toContain("the last deploy had 'deleteOnRemoval'");
+    expect(project.cloud.objects("aws_ebs_volume")).toContainEqual(expect.objectContaining({ size: 1 }));
+    declare({ data: { sizeGiB: 2, useKeptData: true }, scratch: { sizeGiB: 1, deleteOnRemoval: true } });
+    succeeded(await terraform.apply());
+    for (const { id } of project.cloud.objects("aws_ebs_snapshot"))
+      project.cloud.remove("aws_ebs_snapshot", id);
+  });
+
   it("attaches a disk to the next machine when one is lost, and deletes a disk that may go", async () => {
     const lost = String(newest("aws_volume_attachment").instance_id);
     project.cloud.remove("aws_instance", lost);
@@ -70,6 +83,7 @@ describeTerraform("volumes in the simulated cloud", () => {
   it("keeps a snapshot of a volume that leaves the code", async () => {
     declare({});
 
+    expect(removedVolumes((await terraform.planJson()) as Plan)).toEqual(["data"]);
     expect(succeeded(await terraform.apply())).toContain("The data of the volume data is kept as a snapshot");
     expect(project.cloud.objects("aws_ebs_snapshot")).toMatchObject([{ volume_size: 3 }]);
   });

@@ -2,14 +2,15 @@ import { createHash } from "node:crypto";
 
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
-import type { Computed, Rules, World } from "../rules";
-import type { Fields, Value } from "../value";
+import type { Change, Computed, Rules, World } from "../rules";
+import { type Fields, sameValue, type Value } from "../value";
 import { text } from "./checks";
 import { arn, identity } from "./naming";
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/ebs_volume */
 export const EBS_VOLUME: Rules = {
   create: createVolume,
+  plan: ignoreTimeoutsAlone,
   update: (before, { size }) => {
     if (typeof size !== "number" || size >= Number(before.size)) return {};
     throw new CloudError("InvalidParameterValue", "New size cannot be smaller than existing size");
@@ -37,6 +38,13 @@ export const EBS_SNAPSHOT: Rules = {
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/volume_attachment */
 export const VOLUME_ATTACHMENT: Rules = { create: attach, exists: isAttached };
+
+/** As in the real provider, other timeouts alone are no change. */
+function ignoreTimeoutsAlone({ prior, planned }: Change): string[] {
+  const timeouts = prior?.timeouts ?? null;
+  if (prior !== null && sameValue({ ...planned, timeouts }, prior)) planned.timeouts = timeouts;
+  return [];
+}
 
 function createVolume(object: Fields, world: World): Computed {
   const source = sourceOf(object, world);
