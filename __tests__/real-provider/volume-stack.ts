@@ -47,7 +47,7 @@ function withoutLogins(folder: string): VolumeStack {
   const { resource = {}, terraform, ...template } = readStack(folder);
   const stripped = (id: string, args: Block) => {
     const own = /_Volumes_(Kept|\w+_Record)_/.test(id) ? ((args.provisioner ?? []) as Block[]) : [];
-    const local = own.filter((one) => "local-exec" in one);
+    const local = own.filter((one) => (one["local-exec"] as Block | undefined)?.when === "destroy");
     return { ...args, provisioner: local.length > 0 ? local : undefined, connection: undefined };
   };
   const resources = Object.entries(resource).map(([type, ofType]) => [
