@@ -4,7 +4,8 @@ import { dirname, join } from "node:path";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion } from "../../lib";
 import { readSettings, StateLocation } from "../../lib/app";
-import { clusterDefaults } from "../../lib/app/live-cluster-rules/cluster-defaults";
+import { clusterDefaults, withShopVolumes } from "../../lib/app/live-cluster-rules/cluster-defaults";
+import { recordSettings } from "../../lib/app/live-cluster-rules/settings-check";
 import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
 
 const MACHINE = { mode: "managed", type: "aws_instance", name: "master" };
@@ -93,4 +94,16 @@ describe("version of the task defaults", () => {
   it("is the one that is set, also on a live cluster", () => {
     expect(versions({ [LOCAL]: OF_5F41F44 }, undefined, { defaultsVersion: V2 })).toEqual([V2, V2]);
   });
+});
+
+it("version 3 is recorded as shopVolumes, which a lower version must then set", () => {
+  const record = (version: DefaultsVersion, context = {}) => {
+    const settings = withShopVolumes(readSettings({}, context), version);
+    return JSON.stringify(recordSettings(new TerraformStack(new App(), "mesos"), settings, {}).toTerraform());
+  };
+
+  expect(record(DefaultsVersion.V3)).toContain('"shopVolumes":true');
+  expect(record(DefaultsVersion.V3)).not.toContain("shopVolumes is not set");
+  expect(record(V2)).toContain("shopVolumes is not set");
+  expect(record(V2, { shopVolumes: false })).not.toContain("shopVolumes is not set");
 });
