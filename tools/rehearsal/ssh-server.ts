@@ -22,7 +22,7 @@ export type Forwarding = (host: string, port: number) => ((socket: Duplex) => vo
 const CONNECT = [
   "/bin/bash",
   "-c",
-  'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit; cat <&4 >&3 & cat <&3; kill "$!"',
+  'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit; cat <&4 >&3 & cat <&3; kill "$!" 2>/dev/null',
 ];
 
 const HOST_KEY = "etc/ssh/ssh_host_ed25519_key";

@@ -6,7 +6,7 @@
 
 # shellcheck disable=SC2016 # expanded by the shell that ssh starts
 # Connects ssh to a port of a machine through the rehearsal. Ports that ssh forwards stay ports of the host.
-CONNECT='exec 3<>/dev/tcp/127.0.0.1/'$DIAL_PORT' 4<&0 || exit; echo "$0 $1" >&3; cat <&4 >&3 & cat <&3; kill "$!"'
+CONNECT='exec 3<>/dev/tcp/127.0.0.1/'$DIAL_PORT' 4<&0 || exit; echo "$0 $1" >&3; cat <&4 >&3 & cat <&3; kill "$!" 2>/dev/null'
 
 # Whether ssh must connect through another host or program.
 has_proxy() {
