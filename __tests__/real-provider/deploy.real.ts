@@ -7,7 +7,7 @@ import { createExpected } from "../../development/real-provider/app-account";
 import { changeByHand, type StateResource } from "../../development/real-provider/changes-by-hand";
 import { checkPolicies, enforcePolicy } from "../../development/real-provider/enforced-policy";
 import { recordActions, recordedActions } from "../../development/real-provider/guide-policy";
-import { FIRST_VERSION, writeTerraformSettings } from "../../development/real-provider/installed";
+import { FIRST_VERSION } from "../../development/real-provider/installed";
 import { inventory } from "../../development/real-provider/inventory";
 import { oldestProvider, writeBackend, writeOneProject } from "../../development/real-provider/one-project";
 import { type StateServer, startStateServer } from "../../development/real-provider/state-server";
@@ -16,6 +16,7 @@ import { type Moto, startMoto } from "../../tools/simulated-aws/moto/moto";
 import { readStack } from "../../tools/stacks/stack-files";
 import { guideActions, settingsActions } from "../support/documented-permissions";
 import { runProgram, type TerraformRun } from "../support/terraform";
+import { terraformEnvironment } from "./terraform-environment";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -67,17 +68,7 @@ describe("every stack, deployed with the real provider", () => {
     const { length } = moto.calls();
     const run = await runProgram("terraform", [command, "-no-color", ...args], {
       cwd: project,
-      env: {
-        PATH: process.env.PATH,
-        HOME: folder,
-        TF_CLI_CONFIG_FILE: writeTerraformSettings(folder, version),
-        CHECKPOINT_DISABLE: "1",
-        // less garbage collection; without any, new memory takes as long
-        GOGC: "400",
-        AWS_ENDPOINT_URL: moto.url,
-        AWS_EC2_METADATA_DISABLED: "true",
-        ...keys,
-      },
+      env: { ...terraformEnvironment(folder, moto.url, version), ...keys },
     });
     for (const call of moto.calls().slice(length)) actions.add(call.split(" ")[0] ?? "");
     return run;

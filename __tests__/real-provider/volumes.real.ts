@@ -4,13 +4,13 @@ import { join } from "node:path";
 
 import { checkPolicies, enforcePolicy } from "../../development/real-provider/enforced-policy";
 import { recordActions, recordedActions } from "../../development/real-provider/guide-policy";
-import { writeTerraformSettings } from "../../development/real-provider/installed";
 import { inventory } from "../../development/real-provider/inventory";
 import type { VolumeProps } from "../../lib";
 import { type Moto, startMoto } from "../../tools/simulated-aws/moto/moto";
 import { guideActions } from "../support/documented-permissions";
 import { runProgram, type TerraformRun } from "../support/terraform";
 import { awsChanges, refused, source, succeeded, volumeStack, type VolumeStack } from "./volume-stack";
+import { terraformEnvironment } from "./terraform-environment";
 
 /** A disk, as EC2 describes it. */
 interface Disk {
@@ -52,16 +52,7 @@ describe("volumes, deployed with the real provider and the documented permission
     const { length } = moto.calls();
     const run = await runProgram("terraform", [command, "-no-color", "-parallelism=30", ...args], {
       cwd: stack.folder,
-      env: {
-        PATH: process.env.PATH,
-        HOME: project,
-        TF_CLI_CONFIG_FILE: writeTerraformSettings(project),
-        CHECKPOINT_DISABLE: "1",
-        GOGC: "400",
-        AWS_ENDPOINT_URL: moto.url,
-        AWS_EC2_METADATA_DISABLED: "true",
-        ...keys,
-      },
+      env: { ...terraformEnvironment(project, moto.url), ...keys },
     });
     for (const call of moto.calls().slice(length)) actions.add(call.split(" ")[0] ?? "");
     await checkPolicies(moto, false);

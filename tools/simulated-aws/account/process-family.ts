@@ -124,9 +124,5 @@ export function followPauses(entering: number, ended: Promise<unknown>): void {
 }
 
 function isStopped(pid: number): boolean {
-  try {
-    return /\) T [^)]*$/.test(fs.readFileSync(`/proc/${pid}/stat`, "utf8"));
-  } catch {
-    return false; // it has ended
-  }
+  return orIfGone(() => /\) T [^)]*$/.test(fs.readFileSync(`/proc/${pid}/stat`, "utf8")), false);
 }

@@ -7,11 +7,11 @@ import type { DeployedVolume } from "./deployed-volumes";
 /** The script for volumes on their agents. */
 export const VOLUMES = "sudo /opt/cdktf-mesos/bin/volumes";
 
-/** What an agent reports of a volume, with the names of `status --json`. */
+/** State of a volume, as its agent reports it. The fields have the same names in `status --json`. */
 export interface VolumeState {
   /** `ok`, `no-disk` or `no-data`; `no-answer` if its agent cannot be reached, and `unknown` if that does not list it. */
   readonly state: string;
-  /** Of its file system, like `free_bytes`. */
+  /** This and `free_bytes` are for its whole file system. */
   readonly used_bytes?: number;
   readonly free_bytes?: number;
   /** How its last backup has ended: `none`, `ok` or `failed`. */
