@@ -35,7 +35,7 @@ export class Customers {
   public answers = 0;
   /** Failed requests, each with its time, the addresses and the error. */
   public readonly failures: string[] = [];
-  /** Masters that have got an answer. A new one must first find its way into the network of the tasks. */
+  /** Masters that have got an answer since their boot. Each must first find its way into the network of the tasks. */
   private readonly places = new Set<string>();
   private addresses: string[] = [];
   private askedAt = 0;
@@ -59,7 +59,7 @@ export class Customers {
     while (!this.stopped) {
       await this.refresh();
       const masters = this.cluster.masters.filter(({ running }) => running);
-      const from = masters.find(({ id }) => this.places.has(id)) ?? masters[0];
+      const from = masters.find((master) => this.places.has(placeOf(master))) ?? masters[0];
       if (from !== undefined && this.addresses.length > 0) await this.request(from);
       await sleep(PAUSE_MS);
     }
@@ -77,21 +77,25 @@ export class Customers {
   private async request(from: LabMachine): Promise<void> {
     const { service, port, path } = this.visited;
     const addresses = this.addresses.join(",");
-    const before = bootOf(from);
+    const place = placeOf(from);
     const ask = () => bash(from, GET, service, String(port), addresses, path);
     const { code, stderr } = await ask().catch(() => ({ code: undefined, stderr: "" }));
     if (code === 0) {
       this.answers += 1;
-      this.places.add(from.id);
+      this.places.add(place);
       return;
     }
     // a machine that is switched off, or boots again meanwhile, cannot ask
     const isConnected = (await bash(from, IS_CONNECTED).catch(() => undefined))?.code === 0;
-    const isThere = isConnected && bootOf(from) === before;
-    if (isThere && this.places.has(from.id)) {
+    const isThere = isConnected && placeOf(from) === place;
+    if (isThere && this.places.has(place)) {
       this.failures.push(`${new Date().toISOString()} ${addresses}: ${stderr.trim()}`);
     }
   }
+}
+
+function placeOf(machine: LabMachine): string {
+  return `${machine.id} ${bootOf(machine)}`;
 }
 
 function addressesOf({ frameworks }: MesosState, service: string): string[] {
