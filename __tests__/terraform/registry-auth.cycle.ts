@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { MesosTask } from "../../lib";
 import { readSettings, SockShopStack, StateLocation } from "../../lib/app";
 import type { IMesosCluster } from "../../lib/mesos/mesos-cluster";
+import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 
@@ -81,7 +82,7 @@ describeTerraform("an image in Amazon ECR of a task in the app's stack sock-shop
     const value = {
       ...{ name: "sock-shop", master_url: "10.0.0.4:5050", ssh_user: "ubuntu", master_role_arn: "" },
       masters: [{ host: "198.51.100.1", instance_id: "i-1" }],
-      defaults_version: 2,
+      defaults_version: NEWEST_DEFAULTS,
       ...roles,
     };
     const outputs = { cluster: { value, type: typeOf(value) } };

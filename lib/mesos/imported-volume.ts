@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { validateOwnerName } from "../private/owner-name";
+import { isOwnerName } from "../private/owner-name";
 import { validateKind } from "../private/property-kinds";
 import { ImportedCluster } from "./imported-cluster";
 import type { IMesosCluster } from "./mesos-cluster";
@@ -43,13 +43,12 @@ export class Volume {
 function partsOf(cluster: IMesosCluster, volumeId: string): [name: string, host: string] {
   validateKind(cluster, "volumeId", volumeId, { kind: "text", isRequired: true });
   const [, name, host] = /^([^@]+)@([A-Za-z0-9._-]{1,253})$/.exec(volumeId) ?? [];
-  if (name === undefined || host === undefined) {
+  if (name === undefined || host === undefined || !isOwnerName(name)) {
     const got = Token.isUnresolved(volumeId) ? "a token" : JSON.stringify(volumeId);
     throw new ValidationError(
       cluster,
       `'volumeId' must be that of a volume, like "notes-data@agent-1", and known at synth, got ${got}`,
     );
   }
-  validateOwnerName(cluster, "volumeId", name);
   return [name, host];
 }

@@ -7,6 +7,11 @@ const MAX_LENGTH = 32;
 
 const NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 
+/** Whether a name can be the prefix of every AWS name and tag. */
+export function isOwnerName(name: string): boolean {
+  return name.length <= MAX_LENGTH && NAME.test(name);
+}
+
 /**
  * Refuses a name that cannot be the prefix of every AWS name and tag.
  *
