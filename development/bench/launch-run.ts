@@ -133,23 +133,34 @@ function waitFor(directory: string, seconds: number): void {
 }
 
 async function act(project: RehearsedProject, verb: "deploy" | "destroy", parallelism: number): Promise<Act> {
-  const flags = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", String(parallelism)];
   const before = project.account.connections();
   const opened = () => project.account.connections() - before;
   const log: LogEntry[] = [];
   const start = performance.now();
   const since = () => (performance.now() - start) / 1000;
-  const { code, output } = await project.cdktf([verb, ...STACKS, ...flags], {
-    onLine: (line) => {
-      const event = deployEvent(line);
-      if (event !== undefined) log.push({ at: since(), connections: opened(), event });
-    },
+  await onBothStacks(project, verb, parallelism, (line) => {
+    const event = deployEvent(line);
+    if (event !== undefined) log.push({ at: since(), connections: opened(), event });
   });
-  const seconds = since();
+  return { seconds: since(), connections: opened(), log };
+}
+
+/**
+ * Deploys or destroys both stacks with `cdktf`, and prints a dot as progress.
+ *
+ * @throws Error with the end of the output, if it fails
+ */
+export async function onBothStacks(
+  project: RehearsedProject,
+  verb: "deploy" | "destroy",
+  parallelism: number,
+  onLine?: (line: string) => void,
+): Promise<void> {
+  const flags = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", String(parallelism)];
+  const { code, output } = await project.cdktf([verb, ...STACKS, ...flags], { onLine });
   if (code !== 0)
     throw new Error(`cdktf ${verb} ended with ${code} and printed at last:\n${lastLines(output)}`);
   process.stderr.write(".");
-  return { seconds, connections: opened(), log };
 }
 
 function lastLines(output: string): string {

@@ -68,7 +68,7 @@ function medianRun(runs: readonly LaunchRun[]): LaunchRun {
 }
 
 /** Parallelism that the README recommends for a deploy. */
-function recommendedParallelism(): number {
+export function recommendedParallelism(): number {
   return numberIn("README.md", /cdktf deploy .*--terraform-parallelism (\d+)/);
 }
 

@@ -7,16 +7,18 @@ import { measureBoot } from "./boot/boot";
 import { measureLaunch } from "./launch";
 import { withResults } from "../results/results-page";
 import { measureSynth } from "./synth";
+import { measureUpdate } from "./update/update";
 
 const PAGE = join(__dirname, "../../docs/contributing/benchmarks.md");
 const PARTS: Readonly<Record<string, () => Promise<Findings>>> = {
   synth: measureSynth,
   launch: measureLaunch,
+  update: measureUpdate,
   boot: measureBoot,
 };
 
 /** Parts that run if none is named. The others need root, or a long time. */
-const USUAL = ["synth", "launch"];
+const USUAL = ["synth", "launch", "update"];
 
 async function main(args: readonly string[]): Promise<void> {
   const known = [...Object.keys(PARTS), "--write"];

@@ -54,9 +54,10 @@ export interface Rehearsal extends SimulatedAccount {
   /**
    * Opens a connection to a port at a machine's private address, by its instance's id.
    *
+   * @param address of a task, to connect to that task from the machine instead
    * @returns undefined when no agent of this id is connected to a task network
    */
-  dial(id: string, port: number): Socket | undefined;
+  dial(id: string, port: number, address?: string): Socket | undefined;
   /** Sets the faults of tasks on current and future machines, and replaces those set before. */
   plan(faults: Faults): void;
   /** Makes the machines accept connections without ever answering, as if they hung; or makes them answer again. */
@@ -113,7 +114,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     imageAdvice: () => images.advice,
     existingMachines: () => existing.machines(),
     machine: (id) => instance(id)?.machine,
-    dial: (id, port) => dialTasks(instance(id), port),
+    dial: (id, port, address) => dialTasks(instance(id), port, address),
     plan: (planned) => {
       faults = planned;
       for (const { machine } of [...cloud.instances(), ...existing.instances()])
@@ -155,8 +156,12 @@ function lackedForImages(mode: NamespaceMode): string | undefined {
 }
 
 /** Connects to a port of the tasks on an agent. */
-function dialTasks(agent: Instance | undefined, port: number): ReturnType<Rehearsal["dial"]> {
-  return agent?.cluster.network?.dial(agent.machine.name, agent.machine.address, port);
+function dialTasks(
+  agent: Instance | undefined,
+  port: number,
+  address?: string,
+): ReturnType<Rehearsal["dial"]> {
+  return agent?.cluster.network?.dial(agent.machine.name, address ?? agent.machine.address, port);
 }
 
 /** The folder of the machines, without those that a killed rehearsal left there. */

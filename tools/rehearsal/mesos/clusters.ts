@@ -31,6 +31,8 @@ export interface Placement {
   readonly machine: string;
   /** Id of the framework that runs it. */
   readonly framework: string;
+  /** Its own address; undefined until its container has started, or if it is on its agent's network. */
+  readonly address?: string;
 }
 
 /** The clusters of a rehearsal: machines whose user-data names the same cluster and masters form one. */
@@ -73,11 +75,11 @@ export class Clusters {
   /** Lists where each task runs now. */
   public placements(): readonly Placement[] {
     return [...this.clusters.values(), ...this.alone].flatMap(({ state }) =>
-      runningAnywhere(state).map(({ info, machine, framework }) => ({
-        task: info.task_id.value,
-        machine,
-        framework,
-      })),
+      runningAnywhere(state).map(({ info, machine, framework, statuses }): Placement => {
+        const container = statuses.at(-1)?.container;
+        const own = container?.network === undefined ? {} : { address: container.address };
+        return { task: info.task_id.value, machine, framework, ...own };
+      }),
     );
   }
 
