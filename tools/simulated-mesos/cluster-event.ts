@@ -29,12 +29,16 @@ export type ClusterEvent =
   | { readonly kind: "agentGone"; readonly agent: string }
   | { readonly kind: "agentLeft"; readonly agent: string }
   | { readonly kind: "agentDrain"; readonly agent: string; readonly markGone: boolean }
+  | { readonly kind: "agentDeactivate"; readonly agent: string }
+  | { readonly kind: "agentReactivate"; readonly agent: string }
   | {
       readonly kind: "subscribe";
       readonly process: number;
       /** Id of the framework that the process was before. */
       readonly framework?: string;
       readonly info: FrameworkInfo;
+      /** Whether it wants no offers. */
+      readonly suppressed?: boolean;
     }
   | {
       readonly kind: "accept";

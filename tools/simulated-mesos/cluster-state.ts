@@ -70,6 +70,8 @@ export interface Agent {
   readonly downSince?: number;
   /** Whether the leader has not noticed yet that it stopped answering. */
   readonly seemsUp?: boolean;
+  /** Whether an operator has deactivated it: its tasks keep running, but its resources are not offered. */
+  readonly deactivated?: boolean;
   /** Present once an operator drains it. With `markGone` it is removed when it is empty. */
   readonly draining?: { readonly markGone: boolean; readonly isDrained?: boolean };
 }
@@ -105,8 +107,12 @@ export interface FrameworkInfo {
    * @default - that of every mesos-execute
    */
   readonly name?: string;
-  /** Whether the master keeps it when its process is gone, because it has a failover timeout. */
-  readonly outlivesProcess?: boolean;
+  /**
+   * Its failover timeout, in seconds. With one, the master keeps it when its process is gone; the simulation never lets it expire.
+   *
+   * @default 0
+   */
+  readonly failoverSec?: number;
   readonly user: string;
   readonly role: string;
   /** Name with which it has logged in, if it has. */
@@ -201,7 +207,12 @@ export function isConnected({ downSince, seemsUp }: Agent): boolean {
 
 /** Whether an agent is connected and its resources may be offered. */
 export function isActive(agent: Agent): boolean {
-  return isConnected(agent) && agent.draining === undefined;
+  return isConnected(agent) && !isDeactivated(agent);
+}
+
+/** Whether an operator has deactivated an agent. Draining deactivates it too. */
+export function isDeactivated({ deactivated, draining }: Agent): boolean {
+  return deactivated === true || draining !== undefined;
 }
 
 /** Tasks of all frameworks that have not ended. */

@@ -31,7 +31,7 @@ const REMEMBERED = 50;
 export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: ClusterRules): Step {
   const { leader } = state;
   if (leader === undefined || event.at < state.silentUntil) return { state, effects: [] };
-  const { process, framework: id, info, at } = event;
+  const { process, framework: id, info, suppressed = false, at } = event;
   const isRemoved = state.removed.some((framework) => framework.id === id);
   if (isRemoved && rules.habits.refusesRemovedFrameworks) {
     return { state, effects: [tell(process, { kind: "error", text: MESSAGES.frameworkRemoved })] };
@@ -41,10 +41,13 @@ export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: Cl
     ? hearOut(reconnected(updatedBy(known, info), process, at))
     : { framework: newFramework(state, leader, { ...event, info }), effects: [] };
   const after = known
-    ? replaceFramework(state, framework)
+    ? replaceFramework(
+        withdraw(state, (offer) => offer.framework === id),
+        { ...framework, suppressed },
+      )
     : {
         ...state,
-        frameworks: [...state.frameworks, framework],
+        frameworks: [...state.frameworks, { ...framework, suppressed }],
         issued: { ...state.issued, frameworks: state.issued.frameworks + 1 },
       };
   const subscribed = tell(process, { kind: "subscribed", framework: framework.id });
@@ -184,7 +187,7 @@ export function kill(state: ClusterState, event: Of<"kill">): Step {
 export function disconnect(state: ClusterState, event: Of<"disconnect">, rules: ClusterRules): Step {
   const framework = state.frameworks.find(({ process }) => process === event.process);
   if (framework === undefined) return { state, effects: [] };
-  if (rules.habits.frameworkDiesWithProcess && !framework.info.outlivesProcess)
+  if (rules.habits.frameworkDiesWithProcess && !framework.info.failoverSec)
     return remove(state, framework, event.at, rules);
   const idle = withdraw(state, (offer) => offer.framework === framework.id);
   return {
@@ -279,9 +282,9 @@ export function tellUpdate({ process }: Framework, task: string, update: StatusU
   return process === undefined ? [] : [tell(process, { kind: "update", task, update })];
 }
 
-/** A framework after another process has subscribed for it. */
-function updatedBy(framework: Framework, { name, outlivesProcess }: FrameworkInfo): Framework {
-  return { ...framework, info: { ...framework.info, ...(outlivesProcess && { name, outlivesProcess }) } };
+/** A framework after another process has subscribed for it. Its user, principal and checkpointing cannot change. */
+function updatedBy(framework: Framework, { name, failoverSec, partitionAware }: FrameworkInfo): Framework {
+  return { ...framework, info: { ...framework.info, name, failoverSec, partitionAware } };
 }
 
 function reconnected(framework: Framework, process: number, at: number): Framework {

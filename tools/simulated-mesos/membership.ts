@@ -102,19 +102,27 @@ export function agentLost(state: ClusterState, event: Of<"agentLost">, rules: Cl
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/http.cpp `Master::Http::_drainAgent`
  */
 export function agentDrain(state: ClusterState, event: Of<"agentDrain">): Step {
-  const draining = { markGone: event.markGone };
-  const agent = state.agents.find(({ id }) => id === event.agent);
-  if (agent === undefined) {
-    const recovered = state.recovered.map((one) =>
-      one.agent.id === event.agent ? { ...one, agent: { ...one.agent, draining } } : one,
-    );
-    return { state: { ...state, recovered }, effects: [] };
-  }
-  const drained = replaceAgent(state, { ...agent, draining });
+  const drained = changeAgent(state, event.agent, { draining: { markGone: event.markGone } });
+  const agent = drained.agents.find(({ id }) => id === event.agent);
   return {
-    state: withdraw(drained, (offer) => offer.agent === agent.id),
-    effects: killsOn(drained, agent),
+    state: withdraw(drained, (offer) => offer.agent === event.agent),
+    effects: agent === undefined ? [] : killsOn(drained, agent),
   };
+}
+
+/**
+ * Deactivates an agent for an operator: its offers are rescinded and no new ones are made, but its tasks keep running.
+ *
+ * @see https://github.com/apache/mesos/blob/master/src/master/http.cpp `Master::Http::_deactivateAgent`
+ */
+export function agentDeactivate(state: ClusterState, { agent }: Of<"agentDeactivate">): Step {
+  const deactivated = changeAgent(state, agent, { deactivated: true });
+  return { state: withdraw(deactivated, (offer) => offer.agent === agent), effects: [] };
+}
+
+/** Reactivates a deactivated or drained agent for an operator. The allocator's next round offers its resources again. */
+export function agentReactivate(state: ClusterState, { agent }: Of<"agentReactivate">): Step {
+  return { state: changeAgent(state, agent, { deactivated: undefined, draining: undefined }), effects: [] };
 }
 
 /** Finishes draining agents that are empty: removes each if the operator asked for it, else marks it as drained. */
@@ -200,6 +208,13 @@ function loseTasks(
     },
     { state, effects: [] },
   );
+}
+
+/** Changes an agent, whether it has registered with this leader or is only in the registry. */
+function changeAgent(state: ClusterState, id: string, change: Partial<Agent>): ClusterState {
+  const changed = (agent: Agent): Agent => (agent.id === id ? { ...agent, ...change } : agent);
+  const recovered = state.recovered.map((one) => ({ ...one, agent: changed(one.agent) }));
+  return { ...state, agents: state.agents.map(changed), recovered };
 }
 
 function replaceAgent(state: ClusterState, agent: Agent): ClusterState {

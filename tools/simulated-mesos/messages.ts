@@ -140,6 +140,10 @@ export const MESSAGES = {
   badCall: (why: string) => `Failed to parse body into JSON: ${why}`,
   incompleteCall: (field: string) => `Failed to validate master::Call: Expecting '${field}' to be present`,
   unknownAgent: (agent: string) => `Agent '${agent}' not found`,
+  unregisteredAgent: "Unknown agent",
+  notDeactivated: "Agent is not deactivated",
+  stillDraining: "Agent is still in the DRAINING state",
+  agentRemovedMeanwhile: "Agent removed while processing the call",
   noPath: "Expecting 'path=value' in query.\n",
   isDirectory: "Cannot read a directory.\n",
   badNumber: (name: string, value: string) =>

@@ -4,12 +4,14 @@ import type { ClusterRules, ClusterState, Offer } from "./cluster-state";
 import { agentBack, agentMissing, elect } from "./fail-over";
 import { accept, decline, disconnect, kill, status, Step, subscribe, teardown, tell } from "./framework";
 import {
+  agentDeactivate,
   agentDown,
   agentDrain,
   agentGone,
   agentLeft,
   agentLost,
   agentNoticed,
+  agentReactivate,
   agentUp,
   finishDraining,
   masterDown,
@@ -73,6 +75,10 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
       return agentLeft(state, event);
     case "agentDrain":
       return agentDrain(state, event);
+    case "agentDeactivate":
+      return agentDeactivate(state, event);
+    case "agentReactivate":
+      return agentReactivate(state, event);
     case "subscribe":
       return subscribe(state, event, rules);
     case "accept":

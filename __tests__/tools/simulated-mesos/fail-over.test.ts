@@ -36,7 +36,7 @@ describe("a framework with a failover timeout", () => {
     const process = cluster.execute(taskOf("web"));
     cluster.run(process);
     const info = { name: "alone", user: "root", role: "*", checkpoint: true, partitionAware: false };
-    const successor = { process: 99, framework: "L1-0000", info: { ...info, outlivesProcess: true } };
+    const successor = { process: 99, framework: "L1-0000", info: { ...info, failoverSec: 3600 } };
     cluster.happen({ kind: "subscribe", ...successor });
     expect(cluster.execution(process)).toMatchObject({ exit: 1 });
     expect(cluster.execution(process).lines.at(-1)).toContain("Framework failed over");

@@ -47,6 +47,8 @@ function changes(framework = "", agent = ""): [where: string, what: string][] {
   return [
     ["teardown", `frameworkId=${framework}`],
     ["api/v1", JSON.stringify({ type: "TEARDOWN", teardown: { framework_id: { value: framework } } })],
+    ["api/v1", JSON.stringify({ type: "DEACTIVATE_AGENT", deactivate_agent: target })],
+    ["api/v1", JSON.stringify({ type: "REACTIVATE_AGENT", reactivate_agent: target })],
     ["api/v1", JSON.stringify({ type: "DRAIN_AGENT", drain_agent: target })],
     ["api/v1", JSON.stringify({ type: "MARK_AGENT_GONE", mark_agent_gone: target })],
   ];

@@ -2,6 +2,7 @@ import type { ServerResponse } from "node:http";
 import type { ClusterEvent } from "../cluster-event";
 import { MESSAGES } from "../messages";
 import type { JsonObject } from "./json";
+import type { Subscription } from "./scheduler-api";
 
 /** The parts of a request that masters and agents use. */
 export interface ApiRequest {
@@ -19,6 +20,10 @@ export interface Answer {
   readonly body?: string | Buffer;
   /** Event that the request causes in the cluster. */
   readonly event?: ClusterEvent;
+  /** Event that the request asked for in vain. Mesos checks the permission for it before it answers with an error. */
+  readonly refused?: ClusterEvent;
+  /** A framework that subscribes. The answer is then the stream of the leader's messages to it. */
+  readonly subscription?: Subscription;
 }
 
 /** Answer for a path that does not exist. */

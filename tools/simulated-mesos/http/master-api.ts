@@ -3,7 +3,8 @@ import { MESSAGES } from "../messages";
 import { Answer, ApiRequest, jsonAnswer, NOT_FOUND, postOnly, textAnswer } from "./answer";
 import { MASTER_PORT, MESOS_RELEASE } from "./mesos-release";
 import { metricsSnapshot } from "./metrics";
-import { operatorCall } from "./operator-api";
+import { jsonCall, operatorCall } from "./operator-api";
+import { isSchedulerCall, SCHEDULER_PATH, subscriptionOf } from "./scheduler-api";
 import { frameworksJson, slavesJson, stateJson, tasksJson } from "./state-json";
 import { teardown } from "./teardown";
 
@@ -39,6 +40,11 @@ const LEADER_PATHS: Readonly<Record<string, (asked: LeaderRequest) => Answer>> =
       ? teardown(state, new URLSearchParams(request.body).get("frameworkId") ?? undefined)
       : postOnly(request.method),
   "/api/v1": ({ request, state }) => operatorCall(request, state),
+  // of a scheduler's calls, only SUBSCRIBE is simulated
+  [SCHEDULER_PATH]: ({ request }) =>
+    jsonCall(request, (call) =>
+      isSchedulerCall(call) ? { status: 200, subscription: subscriptionOf(call) } : { status: 501 },
+    ),
 };
 
 /** Answers a request to a master. Has no side effects: an event that must follow is part of the answer. */

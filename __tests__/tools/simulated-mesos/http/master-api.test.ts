@@ -19,6 +19,7 @@ describe("a master that does not lead", () => {
     ["/master/tasks?limit=1&order=asc", "//a:5050/master/tasks?limit=1&order=asc"],
     ["/teardown", "//a:5050/teardown"],
     ["/api/v1", "//a:5050/api/v1"],
+    ["/api/v1/scheduler", "//a:5050/api/v1/scheduler"],
     ["/redirect", "//a:5050"],
     ["/master/redirect", "//a:5050"],
   ])("sends %s to %s", (url, Location) => {
@@ -178,7 +179,35 @@ describe("the leading master", () => {
 
     const event = { kind: "agentDrain", agent: "L1-S0", markGone };
     expect(ask(cluster, "/api/v1", call("L1-S0"))).toEqual({ status: 200, event });
-    expect(ask(cluster, "/api/v1", call("x"))).toMatchObject({ status: 404, body: "Agent 'x' not found" });
+    expect(ask(cluster, "/api/v1", call("x"))).toMatchObject({ status: 400, body: "Unknown agent" });
+  });
+
+  it("offers nothing of a deactivated agent, also after a fail-over, until it is reactivated", () => {
+    const cluster = new ModelCluster({ masters: ["a", "b", "c"] });
+    const call = (type: string, value?: string) => {
+      const body = JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value } } });
+      const answer = ask(cluster, "/api/v1", post(body), cluster.state.leader?.address);
+      if (answer.event) cluster.happen(answer.event);
+      return answer.body ?? answer.status;
+    };
+    const agent = cluster.state.agents[0]?.id;
+    const tasks = () => cluster.state.frameworks.flatMap((one) => one.tasks.map(({ state }) => state));
+    cluster.run(cluster.execute(taskOf("old")));
+
+    expect(call("REACTIVATE_AGENT", agent)).toBe("Agent is not deactivated");
+    expect(call("DEACTIVATE_AGENT", "x")).toBe("Unknown agent");
+    expect(call("DEACTIVATE_AGENT", agent)).toBe(200);
+    cluster.happen({ kind: "masterDown", address: "a", nextId: "next" });
+    cluster.execute(taskOf("new"));
+    cluster.pass(2);
+    expect(json(cluster, "/slaves", {}, "b").slaves).toMatchObject([{ active: false, deactivated: true }]);
+    expect(tasks()).toEqual(["TASK_RUNNING"]);
+
+    expect(call("REACTIVATE_AGENT", agent)).toBe(200);
+    cluster.pass(1);
+    expect(tasks()).toEqual(["TASK_RUNNING", "TASK_STAGING"]);
+    call("DRAIN_AGENT", agent);
+    expect(call("REACTIVATE_AGENT", agent)).toBe("Agent is still in the DRAINING state");
   });
 
   it("shows how far an agent is emptied", () => {

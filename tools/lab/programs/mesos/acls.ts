@@ -12,6 +12,8 @@ export const ACTIONS = {
   run_tasks: "users",
   teardown_frameworks: "framework_principals",
   drain_agents: "agents",
+  deactivate_agents: "agents",
+  reactivate_agents: "agents",
   mark_agents_gone: "agents",
   view_frameworks: "users",
   view_tasks: "users",

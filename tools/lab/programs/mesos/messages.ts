@@ -11,12 +11,6 @@ export const AGENT_PATHS = {
   pong: "/master/mesos.internal.PongSlaveMessage",
 } as const;
 
-/** Path at which mesos-execute subscribes and sends its calls. */
-export const SCHEDULER_PATH = "/api/v1/scheduler";
-
-/** Header that names the connection to which a call of mesos-execute belongs. */
-export const STREAM_HEADER = "mesos-stream-id";
-
 /** A task that runs on an agent when it registers. */
 export interface ReportedTask {
   readonly framework: string;
@@ -62,5 +56,7 @@ export type ToAgent =
       readonly task: TaskInfo;
       readonly container: string;
     }
+  /** A framework has a new name or failover timeout. The agent reports that to the next leader. */
+  | { readonly kind: "framework"; readonly framework: string; readonly info: FrameworkInfo }
   | { readonly kind: "kill"; readonly framework: string; readonly task: string }
   | { readonly kind: "shutdown"; readonly framework: string };

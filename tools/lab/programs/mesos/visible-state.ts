@@ -34,6 +34,10 @@ export function mayHappen(event: ClusterEvent, { frameworks }: ClusterState, may
       );
     case "agentDrain":
       return may("drain_agents");
+    case "agentDeactivate":
+      return may("deactivate_agents");
+    case "agentReactivate":
+      return may("reactivate_agents");
     case "agentGone":
       return may("mark_agents_gone");
     default:

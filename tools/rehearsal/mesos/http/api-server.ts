@@ -8,6 +8,7 @@ import { agentFrameworksJson } from "../../../simulated-mesos/http/executor-json
 import { answerAsMaster } from "../../../simulated-mesos/http/master-api";
 import { isLive, tasksOn } from "../../../simulated-mesos/cluster-state";
 import { AGENT_PORT, MASTER_PORT } from "../../../simulated-mesos/http/mesos-release";
+import { serveSubscription } from "../../../simulated-mesos/http/scheduler-api";
 import type { Machine } from "../../machine";
 import { hostPath } from "../../machine-path";
 import type { Cluster } from "../cluster";
@@ -78,7 +79,10 @@ export class ApiServer {
     if (!isAllowed(this.machine.root, url, headers.authorization)) return sendAnswer(response, UNAUTHORIZED);
     if (socket.localPort !== MASTER_PORT) return sendAnswer(response, this.asAgent(asked, address));
     await this.silenceOver(socket);
-    sendAnswer(response, this.asMaster(asked, address));
+    const answer = this.asMaster(asked, address);
+    if (answer.subscription === undefined) return sendAnswer(response, answer);
+    // a caller that gave up during a silence would stay connected forever
+    if (!socket.destroyed) serveSubscription(this.cluster, answer.subscription, response);
   }
 
   private asMaster(request: ApiRequest, address: string): Answer {

@@ -9,13 +9,9 @@ import { eventually } from "../../../../../tools/simulated-aws/account/eventuall
 import { type Acls, ACTIONS, readAcls, type Rule } from "../../../../../tools/lab/programs/mesos/acls";
 import { proveAgent } from "../../../../../tools/lab/programs/mesos/agent-proof";
 import { Leader } from "../../../../../tools/lab/programs/mesos/master/leader";
+import { registeredAgents } from "../../../../../tools/lab/programs/mesos/master/registry";
 import { masterServer } from "../../../../../tools/lab/programs/mesos/master/master-server";
-import {
-  AGENT_PATHS,
-  SCHEDULER_PATH,
-  STREAM_HEADER,
-  ToAgent,
-} from "../../../../../tools/lab/programs/mesos/messages";
+import { AGENT_PATHS, ToAgent } from "../../../../../tools/lab/programs/mesos/messages";
 import {
   type Answer,
   LineStream,
@@ -25,6 +21,7 @@ import {
 import { masterInfo } from "../../../../../tools/lab/programs/zookeeper/master-info";
 import type { Message } from "../../../../../tools/simulated-mesos/cluster-event";
 import { basicAuthorization } from "../../../../../tools/simulated-mesos/http/basic-auth";
+import { SCHEDULER_PATH, STREAM_HEADER } from "../../../../../tools/simulated-mesos/http/scheduler-api";
 import { parseResources } from "../../../../../tools/simulated-mesos/resources";
 
 const HOST = "127.0.0.1";
@@ -98,6 +95,20 @@ class Cluster {
   /** What a principal gets for a call of the operator API. */
   public call(principal: string, call: object): Promise<Answer> {
     return post(this.peer(principal), "/api/v1", call, { "Content-Type": "application/json" });
+  }
+
+  /** Subscribes as a real scheduler, and disconnects after the first part of the answer, which it returns. */
+  public async subscribe(principal: string, call: object): Promise<string> {
+    const abort = new AbortController();
+    const { body } = await fetch(`http://${HOST}:${this.port}${SCHEDULER_PATH}`, {
+      method: "POST",
+      headers: { Authorization: this.authorization(principal) },
+      body: JSON.stringify(call),
+      signal: abort.signal,
+    });
+    const first = await body?.getReader().read();
+    abort.abort();
+    return Buffer.from(first?.value as Uint8Array).toString();
   }
 
   public teardown(principal: string, framework: string): Promise<number> {
@@ -190,7 +201,7 @@ async function running(cluster: Cluster): Promise<string> {
     total: parseResources("cpus:1;mem:512"),
   });
   const info = { user: "root", role: "*", principal: "launcher", checkpoint: true, partitionAware: false };
-  leader.subscribe(undefined, info, (message) => {
+  const process = leader.connect((message) => {
     if (message.kind !== "offers") return;
     const task = {
       name: "t",
@@ -202,6 +213,7 @@ async function running(cluster: Cluster): Promise<string> {
     const framework = leader.state.frameworks[0]?.id ?? "";
     leader.happen({ kind: "accept", framework, offer, task, container: "c" });
   });
+  leader.happen({ kind: "subscribe", process, info });
   await until(() => leader.state.frameworks[0]?.tasks.length === 1);
   return leader.state.frameworks[0]?.id ?? "";
 }
@@ -239,6 +251,17 @@ const DONE: Readonly<Record<string, (cluster: Cluster) => Promise<boolean>>> = {
     await running(cluster);
     const { status } = await cluster.call("launcher", { type: "DRAIN_AGENT", drain_agent: agentOf(cluster) });
     return status === 200 && cluster.leader.state.agents[0]?.draining !== undefined;
+  },
+  "deactivate_agents launcher": async (cluster) => {
+    await cluster.agent("agent");
+    await cluster.call("launcher", { type: "DEACTIVATE_AGENT", deactivate_agent: agentOf(cluster) });
+    return registeredAgents(cluster.leader.state)[0]?.deactivated === true;
+  },
+  "reactivate_agents launcher": async (cluster) => {
+    await cluster.agent("agent");
+    await cluster.call("launcher", { type: "DEACTIVATE_AGENT", deactivate_agent: agentOf(cluster) });
+    const call = { type: "REACTIVATE_AGENT", reactivate_agent: agentOf(cluster) };
+    return (await cluster.call("launcher", call)).status === 200;
   },
   "mark_agents_gone launcher": async (cluster) => {
     await running(cluster);
@@ -293,6 +316,8 @@ describe("who may do what on our masters", () => {
       expect(await cluster.teardown(principal, framework)).toBe(403);
       for (const call of [
         { type: "TEARDOWN", teardown: { framework_id: { value: framework } } },
+        { type: "DEACTIVATE_AGENT", deactivate_agent: agentOf(cluster) },
+        { type: "REACTIVATE_AGENT", reactivate_agent: agentOf(cluster) },
         { type: "DRAIN_AGENT", drain_agent: agentOf(cluster) },
         { type: "MARK_AGENT_GONE", mark_agent_gone: agentOf(cluster) },
       ])
@@ -300,6 +325,28 @@ describe("who may do what on our masters", () => {
       expect(cluster.leader.state.frameworks).toHaveLength(1);
     },
   );
+
+  it("lets the launcher take over a framework, whose new name its agent learns for the next leader", async () => {
+    cluster = await Cluster.start(RULES);
+    const agent = await cluster.agent("agent");
+    const execute = await cluster.framework("launcher", "root");
+    await until(() => cluster.leader.state.frameworks[0]?.tasks.length === 1);
+    const id = cluster.leader.state.frameworks[0]?.id;
+    const subscribe = { framework_info: { name: "moving", user: "root", failover_timeout: 60 } };
+
+    const first = await cluster.subscribe("launcher", {
+      type: "SUBSCRIBE",
+      framework_id: { value: id },
+      subscribe,
+    });
+    await until(() => cluster.leader.state.frameworks[0]?.process === undefined);
+    await until(() =>
+      [agent, execute].every((told) => /moving|Framework failed over/.test(JSON.stringify(told))),
+    );
+
+    expect(first).toMatch(/^\d+\n\{"type":"SUBSCRIBED"/);
+    expect(cluster.leader.state.frameworks).toMatchObject([{ id, info: { name: "moving" }, tasks: [{}] }]);
+  });
 
   it("is not for the launcher to be another user, an agent, or an onlooker", async () => {
     cluster = await Cluster.start(RULES);

@@ -128,6 +128,46 @@ describe("the HTTP API as machines of a cluster reach it", () => {
     });
   });
 
+  it("keeps a task without its mesos-execute once another scheduler has subscribed for its framework", async () => {
+    const running = bash(
+      "leader",
+      "mesos-execute --master=10.0.0.4:5050 --name=moves --command='sleep 300' 2>&1",
+    );
+    const frameworkWhen = async (condition: string) => {
+      const own = 'any(.tasks[]; .id == "moves" and .state == "TASK_RUNNING")';
+      const find = `curl -s 10.0.0.4:5050/state | jq -e '.frameworks[] | select(${own} and ${condition})'`;
+      return JSON.parse((await bash("follower", `until ${find}; do sleep 0.05; done`)).stdout) as {
+        id: string;
+      };
+    };
+    const { id } = await frameworkWhen(".connected");
+    const info = { name: "moving", user: "root", failover_timeout: 3600 };
+    const call = JSON.stringify({
+      type: "SUBSCRIBE",
+      framework_id: { value: id },
+      subscribe: { framework_info: info },
+    });
+    const subscribe = () =>
+      curl(
+        "follower",
+        `-L --max-time 1 -H 'Content-Type: application/json' -d '${call}' 10.0.1.4:5050/api/v1/scheduler`,
+      );
+
+    const subscribed = JSON.stringify({ type: "SUBSCRIBED", subscribed: { framework_id: { value: id } } });
+    expect((await subscribe()).stdout).toContain(`${subscribed.length}\n${subscribed}`);
+    expect(await running).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("Framework failed over"),
+    });
+    expect(await frameworkWhen("(.connected | not)")).toMatchObject({ id, ...info });
+    expect((await curl("follower", "10.0.9.1:5051/state")).stdout).toContain('"moves"');
+    await curl("follower", `-d frameworkId=${id} 10.0.0.4:5050/teardown`);
+    expect(await subscribe()).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("Framework has been removed"),
+    });
+  });
+
   it("answers whatever address a machine that is a cluster of its own calls", async () => {
     expect((await curl("alone", "http://127.0.0.1:5050/state | jq -r .slaves[].hostname")).stdout).toBe(
       "10.0.7.7\n",

@@ -124,6 +124,7 @@ export class Agent {
   public hear(message: ToAgent): void {
     if (message.kind === "registered") this.registered(message.id);
     else if (message.kind === "launch") void this.launch(message);
+    else if (message.kind === "framework") this.updateFramework(message);
     else if (message.kind === "kill") this.kill(message.framework, message.task);
     else if (message.kind === "shutdown") this.shutdown(message.framework);
   }
@@ -235,6 +236,11 @@ export class Agent {
     } catch (error) {
       if (isWanted()) this.report(running, launchFailure((error as Error).message));
     }
+  }
+
+  private updateFramework({ framework, info }: Extract<ToAgent, { kind: "framework" }>): void {
+    const started = this.running.filter((running) => running.framework === framework && running.pid > 0);
+    for (const running of started) this.keep({ ...running, info });
   }
 
   private keep(running: Running): void {

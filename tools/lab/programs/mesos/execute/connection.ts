@@ -4,10 +4,10 @@ import type { Terminal } from "../../../../simulated-mesos/execute/command-line"
 import type { Flags } from "../../../../simulated-mesos/execute/flags";
 import { ExecuteSession } from "../../../../simulated-mesos/execute/session";
 import { basicAuthorization } from "../../../../simulated-mesos/http/basic-auth";
+import { SCHEDULER_PATH, STREAM_HEADER } from "../../../../simulated-mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../simulated-mesos/messages";
 import type { TaskInfo } from "../../../../simulated-mesos/task-info";
 import { Answer, LineStream, Peer, post, postForLines } from "../../wire/json-lines";
-import { SCHEDULER_PATH, STREAM_HEADER } from "../messages";
 import { followLeader, MasterAddress } from "./leader-source";
 
 /** A running mesos-execute of the lab, connected to the leader by HTTP. */

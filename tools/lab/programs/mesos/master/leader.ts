@@ -1,5 +1,5 @@
-import type { Message } from "../../../../simulated-mesos/cluster-event";
-import { type FrameworkInfo, isTerminal } from "../../../../simulated-mesos/cluster-state";
+import type { ClusterEvent } from "../../../../simulated-mesos/cluster-event";
+import { isTerminal } from "../../../../simulated-mesos/cluster-state";
 import { BAD_HABITS } from "../../../../simulated-mesos/habits";
 import { finishDraining } from "../../../../simulated-mesos/membership";
 import { parseResources } from "../../../../simulated-mesos/resources";
@@ -110,15 +110,14 @@ export class Leader extends RunningCluster {
     this.happen({ kind: "status", framework, task, update });
   }
 
-  /** Subscribes a mesos-execute that has connected. Returns the number of its connection. */
-  public subscribe(
-    framework: string | undefined,
-    info: FrameworkInfo,
-    hear: (message: Message) => void,
-  ): number {
-    const process = this.connect(hear);
-    this.happen({ kind: "subscribe", process, framework, info });
-    return process;
+  /** Also sends agents the description of a framework that has subscribed again. */
+  public override happen(event: ClusterEvent): void {
+    super.happen(event);
+    if (event.kind !== "subscribe") return;
+    const known = this.state.frameworks.find(({ id }) => id === event.framework);
+    if (known === undefined) return;
+    for (const { machine } of known.tasks)
+      this.agents.get(machine)?.send({ kind: "framework", framework: known.id, info: known.info });
   }
 
   /** Tells agents of frameworks that are gone, and writes the agents to the registry if they have changed. */

@@ -1,9 +1,20 @@
 import type * as http from "node:http";
-import type { ClusterEvent, Message } from "../../../../simulated-mesos/cluster-event";
-import { ClusterState, emptyCluster, FrameworkInfo } from "../../../../simulated-mesos/cluster-state";
+import type { ClusterEvent } from "../../../../simulated-mesos/cluster-event";
+import { ClusterState, emptyCluster } from "../../../../simulated-mesos/cluster-state";
 import { authenticate, Credential } from "../../../../simulated-mesos/http/basic-auth";
 import { sendAnswer } from "../../../../simulated-mesos/http/answer";
 import { answerAsMaster } from "../../../../simulated-mesos/http/master-api";
+import {
+  isSchedulerCall,
+  openStream,
+  RECORD_IO,
+  SCHEDULER_PATH,
+  serveSubscription,
+  STREAM_HEADER,
+  type StreamFormat,
+  type Subscription,
+  subscriptionOf,
+} from "../../../../simulated-mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../simulated-mesos/messages";
 import { sendLine, textOf } from "../../wire/json-lines";
 import { createServer } from "../../wire/libprocess-tls";
@@ -11,15 +22,18 @@ import type { MasterInfo } from "../../zookeeper/master-info";
 import { allowed, May } from "../acls";
 import { isProven } from "../agent-proof";
 import { json, shownFlags } from "../answer";
-import { AGENT_PATHS, AgentUpdate, Registration, SCHEDULER_PATH, STREAM_HEADER } from "../messages";
+import { AGENT_PATHS, AgentUpdate, Registration } from "../messages";
 import { log, now } from "../program";
 import { mayHappen, userOf, visibleState } from "../visible-state";
 import type { Leader } from "./leader";
 import type { MasterFlags } from "./master-flags";
-import { isSchedulerCall, schedulerEvent, subscriptionOf } from "./scheduler-call";
 
-/** Interval of the heartbeats to a subscribed framework, in milliseconds. */
-const HEARTBEAT_MS = 15_000;
+/** The format that the simulated mesos-execute receives: a line of JSON for each message. */
+const JSON_LINES: StreamFormat = {
+  heartbeat: "\n",
+  encode: (message) => `${JSON.stringify(message)}\n`,
+  endsWithError: false,
+};
 
 /** Data from which a master answers requests. */
 export interface MasterView {
@@ -116,8 +130,9 @@ async function fromApi(
   const asked = { method, url, contentType: headers["content-type"], body: await textOf(request) };
   const answerFrom = (known: ClusterState) =>
     answerAsMaster(asked, { state: known, name: flags.cluster, address: info.hostname, now: now() });
-  const { event } = answerFrom(state);
-  if (event && !mayHappen(event, state, may)) return void response.writeHead(403).end();
+  const { event, refused } = answerFrom(state);
+  const wanted = event ?? refused;
+  if (wanted && !mayHappen(wanted, state, may)) return void response.writeHead(403).end();
   // the state of a leader is as old as its election, but metrics are those of its process
   const itself = { ...state, up: [{ address: info.hostname, startedAt: view.startedAt }] };
   const answer = answerFrom(event ? state : url === METRICS_PATH ? itself : visibleState(state, may));
@@ -191,25 +206,14 @@ async function fromFramework(
     return void response.writeHead(202).end();
   }
   const isOfficial = isSchedulerCall(body);
-  const { framework, info } = isOfficial
-    ? subscriptionOf(body)
-    : (body as { framework?: string; info: FrameworkInfo });
-  response.writeHead(200, { [STREAM_HEADER]: "1" });
-  const hear = (message: Message) => {
-    if (message.kind === "closed") response.end();
-    else if (isOfficial) response.write(schedulerEvent(message));
-    else sendLine(response, message);
-  };
+  const { framework, info, suppressed } = isOfficial ? subscriptionOf(body) : (body as Subscription);
+  const format = isOfficial ? RECORD_IO : JSON_LINES;
   if (!may("register_frameworks", info.role)) {
-    hear({ kind: "error", text: MESSAGES.unauthorizedFramework(framework, info.role) });
+    const send = openStream(response, format);
+    send({ kind: "error", text: MESSAGES.unauthorizedFramework(framework, info.role) });
     return void response.end();
   }
-  const number = leader.subscribe(framework, { ...info, principal }, hear);
-  const heartbeat = setInterval(() => response.write("\n"), HEARTBEAT_MS);
-  response.on("close", () => {
-    clearInterval(heartbeat);
-    leader.disconnect(number);
-  });
+  serveSubscription(leader, { framework, info: { ...info, principal }, suppressed }, response, format);
 }
 
 /** Adds a refusal to the event if the framework may not run its task. */

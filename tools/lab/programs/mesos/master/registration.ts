@@ -35,6 +35,7 @@ export function reregister(
     attributes: registration.attributes,
     registeredAt: known?.registeredAt ?? at,
     reregisteredAt: at,
+    deactivated: known?.deactivated,
     draining: known?.draining,
   };
   const others = state.agents.filter((other) => other.id !== id && other.machine !== machine);

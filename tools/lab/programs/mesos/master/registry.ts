@@ -23,15 +23,19 @@ export function nextStatus(own: ReplicaStatus, all: readonly ReplicaStatus[], qu
 }
 
 /** An agent's entry in the registry. */
-export type RegisteredAgent = Pick<Agent, "id" | "address" | "total" | "attributes" | "draining">;
+export type RegisteredAgent = Pick<
+  Agent,
+  "id" | "address" | "total" | "attributes" | "deactivated" | "draining"
+>;
 
 /** The registry's entries for the agents of a cluster. */
 export function registeredAgents(state: ClusterState): readonly RegisteredAgent[] {
-  return knownAgents(state).map(({ id, address, total, attributes, draining }) => ({
+  return knownAgents(state).map(({ id, address, total, attributes, deactivated, draining }) => ({
     id,
     address,
     total,
     attributes,
+    deactivated,
     draining,
   }));
 }
