@@ -67,6 +67,41 @@ describe("drain-agent", () => {
     expect(calls()).toEqual([drainCall("S0")]);
   });
 
+  it("gives only copies that are kept apart a successor, if the masters do not let it keep others off the agent", async () => {
+    sandbox.write("launcher/etc/periods", "ANSWER_SEC=0\nDRAIN_SEC=1\nGRACE_SEC=7\nSUCCESSOR_SEC=0\n");
+    const labels = Object.entries({ update: "START_FIRST", definition: "hash" }).map(([key, value]) => ({
+      key: `cdktf-mesos:${key}`,
+      value,
+    }));
+    const frameworks = Object.entries({ apart: { spread: "[7-7]" }, plain: {} }).map(([name, resources]) => ({
+      ...{ id: `F-${name}`, connected: true },
+      tasks: [
+        { id: `${name}-1-20260101000000`, name, slave_id: "S0", state: "TASK_RUNNING", labels, resources },
+      ],
+    }));
+    const slaves = ["S0", "S1"].map((id) => ({ id, active: true, resources: {}, used_resources: {} }));
+    const state = { leader: "master@10.0.0.4:5050", slaves, frameworks };
+    knows({ slaves: [{ id: "S0", hostname: ADDRESS }] }, "DRAIN_AGENT");
+    const others = sandbox.read("bin/curl").split("\n").slice(2).join("\n");
+    sandbox.command(
+      "curl",
+      `case "$*" in
+        */state) exec cat '${sandbox.write("state.json", JSON.stringify(state))}' ;;
+        */scheduler) exec echo '{"type":"SUBSCRIBED"}' ;;
+      esac\n${others}`,
+    );
+
+    const { code, stderr } = await drain(ADDRESS);
+
+    expect([code, ...stderr.split("\n").slice(1)]).toEqual([
+      0,
+      "drain-agent: apart-1 goes on until its successor is healthy",
+      expect.stringMatching(/^drain-agent: no healthy successor after \d+s: apart-1$/),
+      "",
+    ]);
+    expect(calls().map(({ type }) => type)).toEqual(["DEACTIVATE_AGENT", "DRAIN_AGENT"]);
+  });
+
   it("asks again once no task is left: Mesos does not notice that by itself", async () => {
     const slaves = sandbox.write(
       "slaves.json",

@@ -7,6 +7,7 @@ import { Sandbox } from "./sandbox";
 import { Turns } from "./turns";
 
 const [FIRST, SECOND, THIRD] = ["20260101000000", "20260201000000", "20260301000000"];
+const ENABLED = "etc/systemd/system/multi-user.target.wants";
 
 describe("install-service", () => {
   let sandbox: Sandbox;
@@ -279,30 +280,58 @@ describe("install-service", () => {
     ];
     const started = stopped.slice(1);
 
-    test.each<[string, Declared, string, string, string[]]>([
-      ["runs, and the new one starts first", {}, "TASK_RUNNING", "", started],
-      ["is well, and the new one starts first", { check: true }, "TASK_RUNNING", "healthy", started],
-      ["is sick", { check: true }, "TASK_RUNNING", "sick", stopped],
-      ["is not known to be well", { check: true }, "TASK_RUNNING", "", stopped],
-      ["does not run", {}, "TASK_FAILED", "", stopped],
-      ["stands by", {}, "", "", stopped],
-      ["runs without a mesos-execute", {}, "", "", started],
-      ["must stop first", { strategy: "STOP_FIRST" }, "TASK_RUNNING", "", stopped],
-    ])("and the old one %s", async (what, declared, state, health, expected) => {
+    /** Installs the old version, with a unit that starts at a boot. */
+    async function installOld(declared: Declared = {}): Promise<void> {
       await install(FIRST, definition("web-1", declared));
+      sandbox.write(`${ENABLED}/mesos-task@${old}.service`, "");
+      sandbox.mesosRuns({ id: old, hash: sha256(definition("web-1", declared)) });
+    }
+
+    test.each<[string, Declared, string, string, string, string[]]>([
+      ["runs", {}, "TASK_RUNNING", "", "go", started],
+      ["is well", { check: true }, "TASK_RUNNING", "healthy", "go", started],
+      ["is sick", { check: true }, "TASK_RUNNING", "sick", "go", stopped],
+      ["is not known to be well", { check: true }, "TASK_RUNNING", "", "go", stopped],
+      ["does not run", {}, "TASK_FAILED", "", "start", stopped],
+      ["stands by", {}, "", "", `standby ${old} runs`, started],
+      ["must stop first, when its turn comes", { strategy: "STOP_FIRST" }, "TASK_RUNNING", "", "go", started],
+    ])("and the old one %s", async (_, declared, state, health, decision, expected) => {
+      await installOld(declared);
+      const before = read(`${old}.json`);
       reported(old, state, health);
-      sandbox.write(`run/${old}/decision`, `standby ${old} ${what}\n`);
+      sandbox.write(`run/${old}/decision`, `${decision}\n`);
       const asked = since();
       expect((await install(SECOND, definition("web-1", { ...declared, version: "2" }))).code).toBe(0);
 
       expect(asked()).toEqual(expected);
       const kept = expected === started ? [`${old}.json`] : [];
-      expect(files()).toEqual([...kept, `web-1-${SECOND}.json`, "web-1.wanted"]);
+      expect(files()).toEqual([...kept, `web-1-${SECOND}.json`, "web-1.wanted", "web.previous"]);
       expect(read("web-1.wanted")).toContain(`web-1-${SECOND} `);
+      expect(read("web.previous")).toBe(before);
+      expect(statSync(join(root, "tasks/web.previous")).mode & 0o777).toBe(0o600);
+    });
+
+    it("and the old one was stopped by hand, there is nothing to go back to", async () => {
+      await install(FIRST, definition("web-1"));
+      sandbox.write(`run/${old}/decision`, `standby ${old} runs without a mesos-execute\n`);
+      await install(SECOND, definition("web-1", { version: "2" }));
+
+      expect(files()).toEqual([`web-1-${SECOND}.json`, "web-1.wanted"]);
+    });
+
+    it("twice without success, only the last deploy can go back, and to the version that served", async () => {
+      await installOld();
+      const before = read(`${old}.json`);
+      await install(SECOND, definition("web-1", { version: "2" }));
+      await install(THIRD, definition("web-1", { version: "3" }));
+      const previous = async (generation: string) =>
+        (await sandbox.run(join(root, "bin/previous-version"), ["web", generation])).stdout;
+
+      expect([await previous(SECOND), await previous(THIRD)]).toEqual(["", before]);
     });
 
     it("to what still serves, that is wanted again, and what was tried goes", async () => {
-      await install(FIRST, definition("web-1"));
+      await installOld();
       reported(old, "TASK_RUNNING");
       await install(SECOND, definition("web-1", { version: "2" }));
       reported(`web-1-${SECOND}`, "TASK_FAILED");
@@ -313,7 +342,7 @@ describe("install-service", () => {
         `disable --now mesos-task@web-1-${SECOND}.service`,
         `enable --now mesos-task@${old}.service`,
       ]);
-      expect(files()).toEqual([`${old}.json`, "web-1.wanted"]);
+      expect(files()).toEqual([`${old}.json`, "web-1.wanted", "web.previous"]);
       expect(read("web-1.wanted")).toMatch(new RegExp(`^${old} [0-9a-f]{64} ${THIRD}\n$`));
     });
 

@@ -14,7 +14,7 @@ describe("a further copy of a service that could start", () => {
   beforeEach(() => {
     sandbox = new Sandbox();
     root = sandbox.launcher();
-    sandbox.relocate("launcher/lib/room.sh", "/etc/systemd/system");
+    sandbox.relocate("launcher/lib/units.sh", "/etc/systemd/system");
     for (const copy of ["db-1", "web-1", "web-2"]) want(copy);
     runs("web-1");
   });
@@ -35,7 +35,7 @@ describe("a further copy of a service that could start", () => {
 
   /** The final decisions, if a copy could start at each of these times. */
   async function decisions(copy: string, ...times: number[]): Promise<string[]> {
-    const libraries = ["launcher", "periods", "mesos", "agents", "view", "room"];
+    const libraries = ["launcher", "periods", "mesos", "agents", "view", "units", "room"];
     const script = sandbox.write(
       "script",
       [

@@ -329,7 +329,7 @@ describe("run-task", () => {
 
   it("restarts the healthy tasks of services that follow its own, once no copy waits for the room they would leave", async () => {
     periods(QUICK);
-    sandbox.relocate("launcher/lib/room.sh", "/etc/systemd/system");
+    sandbox.relocate("launcher/lib/units.sh", "/etc/systemd/system");
     const waiting = "late-2-20260101000000";
     sandbox.write(`launcher/tasks/${waiting}.json`, "{}");
     sandbox.write("launcher/tasks/late-2.wanted", `${waiting} hash 20260101000000\n`);
@@ -364,7 +364,7 @@ describe("run-task", () => {
     sandbox.command("curl", "exit 7");
     goesOn();
     const running = start();
-    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)));
+    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)) && told() !== "");
     expect([told(), launches()]).toEqual(["wait no leading master answers", 0]);
 
     sandbox.mesosRuns();

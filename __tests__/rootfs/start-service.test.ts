@@ -62,21 +62,23 @@ describe("start-service", () => {
     installEnds({ "10.0.0.4": 0 });
 
     expect(await run()).toMatchObject({ code: 0 });
-    expect(asked()).toEqual([["ubuntu@10.0.0.4", readableLine(`${INSTALL.split("; ")[0]}; ${WAIT}`)]]);
+    expect(asked()).toEqual([
+      ["ubuntu@10.0.0.4", readableLine(`${INSTALL.split("; ")[0]}; echo installed; ${WAIT}`)],
+    ]);
   });
 
   inEachLoginShell("installs what was uploaded, and waits", async (ssh) => {
     env.SSH_HOSTS = "10.0.0.4/i-4";
     env.LAUNCHER_ROOT = sandbox.path("my launcher");
     for (const script of ["install-service", "wait-service"])
-      sandbox.write(`my launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@"\n`, 0o755);
+      sandbox.write(`my launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@" >&2\n`, 0o755);
     sandbox.command("ssh", ssh);
     sandbox.command("sudo", 'exec "$@"');
 
     expect(await run()).toEqual({
       code: 0,
-      stdout: `install-service web ${sandbox.path(".cdktf-mesos/web.json")} 20261221120000\nwait-service web 600\n`,
-      stderr: "",
+      stdout: "",
+      stderr: `install-service web ${sandbox.path(".cdktf-mesos/web.json")} 20261221120000\nwait-service web 600\n`,
     });
   });
 
@@ -135,6 +137,34 @@ describe("start-service", () => {
     sandbox.command("ssh", `${BEGINS}; ${ends}`);
 
     expect(await run()).toEqual({ code: 1, stdout: "", stderr: "web: is TASK_FAILED\n" });
+  });
+
+  it("waits on the next master if one reboots, and then gives all the version that one of them has kept", async () => {
+    const once = (name: string) =>
+      `[[ -e ${sandbox.path(name)} ]] || { : >${sandbox.path(name)}; echo gone >>"$4"; exit 255; }`;
+    sandbox.command(
+      "ssh",
+      `case "$*" in *wait-service*) ${once("waited")} ;; *@10.0.0.4*roll-back*) ${once("asked")} ;; esac
+      ${BEGINS}
+      case "$*" in
+        *@10.0.0.[56]*install-service*) exit 3 ;;
+        *wait-service*) [[ -e ${sandbox.path("given")} ]] ;;
+        *@10.0.0.5*previous-version*) printf 'secret 1\\nsecret 2\\n' ;;
+        *roll-back*) cat >>${sandbox.path("given")} ;;
+      esac`,
+    );
+
+    expect(await run()).toEqual({
+      code: 1,
+      stdout: "",
+      stderr:
+        "i-4 could not be reached at 10.0.0.4: gone\n" +
+        "web: the update has failed; going back to the version before\n" +
+        "i-4 could not be reached at 10.0.0.4: gone\n" +
+        "web: the version before runs on all copies again, until the next deploy; see above why the new one has failed\n",
+    });
+    expect(sandbox.read("given")).toBe("secret 1\nsecret 2\n".repeat(3));
+    expect(asked().join()).not.toContain("secret");
   });
 
   it("says how it is used", async () => {

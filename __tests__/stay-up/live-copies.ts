@@ -10,6 +10,7 @@ export class LiveCopies {
   public readonly violations: string[] = [];
   /** How many tasks may live of a copy that is being updated so that the old one may live beside the new one. */
   private readonly overlaps = new Map<string, number>();
+  private draining?: string;
 
   /** An update that starts first begins, and others may be under way. */
   public allowOverlap(copy: string, updates: number): void {
@@ -21,10 +22,16 @@ export class LiveCopies {
     this.overlaps.delete(copy);
   }
 
+  /** An agent is drained, or that is over. Meanwhile each of its tasks may live beside a successor. */
+  public setDraining(machine: string | undefined): void {
+    this.draining = machine;
+  }
+
   /** Looks at what lives. */
   public look(state: ClusterState): void {
     const byCopy = new Map<string, Task[]>();
     for (const task of alive(state)) {
+      if (task.machine === this.draining && startsFirst(task)) continue;
       const copy = copyOf(task);
       byCopy.set(copy, [...(byCopy.get(copy) ?? []), task]);
     }
@@ -41,9 +48,13 @@ export class LiveCopies {
 }
 
 /** What lives as far as anybody can know: a machine that is off runs nothing, whatever the masters think. */
-function alive({ frameworks, recovered }: ClusterState): readonly Task[] {
+export function alive({ frameworks, recovered }: ClusterState): readonly Task[] {
   const reachable = recovered.filter(({ agent }) => agent.downSince === undefined);
   return liveTasks({ frameworks: [...frameworks, ...reachable.flatMap((each) => each.frameworks)] });
+}
+
+function startsFirst({ info }: Task): boolean {
+  return info.labels?.labels?.some(({ value }) => value === "START_FIRST") ?? false;
 }
 
 function describeTask({ info, framework, machine }: Task): string {

@@ -12,6 +12,8 @@ export interface Service {
   readonly stopFirst: boolean;
   /** Whether Mesos asks for its health. */
   readonly checked: boolean;
+  /** Whether it takes port 80 of its agent. */
+  readonly onPort?: boolean;
   /** What goes wrong with this version: its command fails, or its image is nowhere. */
   readonly fault?: "fails" | "image-missing";
 }
@@ -37,13 +39,14 @@ export function hashOf(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
-function definition({ name, version, cpus, stopFirst, checked, fault }: Service, copy: string): TaskInfo {
+function definition(declared: Service, copy: string): TaskInfo {
+  const { name, version, cpus, stopFirst, checked, onPort, fault } = declared;
   const info = taskFromFlags({
     name,
     shell: true,
     command: fault === "fails" ? "echo this version fails >&2; exit 1" : COMMAND,
     env: { VERSION: version },
-    resources: `cpus:${cpus};mem:32`,
+    resources: `cpus:${cpus};mem:32${onPort ? ";ports:[80-80]" : ""}`,
   });
   const image = { type: "DOCKER", docker: { name: "weaveworksdemos/missing:1" } } as const;
   const update = { key: "cdktf-mesos:update", value: stopFirst ? "STOP_FIRST" : "START_FIRST" };

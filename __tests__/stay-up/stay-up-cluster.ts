@@ -14,7 +14,7 @@ import { copyOf } from "./copy";
 import { differences } from "./declared-state";
 import { heldOn, journals } from "./held";
 import { LiveCopies } from "./live-copies";
-import { definitions, END_PIPE, type Service } from "./service";
+import { definitions, END_PIPE, hashOf, type Service } from "./service";
 
 const SANDBOXES = "/var/lib/mesos/agent/frameworks";
 
@@ -31,6 +31,8 @@ const PERIODS = {
   // longer than a view and a launch take, as the shipped one is
   STABLE_SEC: 2,
   STEADY_SEC: 2,
+  SUCCESSOR_SEC: 10,
+  MOVE_SEC: 30,
   BACKOFF_SEC: 1,
   BACKOFF_MOST_SEC: 4,
 };
@@ -45,11 +47,16 @@ const LOOK_MS = 100;
 /** How long a deploy that should succeed waits; long enough for a busy machine. */
 const DEPLOY_SEC = 120;
 
+/** How often a deploy asks again if masters are without power, a second apart. */
+const LOST_TRIES = 60;
+
 /** What is different in a cluster. */
 export interface Changes {
   readonly periods?: Partial<typeof PERIODS>;
   /** How long after an election agents register again, in seconds. */
   readonly reregisterSec?: number;
+  /** Folder of the launcher with which the cluster begins, if it is not that of this clone. */
+  readonly launcher?: string;
 }
 
 /** How a script that Terraform runs ended. */
@@ -57,6 +64,8 @@ export interface Outcome {
   readonly succeeded: boolean;
   /** What it printed, of all hosts. */
   readonly output: string;
+  /** Whether its master lost its power, or had none. */
+  readonly lost?: boolean;
 }
 
 /** A cluster with the shipped launcher on every master, and what is declared on it. */
@@ -66,7 +75,7 @@ export class StayUpCluster {
     const cluster = new StayUpCluster(masters, changes);
     try {
       await cluster.nodes.boot();
-      await Promise.all(cluster.nodes.masters.map((address) => cluster.install(address)));
+      await Promise.all(cluster.nodes.masters.map((address) => cluster.install(address, changes.launcher)));
       return cluster;
     } catch (error) {
       await cluster.close();
@@ -75,9 +84,13 @@ export class StayUpCluster {
   }
 
   public readonly nodes: NodeCluster;
+  /** Sees the cluster after every event. */
+  public watcher?: (state: ClusterState) => void;
   private readonly copies = new LiveCopies();
   private readonly declared = new Map<string, Service>();
   private readonly informed = new Map<string, readonly string[]>();
+  /** All that was ever declared, by the hash of its first copy. */
+  private readonly versions = new Map<string, Service>();
   /** What could not be deployed yet; undefined where it could not be removed. */
   private readonly failed = new Map<string, Service | undefined>();
   /** How many deploys of a service there are at this moment. */
@@ -107,8 +120,8 @@ export class StayUpCluster {
   }
 
   /** Installs the launcher on a master, with the periods of these tests. */
-  public async install(address: string): Promise<void> {
-    await installLauncher(this.nodes, address);
+  public async install(address: string, launcher?: string): Promise<void> {
+    await installLauncher(this.nodes, address, launcher);
     const lines = Object.entries({ ...PERIODS, ...this.changes.periods }).map(
       ([name, seconds]) => `${name}=${seconds}\n`,
     );
@@ -116,10 +129,10 @@ export class StayUpCluster {
     this.nodes.write(address, RESTART_DROP_IN, `[Service]\nRestartSec=${PERIODS.BACKOFF_SEC}\n`);
   }
 
-  /** Newer than all before, as Terraform takes it from the clock. */
+  /** Newer than all before, as Terraform takes it from the clock. A roll-back takes the one in between. */
   private nextGeneration(): string {
     const now = Number(new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14));
-    this.lastGeneration = Math.max(now, this.lastGeneration + 1);
+    this.lastGeneration = Math.max(now, this.lastGeneration + 2);
     return String(this.lastGeneration);
   }
 
@@ -147,21 +160,42 @@ export class StayUpCluster {
     masters: readonly string[],
     timeoutSec: number,
   ): Promise<Outcome> {
-    const installed = await this.installTo(masters, declared);
+    const generation = this.nextGeneration();
+    const installed = await this.installTo(masters, declared, generation);
     if (!installed.succeeded) return installed;
     const wait = `${LAUNCHER}/bin/wait-service ${declared.name} ${timeoutSec}`;
-    const outcome = await this.run(masters[0] as string, wait);
+    const outcome = await this.runOnAny(masters, wait);
+    if (!outcome.succeeded) await this.rollBack(masters, declared.name, generation);
     // another deploy of the service may be in the midst of its own
     if (outcome.succeeded && this.underWay.get(declared.name) === 1)
       for (const copy of definitions(declared).keys()) this.copies.forbidOverlap(copy);
     return outcome;
   }
 
+  /** Goes back to the version that a master has kept, if one has. */
+  private async rollBack(masters: readonly string[], name: string, generation: string): Promise<void> {
+    const asked = masters.map((master) =>
+      this.run(master, `${LAUNCHER}/bin/previous-version ${name} ${generation}`),
+    );
+    const previous = (await Promise.all(asked)).find(({ succeeded, output }) => succeeded && output !== "");
+    const before = [...this.versions].find(([hash]) => previous?.output.includes(hash))?.[1];
+    if (previous === undefined || before === undefined) return;
+    this.declare(before, masters);
+    const file = `${uploadOf(name)}.${generation}`;
+    for (const master of masters) {
+      this.nodes.write(master, file, previous.output);
+      await this.runOnAny([master], `${LAUNCHER}/bin/roll-back ${name} ${generation} <${file}`);
+    }
+  }
+
   /** The first half of a deploy: masters are told of it, and nobody waits. */
-  public async installTo(masters: readonly string[], declared: Service): Promise<Outcome> {
+  public async installTo(
+    masters: readonly string[],
+    declared: Service,
+    generation = this.nextGeneration(),
+  ): Promise<Outcome> {
     this.declare(declared, masters);
     const { name } = declared;
-    const generation = this.nextGeneration();
     for (const master of masters) this.upload(master, declared);
     const install = `${LAUNCHER}/bin/install-service ${name} ${uploadOf(name)} ${generation}`;
     for (const master of masters) {
@@ -235,10 +269,12 @@ export class StayUpCluster {
 
   /** Empties an agent, as Terraform does before its machine goes: every master is asked to. */
   public async drain(agent: string): Promise<void> {
+    this.copies.setDraining(`i-${agent}`);
     for (const master of this.nodes.masters) {
       const { succeeded, output } = await this.run(master, `${LAUNCHER}/bin/drain-agent ${agent}`);
       if (!succeeded || output.includes("giving up")) throw new Error(`${agent} is not emptied: ${output}`);
     }
+    this.copies.setDraining(undefined);
     expect(knownAgents(this.nodes.state).map(({ address }) => address)).not.toContain(agent);
   }
 
@@ -247,6 +283,7 @@ export class StayUpCluster {
     const before = this.declared.get(declared.name);
     this.declared.set(declared.name, declared);
     this.informed.set(declared.name, masters);
+    this.versions.set(hashOf([...definitions(declared).values()][0] as string), declared);
     const texts = before && definitions(before);
     for (const [copy, text] of definitions(declared)) {
       if (declared.stopFirst) this.copies.forbidOverlap(copy);
@@ -291,14 +328,23 @@ export class StayUpCluster {
     this.nodes.write(master, uploadOf(declared.name), [...definitions(declared).values()].join("\n"));
   }
 
+  /** Runs a launcher's script on the first of some masters that keeps its power until the end. */
+  private async runOnAny(masters: readonly string[], script: string): Promise<Outcome> {
+    for (let tries = 0; ; tries++) {
+      const outcome = await this.run(masters[tries % masters.length] as string, script);
+      if (outcome.lost !== true || tries >= LOST_TRIES) return outcome;
+      await sleep(1_000);
+    }
+  }
+
   /** Runs a launcher's script on a master. */
   private async run(master: string, script: string): Promise<Outcome> {
     try {
       const { code, stdout, stderr } = await this.nodes.bash(master, script);
-      return { succeeded: code === 0, output: `${stdout}${stderr}` };
+      return { succeeded: code === 0, output: `${stdout}${stderr}`, lost: code === undefined };
     } catch (error) {
       // it has lost its power meanwhile
-      return { succeeded: false, output: String(error) };
+      return { succeeded: false, output: String(error), lost: true };
     }
   }
 
@@ -427,6 +473,7 @@ export class StayUpCluster {
 
   private look(state: ClusterState): void {
     this.copies.look(state);
+    this.watcher?.(state);
     const { whenOffered } = this;
     const isFor = (framework: string) =>
       state.frameworks.some(({ id, tasks }) => id === framework && tasks.length === 0);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { launcherScript } from "../../project/launcher-directory";
 import { shellWord } from "../../terminal/shell-word";
 import { onEach, type RemoteRun } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -50,6 +51,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   const ask = async (command: string) => (await onEach(cluster, [host], command))[0] as RemoteRun;
   const before = await ask(BOOT_ID);
   if (before.status !== 0) throw new Error(`${name} cannot be reached: ${before.stderr}`);
+  if (cluster.agents.includes(host)) await relieve(cluster, host);
   const command = statusAfterReboot(before.stdout.trim());
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
     const answer = await ask(command);
@@ -61,6 +63,14 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
       );
     }
     await sleep(AGAIN_MS);
+  }
+}
+
+/** Has the tasks of an agent get their successors first. If no master can do that, they start elsewhere when the agent has left. */
+async function relieve(cluster: DeployedCluster, agent: string): Promise<void> {
+  for (const master of cluster.masters) {
+    const [run] = await onEach(cluster, [master], launcherScript("relieve-agent", shellWord(agent)));
+    if (run?.status === 0) return;
   }
 }
 

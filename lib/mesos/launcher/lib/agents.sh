@@ -8,7 +8,7 @@
 # When the agents were asked, and on the next line the state and last status of each task, by framework and id.
 AGENTS=$LAUNCHER_RUN/agents
 
-# The name of a framework that a master left when it shut down, see bin/hand-over.
+# The name of a framework that a master left when it shut down, see bin/hand-over. That of a moving task ends the same way.
 AGENTS_HANDED_OVER="task without a mesos-execute"
 
 # Asks the agents that run such tasks, unless that was less than $AGENTS_SEC ago: agents_refresh NOW STATE
@@ -16,7 +16,7 @@ AGENTS_HANDED_OVER="task without a mesos-execute"
 # One that is being drained is deactivated, and answers as before.
 agents_refresh() {
   local now=$1 state=$2 asked=0 urls
-  if [[ $state != *'"recovered":true'* && $state != *"\"$AGENTS_HANDED_OVER\""* ]]; then
+  if [[ $state != *'"recovered":true'* && $state != *"$AGENTS_HANDED_OVER\""* ]]; then
     if [[ -e $AGENTS ]]; then rm -f "$AGENTS"; fi
     return
   fi

@@ -11,6 +11,7 @@
 #   unlisted        the leader does not know the launched task
 #   yield           another launcher runs the copy: end the own mesos-execute, and stand by
 #   retire          a newer definition serves: end for good
+#   replace TASK…   stop these earlier tasks of the copy on this host: the update has come to it
 #   end FRAMEWORK…  end these frameworks: they have lost their mesos-execute, and their task does not run or is not needed
 
 # Reads a view (see view.sh) and sets the variable RESULT to a decision: decide RESULT NAME=VALUE… All of these are needed:
@@ -21,8 +22,13 @@
 #   address                              this host's address
 #   alone                                not empty if this host is the only launcher
 #   now                                  the time
+#
+# These are for a wanted task during an update, see turn.sh:
+#
+#   earlier                              other tasks of the copy that this host has
+#   awaited                              a copy that must be updated before this one
 decide() {
-  local task hash strategy wanted wanted_hash wanted_since framework address alone now
+  local task hash strategy wanted wanted_hash wanted_since framework address alone now earlier='' awaited=''
   local "${@:2}"
 
   # The leader: its address, when it was elected, and how many agents have not registered with it since. Whether this host starts
@@ -42,11 +48,12 @@ decide() {
   decide_sort
 
   local rule outcome=''
-  local rules=(nobody_leads surplus_is_left newer_serves)
+  local rules=(nobody_leads earlier_must_stop surplus_is_left newer_serves)
   if [[ -n $framework ]]; then
     rules+=(rival_runs leader_misses_it all_is_well)
   else
-    rules+=(same_runs newer_is_just_up other_must_end agents_are_missing ended_is_left this_host_leads another_leads)
+    rules+=(same_runs newer_is_just_up another_comes_first other_must_end agents_are_missing ended_is_left)
+    rules+=(this_host_leads another_leads)
   fi
   for rule in "${rules[@]}"; do
     if "decide_if_$rule"; then break; fi
@@ -56,13 +63,19 @@ decide() {
 
 # Sorts the tasks of the copy, which are the rest of the view, into the variables of decide.
 decide_sort() {
-  local kind id owner gone well its_hash since steady replaces lone=' ' twin='' replaced=()
+  local kind id owner gone well its_hash since steady replaces lone=' ' moving=' ' twin='' replaced=() left=()
   while read -r kind id owner gone _ well its_hash since; do
     if [[ $kind == alone ]]; then lone+="$id "; fi
+    if [[ $kind == moving ]]; then moving+="$id "; fi
     if [[ $kind != task || ${id%-*} != "${task%-*}" || ! ${id##*-} =~ ^[0-9]{14}$ ]]; then continue; fi
     # A task that has just come up may fail at once. An agent's clock may be ahead.
     steady=''
     if [[ $well == well ]] && ((since > now || now - since >= STABLE_SEC)); then steady=yes; fi
+    # A task whose agent is about to go needs a successor, so it does not count.
+    if [[ $moving == *" $owner "* && $its_hash == "$hash" && $gone == 0 ]]; then
+      left+=("$owner")
+      continue
+    fi
     if [[ $its_hash == "$hash" && -n $steady ]]; then serves=yes; fi
     if [[ $owner == "$framework" ]]; then
       listed=yes
@@ -95,7 +108,8 @@ decide_sort() {
 
   # A task goes on without its mesos-execute until something else runs the copy, or has to.
   if [[ -n $spare && (-n $listed || -n $twin || -n $newer) ]]; then surplus+=("$spare"); fi
-  if [[ -n $serves || ($strategy == STOP_FIRST && -n $settled) ]]; then surplus+=("${replaced[@]}"); fi
+  if [[ -n $serves || ($strategy == STOP_FIRST && -n $settled && -z $awaited) ]]; then surplus+=("${replaced[@]}"); fi
+  if [[ -n $serves || -n $newer ]]; then surplus+=("${left[@]}"); fi
 }
 
 # Whether a definition replaces that of this task: what this host wants instead does, and what another host was given later.
@@ -120,6 +134,12 @@ decide_yields_to() {
 # Without a leader, nobody knows which tasks run, so nothing may change.
 decide_if_nobody_leads() {
   [[ -z $leader ]] && outcome="wait no leading master answers"
+}
+
+# The new unit does this, because the old one may run the scripts of an earlier release. Copies only seem to be missing until all
+# agents are back.
+decide_if_earlier_must_stop() {
+  [[ -n $earlier && $strategy == STOP_FIRST && -z $awaited && -n $settled && -z $newer ]] && outcome="replace $earlier"
 }
 
 # Mesos keeps a framework without a mesos-execute, and the resources of its task, until somebody ends it. Only the leading host does:
@@ -159,6 +179,11 @@ decide_if_same_runs() {
 # This unit will retire in some seconds, unless the new task fails.
 decide_if_newer_is_just_up() {
   [[ -n $just_up ]] && outcome="wait $just_up has just come up"
+}
+
+# An update changes one copy after another.
+decide_if_another_comes_first() {
+  [[ -n $awaited ]] && outcome="wait $awaited must be updated first"
 }
 
 # Such a service never has two tasks of one copy.

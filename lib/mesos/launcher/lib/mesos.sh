@@ -62,6 +62,36 @@ mesos_end_frameworks() {
   done
 }
 
+# Lets a task go on without its mesos-execute, and gives its framework another name: mesos_detach FRAMEWORK NAME
+#
+# Mesos ends a framework, and its task, as soon as the connection of its mesos-execute closes. It keeps one that has subscribed with a
+# failover timeout, which mesos-execute has no option for. So this subscribes in its place, which ends mesos-execute. The principal
+# cannot change.
+#
+# https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::_subscribe`
+mesos_detach() {
+  local principal='' call answer=''
+  if [[ -e $LAUNCHER_SECRETS/launcher-secret ]]; then principal=launcher; fi
+  call=$(jq --null-input --compact-output --arg id "$1" --arg name "$2" --arg principal "$principal" '
+    {value: $id} as $id
+    | {id: $id, user: "root", name: $name, roles: ["*"], capabilities: [{type: "MULTI_ROLE"}], checkpoint: true,
+       failover_timeout: (10 * 365 * 86400)} as $info
+    | {type: "SUBSCRIBE", framework_id: $id, subscribe: {suppressed_roles: ["*"],
+       framework_info: ($info + if $principal == "" then {} else {principal: $principal} end)}}')
+  # The answer goes on until curl's time is over.
+  read -r -d '}' -t 5 answer < <(mesos_change /api/v1/scheduler --no-buffer --header 'Content-Type: application/json' \
+    --header 'Accept: application/json' --data "$call") || true
+  [[ $answer == *'"SUBSCRIBED"'* ]]
+}
+
+# Makes a call about one agent: mesos_change_agent TYPE ID [FIELDS]
+mesos_change_agent() {
+  local type=$1 id=$2 fields=${3:-null} call
+  call=$(jq --null-input --compact-output --arg type "$type" --arg id "$id" --argjson more "$fields" \
+    '{type: $type, ($type | ascii_downcase): ({agent_id: {value: $id}} + $more)}')
+  mesos_call mesos_change "$call" >/dev/null
+}
+
 # Calls the operator API: mesos_call mesos_ask|mesos_change JSON
 mesos_call() {
   "$1" /api/v1 --header 'Content-Type: application/json' --header 'Accept: application/json' --data "$2"

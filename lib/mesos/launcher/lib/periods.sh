@@ -36,6 +36,8 @@ fi
 : "${STEADY_SEC:=60}"
 # How long drain-agent repeats a call that the leading master does not answer in time.
 : "${ANSWER_SEC:=15}"
+# How long the tasks of an agent that is about to go wait for healthy successors, and how long while none of those is even launched.
+: "${MOVE_SEC:=300}" "${SUCCESSOR_SEC:=45}"
 # How long each task on an agent that is removed has to end by itself, and how long all of them together may take.
 : "${GRACE_SEC:=30}" "${DRAIN_SEC:=90}"
 # Not a period: after this many quick failures in a row, which take a minute, a secret that AWS refuses fails a deploy.

@@ -112,7 +112,23 @@ record_tells_well() {
 
 # Whether a unit stands by because its task runs without a mesos-execute.
 record_tells_alone() {
+  record_has_decided "$1" 'standby* without a mesos-execute'
+}
+
+# Whether a unit launches its task, or tries to, instead of leaving that to others.
+record_tells_launching() {
+  record_has_decided "$1" start || record_has_decided "$1" go || record_has_decided "$1" unlisted
+}
+
+# Whether a unit waits until the update comes to its copy.
+record_tells_queued() {
+  record_has_decided "$1" 'wait * must be updated first'
+}
+
+# Whether the last decision of a unit matches a pattern: record_has_decided TASK PATTERN
+record_has_decided() {
   local decision=''
   { read -r decision <"$LAUNCHER_RUN/$1/decision"; } 2>/dev/null || true
-  [[ $decision == standby*" without a mesos-execute" ]]
+  # shellcheck disable=SC2053 # it is a pattern
+  [[ $decision == $2 ]]
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Lets the first copy of every service start before further copies take its room, as when an agent is lost, and tasks with volumes before
-# all others, as only one agent can run them. Sourced after launcher.sh, periods.sh and view.sh; holds functions and a time only.
+# all others, as only one agent can run them. Sourced after launcher.sh, periods.sh, view.sh and units.sh; holds functions and a time only.
 
 # When this unit first let another one go first.
 room_since=''
@@ -26,8 +26,7 @@ room_lacking() {
     if [[ $seen =~ $'\n'"task $copy-"[0-9]{14}" "[^\ ]+" 0 " ]] || ! read -r task _ <"$file"; then continue; fi
     until=0
     read -r until _ <"$LAUNCHER_RUN/$task/rest" || true
-    if [[ -e /etc/systemd/system/multi-user.target.wants/mesos-task@$task.service ]] && ((until <= now)) \
-      && "$counts" "$task"; then
+    if units_is_enabled "$task" && ((until <= now)) && "$counts" "$task"; then
       echo "$copy"
       return
     fi

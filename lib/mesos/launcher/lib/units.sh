@@ -30,6 +30,12 @@ units_stop() {
   systemctl reset-failed "${units[@]}" 2>/dev/null || true # fails if no unit had failed
 }
 
+# Whether the unit of a task starts at a boot: it was not stopped by hand. Without a process, as units ask every few seconds.
+units_is_enabled() {
+  local link=/etc/systemd/system/multi-user.target.wants/mesos-task@$1.service
+  [[ -e $link || -L $link ]]
+}
+
 units_forget_failures() {
   local task
   for task in "$@"; do rm -f "$LAUNCHER_RUN/$task/rest"; done

@@ -18,6 +18,7 @@
   def lacking: if (.slaves // []) + (.recovered_slaves // []) == [] then 1 else .recovered_slaves // [] | length end;
   "view \($now) \(.leader | split("@")[1] | split(":")[0]) \(.elected_time // 0 | floor) \(lacking)",
   (.frameworks[] | select((.connected | not) and any(tasks; stays)) | "alone \(.id) \($gone[.id] // $now)"),
+  (.frameworks[] | select(.name == "moving task without a mesos-execute") | "moving \(.id)"),
   (.frameworks[]
     | .id as $framework
     | .connected as $connected

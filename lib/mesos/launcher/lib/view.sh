@@ -9,6 +9,8 @@
 #     LACKING: how many agents have not registered with it since, or 1 if it knows none at all
 #   alone FRAMEWORK GONE
 #     a framework whose task lives without a mesos-execute, and when that was first seen: their master was lost while it led
+#   moving FRAMEWORK
+#     a framework whose task is to end once another one runs its copy, see move.sh
 #   task ID FRAMEWORK GONE STATE WELL HASH SINCE
 #     GONE: 0, or for a task that does not run and has no mesos-execute, when its framework was first seen without one
 #     WELL: "well", or "-" if it does not run, is not healthy, or its agent does not answer

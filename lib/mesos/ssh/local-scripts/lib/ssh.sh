@@ -12,7 +12,7 @@ source "${BASH_SOURCE[0]%/*}/turns.sh"
 SSH_COULD_NOT_CONNECT=255
 
 # The user's own configuration, keys and known hosts do not count. sntrup761 takes a tenth of a second of the processor for each login;
-# secrets travel by Terraform's own connections.
+# secrets travel by Terraform's own connections, except when an update is undone.
 SSH_OWN_OPTIONS=(
   -o KexAlgorithms=-sntrup761x25519-sha512*
   -o IdentityFile=none -o GlobalKnownHostsFile=/dev/null
@@ -38,6 +38,9 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   return "$status"
 }
 
+# What the commands of ssh_again read.
+ssh_input=''
+
 # How long a machine may refuse connections, in seconds.
 SSH_REFUSED_SEC=240
 
@@ -50,7 +53,7 @@ ssh_again() { # HOST NAME COMMAND
     status=0
     : >"$said"
     turns_take "$2" 1
-    ssh_to "$@" </dev/null || status=$?
+    ssh_to "$@" < <(printf '%s' "$ssh_input") || status=$?
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
     if grep -q 'Connection refused' "$said"; then
       if ((SSH_REFUSED_SEC == 0)); then

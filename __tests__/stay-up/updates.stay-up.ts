@@ -1,0 +1,147 @@
+import { join } from "node:path";
+import { extractCommit, SECOND_RELEASE } from "../../development/package/extract-commit";
+import { eventually } from "../../tools/simulated-aws/account/eventually";
+import type { ClusterState, Task } from "../../tools/simulated-mesos/cluster-state";
+import { temporaryDirectory } from "../tools/rehearsal/support";
+import { copyOf, definitionOf } from "./copy";
+import { isWell } from "./declared-state";
+import { alive } from "./live-copies";
+import { definitions, hashOf, type Service, service } from "./service";
+import { StayUpCluster } from "./stay-up-cluster";
+
+const SERVICES = [
+  service("starts", { replicas: 3 }),
+  service("stops", { replicas: 3, stopFirst: true }),
+  service("ports", { replicas: 3, stopFirst: true, onPort: true }),
+];
+
+/** At the worst moment of an update: how many copies serve, and how many tasks live. */
+const WORST = {
+  starts: { serving: 3, live: 4 },
+  stops: { serving: 2, live: 3 },
+  ports: { serving: 2, live: 3 },
+};
+
+/** How long a deploy waits for a version that fails, in seconds. */
+const FAILING_SEC = 10;
+
+const LAUNCHER = "lib/mesos/launcher";
+const released = temporaryDirectory();
+beforeAll(() => extractCommit(join(__dirname, "../.."), SECOND_RELEASE, [LAUNCHER], released.directory));
+afterAll(released.remove);
+
+const versionOf = (version: string, changes: Partial<Service> = {}): Service[] =>
+  SERVICES.map((each) => ({ ...each, version, ...changes }));
+
+// Each test goes on with the cluster of the one before.
+describe.each([1, 3])("an update of three copies with %i masters", (masters) => {
+  let cluster: StayUpCluster;
+  let worst: Record<string, { serving: number; live: number }>;
+  /** Copies that have had a task, with the hash of its definition. */
+  const launched = new Map<string | undefined, string>();
+
+  const tasks = (): readonly Task[] => alive(cluster.nodes.state);
+  const frameworks = (): string[] =>
+    tasks()
+      .map(({ framework }) => framework)
+      .sort();
+  const deployAll = (all: readonly Service[]) => Promise.all(all.map((each) => cluster.mustDeploy(each)));
+  const hashesOf = (all: readonly Service[]) =>
+    all.flatMap((each) => [...definitions(each).values()].map(hashOf));
+  const copiesOf = (all: readonly Service[]) => hashesOf(all).flatMap((hash) => launched.get(hash) ?? []);
+  const reaches = async (all: readonly Service[], copies: number) =>
+    expect(await eventually(() => copiesOf(all).length >= copies, 120_000)).toBe(true);
+
+  async function rebootLeader(): Promise<void> {
+    const leader = cluster.nodes.leader as string;
+    await cluster.nodes.cutPower(leader);
+    await cluster.nodes.powerOn(leader);
+  }
+
+  function watch(state: ClusterState): void {
+    for (const task of alive(state)) launched.set(definitionOf(task.info), copyOf(task));
+    for (const { name } of SERVICES) {
+      const own = alive(state).filter(({ info }) => info.name === name);
+      const { serving = Infinity, live = 0 } = worst[name] ?? {};
+      worst[name] = {
+        serving: Math.min(serving, new Set(own.filter(isWell).map(copyOf)).size),
+        live: Math.max(live, own.length),
+      };
+    }
+  }
+
+  beforeAll(async () => {
+    cluster = await StayUpCluster.boot(masters, { launcher: join(released.directory, LAUNCHER) });
+    await deployAll(SERVICES);
+    cluster.watcher = watch;
+  });
+  beforeEach(() => void (worst = {}));
+  afterEach(() => cluster.livedOnce());
+  afterAll(() => cluster.close());
+
+  it(`restarts nothing if only the launcher of ${SECOND_RELEASE} is new, and then changes one copy after another`, async () => {
+    const before = frameworks();
+    await Promise.all(cluster.nodes.masters.map((master) => cluster.install(master)));
+    await deployAll(SERVICES);
+    expect(frameworks()).toEqual(before);
+
+    await deployAll(versionOf("2"));
+    await cluster.converges();
+
+    expect(worst).toEqual(WORST);
+  });
+
+  it("ends with the first copy if it is bad, and goes back for good, also if the leading master reboots", async () => {
+    const bad = versionOf("3", { fault: "fails" });
+    const deploys = Promise.all(bad.map((each) => cluster.deploy(each, FAILING_SEC)));
+    await reaches(bad, bad.length);
+    await rebootLeader();
+
+    expect((await deploys).filter(({ succeeded }) => succeeded)).toEqual([]);
+    await cluster.converges();
+    await rebootLeader();
+    await cluster.converges();
+
+    expect(copiesOf(bad)).toEqual(["starts-1", "stops-1", "ports-1"]);
+    expect(
+      tasks()
+        .map(({ info }) => definitionOf(info))
+        .sort(),
+    ).toEqual(hashesOf(versionOf("2")).sort());
+    expect(worst).toEqual(WORST);
+  });
+
+  it("goes on if its deploy is interrupted, and the leading master reboots", async () => {
+    const next = versionOf("4");
+    await Promise.all(next.map((each) => cluster.installTo(cluster.nodes.masters, each)));
+    await reaches(next, next.length + 1);
+    await rebootLeader();
+    await cluster.converges();
+
+    expect(worst).toEqual(WORST);
+  });
+
+  it("goes back from a later copy without taking a second one away", async () => {
+    const next = versionOf("5").filter(({ name }) => name === "stops");
+    const deploy = cluster.deploy(next[0] as Service, 2 * FAILING_SEC);
+    const isUp = (task: Task) => isWell(task) && definitionOf(task.info) === hashesOf(next)[0];
+    await eventually(() => tasks().some(isUp), 120_000);
+    cluster.planFor("stops", "image-missing");
+    expect((await deploy).output).toMatch(/stops: stops-2 is [^,]+, stops-3 waits for its turn after/);
+    cluster.planFor("stops");
+    await cluster.converges();
+
+    expect(copiesOf(next)).toEqual(["stops-1", "stops-2"]);
+    expect(worst.stops).toEqual(WORST.stops);
+  });
+
+  it("leaves copies that get their successors first when their agent is drained", async () => {
+    await cluster.nodes.addAgent();
+    const agent = await cluster.agentOf("starts");
+    await cluster.drain(agent);
+    await cluster.nodes.cutPower(agent);
+    await cluster.converges();
+
+    expect(worst.starts?.serving).toBe(3);
+  });
+});
