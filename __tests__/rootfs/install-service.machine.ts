@@ -314,6 +314,8 @@ describe("install-service", () => {
     it("and the old one was stopped by hand, there is nothing to go back to", async () => {
       await install(FIRST, definition("web-1"));
       sandbox.write(`run/${old}/decision`, `standby ${old} runs without a mesos-execute\n`);
+      sandbox.write("launcher/etc/periods", "VIEW_SEC=999\n");
+      sandbox.write("run/view", `view ${Math.floor(Date.now() / 1000)} 10.0.0.4 500 0\n`);
       await install(SECOND, definition("web-1", { version: "2" }));
 
       expect(files()).toEqual([`web-1-${SECOND}.json`, "web-1.wanted"]);

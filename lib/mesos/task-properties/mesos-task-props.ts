@@ -164,14 +164,14 @@ export interface MesosTaskProps {
    */
   readonly agentGroup?: string;
   /**
-   * Order in which an update starts the new version of the task and stops the old one.
+   * Order in which an update starts the new version of a copy and stops the old one. It changes one copy after another.
    *
    * @default - START_FIRST; STOP_FIRST with `volumes`, and with `hostPorts`, because the old version may occupy them on every agent
    */
   readonly updateStrategy?: UpdateStrategy;
   /**
-   * Time limit for the start of the task, in seconds, including the pull of its image. A deploy fails if the task does
-   * not run by then.
+   * Time limit for the start of each copy, in seconds, including the pull of its image. A deploy fails if the copy does
+   * not run by then, and an update goes back to the old version.
    *
    * @default 600
    */

@@ -11,8 +11,8 @@ fi
 : "${VIEW_SEC:=3}"
 # How often agents are asked about tasks without a mesos-execute.
 : "${AGENTS_SEC:=15}"
-# How often a unit checks whether it still does the right thing.
-: "${TICK_SEC:=3}"
+# How often a unit checks whether it still does the right thing, and how often while an update changes its copy.
+: "${TICK_SEC:=3}" "${UPDATE_TICK_SEC:=0.5}"
 # How long to wait for agents, and the tasks on them, that have not registered with a new leader yet.
 : "${SETTLE_SEC:=90}"
 # How long a framework whose task does not run may be without its mesos-execute, which may subscribe again, before it is ended.

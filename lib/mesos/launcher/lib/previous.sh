@@ -7,7 +7,7 @@
 
 # Keeps the wanted version before another one is installed, unless none of its copies serves: previous_keep NAME
 previous_keep() {
-  local name=$1 file=$LAUNCHER_TASKS/$1.previous now leader lacking stages task
+  local name=$1 file=$LAUNCHER_TASKS/$1.previous now leader lacking stages task definitions=()
   view_refresh
   launcher_now now
   read -r _ _ leader _ lacking <"$VIEW" || true
@@ -19,8 +19,10 @@ previous_keep() {
     return
   fi
   while read -r _ task _; do
-    printf '%s\n' "$(<"$LAUNCHER_TASKS/$task.json")"
-  done < <(launcher_wanted "$name" | sort -V) | install -m 0600 /dev/stdin "$file.new"
+    if [[ ! -s $LAUNCHER_TASKS/$task.json ]]; then return; fi
+    definitions+=("$(<"$LAUNCHER_TASKS/$task.json")")
+  done < <(launcher_wanted "$name")
+  (umask 077 && printf '%s\n' "${definitions[@]}" >"$file.new")
   mv "$file.new" "$file"
 }
 
