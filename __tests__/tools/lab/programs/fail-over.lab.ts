@@ -77,8 +77,12 @@ describe("three masters and an agent", () => {
     for (const machine of masters) startMaster(machine);
     // an agent that comes first would leave their place in ZooKeeper open to all
     await comesTrue(
-      async () => (await get(agent, `${launcher().address}:5050/state`, "operator")).status === 200,
-      () => "a leader",
+      async () => {
+        // A master exits if ZooKeeper answers too late, as on a busy machine. On a node, systemd starts it again.
+        for (const [machine, { child }] of programs) if (child.exitCode !== null) startMaster(machine);
+        return (await get(agent, `${launcher().address}:5050/state`, "operator")).status === 200;
+      },
+      () => `a leader, got ${[...programs.values()].map(({ output }) => output.slice(-1000)).join("\n")}`,
     );
     startAgent();
   });
