@@ -38,8 +38,8 @@ export function clusterDefaults(
 }
 
 /** Whether the databases of the shop have volumes. */
-export function hasShopVolumes({ shopVolumes }: Settings, { _launcher: launcher }: IMesosCluster): boolean {
-  return shopVolumes || launcher.defaultsVersion >= SHOP_VOLUMES_VERSION;
+export function hasShopVolumes(settings: Settings, { _launcher: launcher }: IMesosCluster): boolean {
+  return withShopVolumes(settings, launcher.defaultsVersion).shopVolumes === true;
 }
 
 /**
