@@ -84,6 +84,8 @@ export class StayUpCluster {
   }
 
   public readonly nodes: NodeCluster;
+  /** How many deploys wait for their service. */
+  public waiting = 0;
   /** Sees the cluster after every event. */
   public watcher?: (state: ClusterState) => void;
   private readonly copies = new LiveCopies();
@@ -164,7 +166,9 @@ export class StayUpCluster {
     const installed = await this.installTo(masters, declared, generation);
     if (!installed.succeeded) return installed;
     const wait = `${LAUNCHER}/bin/wait-service ${declared.name} ${timeoutSec}`;
+    this.waiting += 1;
     const outcome = await this.runOnAny(masters, wait);
+    this.waiting -= 1;
     if (!outcome.succeeded) await this.rollBack(masters, declared.name, generation);
     // another deploy of the service may be in the midst of its own
     if (outcome.succeeded && this.underWay.get(declared.name) === 1)

@@ -23,7 +23,7 @@ const WORST = {
 };
 
 /** How long a deploy waits for a version that fails, in seconds. */
-const FAILING_SEC = 10;
+const FAILING_SEC = 5;
 
 const LAUNCHER = "lib/mesos/launcher";
 const released = temporaryDirectory();
@@ -46,6 +46,8 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
       .map(({ framework }) => framework)
       .sort();
   const deployAll = (all: readonly Service[]) => Promise.all(all.map((each) => cluster.mustDeploy(each)));
+  const installAll = (all: readonly Service[]) =>
+    Promise.all(all.map((each) => cluster.installTo(cluster.nodes.masters, each)));
   const hashesOf = (all: readonly Service[]) =>
     all.flatMap((each) => [...definitions(each).values()].map(hashOf));
   const copiesOf = (all: readonly Service[]) => hashesOf(all).flatMap((hash) => launched.get(hash) ?? []);
@@ -71,7 +73,10 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
   }
 
   beforeAll(async () => {
-    cluster = await StayUpCluster.boot(masters, { launcher: join(released.directory, LAUNCHER) });
+    cluster = await StayUpCluster.boot(masters, {
+      launcher: join(released.directory, LAUNCHER),
+      periods: { SUCCESSOR_SEC: 90, MOVE_SEC: 120 },
+    });
     await deployAll(SERVICES);
     cluster.watcher = watch;
   });
@@ -93,8 +98,11 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
 
   it("ends with the first copy if it is bad, and goes back for good, also if the leading master reboots", async () => {
     const bad = versionOf("3", { fault: "fails" });
-    const deploys = Promise.all(bad.map((each) => cluster.deploy(each, FAILING_SEC)));
+    // On a busy machine, the time limit could end before the version is even tried.
+    await installAll(bad);
     await reaches(bad, bad.length);
+    const deploys = Promise.all(bad.map((each) => cluster.deploy(each, FAILING_SEC)));
+    await eventually(() => cluster.waiting === bad.length, 120_000);
     await rebootLeader();
 
     expect((await deploys).filter(({ succeeded }) => succeeded)).toEqual([]);
@@ -113,7 +121,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
 
   it("goes on if its deploy is interrupted, and the leading master reboots", async () => {
     const next = versionOf("4");
-    await Promise.all(next.map((each) => cluster.installTo(cluster.nodes.masters, each)));
+    await installAll(next);
     await reaches(next, next.length + 1);
     await rebootLeader();
     await cluster.converges();
@@ -123,11 +131,14 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
 
   it("goes back from a later copy without taking a second one away", async () => {
     const next = versionOf("5").filter(({ name }) => name === "stops");
-    const deploy = cluster.deploy(next[0] as Service, 2 * FAILING_SEC);
+    await installAll(next);
     const isUp = (task: Task) => isWell(task) && definitionOf(task.info) === hashesOf(next)[0];
     await eventually(() => tasks().some(isUp), 120_000);
     cluster.planFor("stops", "image-missing");
-    expect((await deploy).output).toMatch(/stops: stops-2 is [^,]+, stops-3 waits for its turn after/);
+    await reaches(next, 2);
+    expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
+      /stops: stops-2 is [^,]+, stops-3 waits for its turn after/,
+    );
     cluster.planFor("stops");
     await cluster.converges();
 

@@ -13,9 +13,11 @@ move_tasks() {
   # Masters of earlier releases do not allow this. A successor could then start on the same agent, unless copies are kept apart.
   if mesos_change_agent DEACTIVATE_AGENT "$id"; then closed=yes; fi
   while read -r task framework apart; do
-    if [[ -z $closed && $apart != true ]] || ! mesos_detach "$framework" "moving $AGENTS_HANDED_OVER" </dev/null; then continue; fi
-    launcher_log "${task%-*} goes on until its successor is healthy"
+    if [[ -z $closed && $apart != true ]]; then continue; fi
+    # A busy master may do it and answer too late.
     frameworks+=("$framework")
+    mesos_detach "$framework" "moving $AGENTS_HANDED_OVER" </dev/null || continue
+    launcher_log "${task%-*} goes on until its successor is healthy"
     # It would wait for some seconds, as after a crash.
     if units_is_enabled "$task" && [[ -e $LAUNCHER_RUN/$task/output ]] && grep --quiet --fixed-strings "$framework" "$LAUNCHER_RUN/$task/output"; then
       units_restart "$task" || true
