@@ -158,10 +158,10 @@ describe("start-service", () => {
       code: 1,
       stdout: "",
       stderr:
-        "i-4 could not be reached at 10.0.0.4: gone\n" +
-        "web: the update has failed; going back to the version before\n" +
-        "i-4 could not be reached at 10.0.0.4: gone\n" +
-        "web: the version before runs on all copies again, until the next deploy; see above why the new one has failed\n",
+        "i-4 could not be reached at 10.0.0.4: gone\ntrying again in 10 s, as a master may be rebooting\n" +
+        "web: the update has failed; going back to the previous version\n" +
+        "i-4 could not be reached at 10.0.0.4: gone\ntrying again in 10 s, as a master may be rebooting\n" +
+        "web: the previous version runs on all copies again, until the next deploy; see above why the new one has failed\n",
     });
     expect(sandbox.read("given")).toBe("secret 1\nsecret 2\n".repeat(3));
     expect(asked().join()).not.toContain("secret");

@@ -137,7 +137,7 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
     cluster.planFor("stops", "image-missing");
     await reaches(next, 2);
     expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
-      /stops: stops-2 is [^,]+, stops-3 waits for its turn after/,
+      /stops-3 waits for its turn.*stops: stops-2 is [^,]+ after/s,
     );
     cluster.planFor("stops");
     await cluster.converges();

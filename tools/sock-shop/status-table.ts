@@ -7,20 +7,22 @@ const TABLE_WIDTH = 80;
 /**
  * Table for people: the copies of all services, and remarks on them. The last line, which scripts read, is how many are healthy.
  *
+ * @param definitions as a master reports them: during an update, a copy has several, and the newest counts
  * @param others more remarks
  * @param volumes lines of the table of volumes
  */
 export function statusLines(
-  copies: readonly CopyStatus[],
+  definitions: readonly CopyStatus[],
   others: readonly string[] = [],
   volumes: readonly string[] = [],
 ): string[] {
   const head = ["copy", "state", "health", "agent", "address", "restarts"];
-  const sorted = [...copies].sort((one, other) =>
+  const sorted = [...definitions].sort((one, other) =>
     one.task.localeCompare(other.task, "en", { numeric: true }),
   );
+  const copies = [...new Map(sorted.map((copy) => [copyName(copy), copy])).values()];
   const well = copies.filter(isWell).length;
-  const rows = sorted.flatMap((copy) => rowsOf(copy).map((cells) => ({ cells, image: shortImage(copy) })));
+  const rows = copies.flatMap((copy) => rowsOf(copy).map((cells) => ({ cells, image: shortImage(copy) })));
   const rest = Math.max(
     ...textTable(
       head,
@@ -32,7 +34,7 @@ export function statusLines(
     [...head, "image"],
     rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
   );
-  const remarks = [...absenceLines(sorted), ...silenceLines(copies), ...others];
+  const remarks = [...absenceLines(copies), ...silenceLines(copies), ...others];
   const parts = [table, volumes, remarks].filter((lines) => lines.length > 0);
   return [...parts.flatMap((lines) => [...lines, ""]), `${well} of ${copies.length} are well`];
 }

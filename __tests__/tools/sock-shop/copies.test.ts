@@ -23,8 +23,10 @@ describe("a copy is well", () => {
   });
 });
 
-it("shows that a copy has not been healthy yet", () => {
-  expect(statusLines([copy({ ...RUNNING, healthy: null, well: false })])).toEqual([
+it("shows a copy once, with its newest definition, and that it has not been healthy yet", () => {
+  const starting = copy({ ...RUNNING, healthy: null, well: false });
+
+  expect(statusLines([starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }])).toEqual([
     "copy   state    health  agent     address  restarts  image",
     "web-1  running  starts  10.0.1.5  -        0         :1",
     "",

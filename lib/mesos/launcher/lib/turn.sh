@@ -55,7 +55,7 @@ turn_others() {
 #
 # One copy changes alone until it has shown that the version works. After that, a tenth of all copies may, rounded up.
 turn_awaited() {
-  local asking=$1 copy stage count=0 at_once=1 proven='' begun=() missing=() serving=() queue
+  local asking=$1 copy stage count=0 at_once=1 proven='' free='' begun=() missing=() serving=() queue
   while read -r copy stage; do
     count=$((count + 1))
     case $stage in
@@ -64,11 +64,21 @@ turn_awaited() {
       missing) missing+=("$copy") ;;
       serving) serving+=("$copy") ;;
     esac
-    if [[ $copy == "$asking" && ($stage == "done" || $stage == begun) ]]; then return; fi
+    if [[ $copy == "$asking" && ($stage == "done" || $stage == begun) ]]; then free=yes; fi
   done
+  if [[ -n $free ]]; then return; fi
   if [[ -n $proven ]]; then at_once=$(((count + 9) / 10)); fi
   queue=("${begun[@]}" "${missing[@]}" "${serving[@]}")
   if [[ " ${queue[*]:0:at_once} " != *" $asking "* ]]; then echo "${queue[0]-}"; fi
+}
+
+# Whether the view has a task of a definition: turn_sees HASH
+turn_sees() {
+  local hash
+  while read -r _ _ _ _ _ _ hash _; do
+    if [[ $hash == "$1" ]]; then return; fi
+  done <"$VIEW"
+  return 1
 }
 
 # Whether the view has a task of a copy with another definition. Without a process, as every unit asks every few seconds:
