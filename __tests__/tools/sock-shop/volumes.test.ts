@@ -9,6 +9,7 @@ import { outputOf, streamOf } from "../../../tools/sock-shop/connection/stream";
 import type { CopyStatus } from "../../../tools/sock-shop/copies";
 import { machineNamed } from "../../../tools/sock-shop/renew/replace";
 import { allowingLoss, volumesIn } from "../../../tools/sock-shop/volumes/deployed-volumes";
+import { lacksRoom, mayRestart } from "../../../tools/sock-shop/volumes/make-room";
 import { runningTask } from "../../../tools/sock-shop/volumes/move-data";
 import { readState, volumeRemarks, volumeTable } from "../../../tools/sock-shop/volumes/volume-states";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
@@ -94,6 +95,19 @@ it("move-data copies only a single task that has no volumes", () => {
   expect(runningTask([copy({ mesos: [] })], "db")).toBeUndefined();
   expect(runningTask([copy({}), copy({ volumes: [] })], "db")).toBeUndefined();
   expect(() => runningTask([copy({}), copy({})], "db")).toThrow("must have one task");
+});
+
+it("move-data makes room only for tasks with volumes, and only with services of the shop that keep no data", () => {
+  const copy = (more: object) => ({ mesos: [{}], ...more }) as unknown as CopyStatus;
+  const why = "no agent has this free: 0.2 CPUs";
+  const images = ["mirror/weaveworksdemos/user:0.4.7", "weaveworksdemos/user-db:0.3.0", "redis:6"];
+
+  expect([copy({ why, volumes: [] }), copy({ why }), copy({ volumes: [] })].map(lacksRoom)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(images.map((image) => mayRestart(copy({ image })))).toEqual([true, false, false]);
 });
 
 describe("binary output", () => {

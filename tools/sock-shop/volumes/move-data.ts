@@ -8,6 +8,7 @@ import { applyKeepingMachines } from "../renew/machine-stack";
 import { StackFolder } from "../stack-folder";
 import { type DeclaredTask, declareVolumes, offersIn } from "./declared-volumes";
 import { volumeNamed } from "./deployed-volumes";
+import { makingRoom } from "./make-room";
 import { progress, startVolumeData, switchData, unpack } from "./volume-data";
 import { pause } from "./volume-users";
 
@@ -41,7 +42,7 @@ export async function moveData(project: DeployedProject): Promise<void> {
     throw error;
   }
   for (const stack of new Set(tasks.map((task) => task.stack)))
-    await deploy(new StackFolder(project.folder, stack));
+    await makingRoom(await project.cluster(), deploy(new StackFolder(project.folder, stack)));
   process.stdout.write(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}\n`);
 }
 
