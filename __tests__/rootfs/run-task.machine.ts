@@ -510,7 +510,8 @@ describe("run-task", () => {
       });
     });
 
-    it("goes on while no master answers", async () => {
+    it("goes on while no master answers, and ends when it is stopped, also if that takes longer than a tick", async () => {
+      sandbox.write("launcher/bin/hand-over", "#!/bin/sh\nsleep 1\n");
       sandbox.command("curl", "exit 7");
       await eventually(() => told() === "wait no leading master answers");
       await new Promise((resolve) => setTimeout(resolve, 1500));
