@@ -324,6 +324,7 @@ describe("run-task", () => {
       .filter((call) => call.at(-1) === "10.0.0.4:5050/teardown")
       .map((call) => call.find((word) => word.startsWith("frameworkId=")));
   const told = () => sandbox.read(`run/${TASK}/decision`).trimEnd();
+  const hasDecided = () => existsSync(sandbox.path(`run/${TASK}/decision`)) && told() !== "";
   const mine: SeenTask = { id: TASK, hash: "mine", framework: "1df88287-5815-4c37-8c09-10920727864d-0003" };
   const QUICK = "TICK_SEC=0.2 VIEW_SEC=1";
 
@@ -364,7 +365,7 @@ describe("run-task", () => {
     sandbox.command("curl", "exit 7");
     goesOn();
     const running = start();
-    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)) && told() !== "");
+    await eventually(hasDecided);
     expect([told(), launches()]).toEqual(["wait no leading master answers", 0]);
 
     sandbox.mesosRuns();
@@ -378,7 +379,7 @@ describe("run-task", () => {
     sandbox.mesosRuns({ id: TASK, hash: "mine" });
     goesOn();
     const running = start();
-    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)));
+    await eventually(hasDecided);
     expect([told(), launches()]).toEqual([`standby ${TASK} runs`, 0]);
     return running;
   }
@@ -423,7 +424,7 @@ describe("run-task", () => {
     );
     await eventually(() => existsSync(sandbox.path("held")));
     const running = start();
-    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)) && told() === "start");
+    await eventually(() => hasDecided() && told() === "start");
     sandbox.mesosRuns({ id: TASK, hash: "mine" });
     await other.ended;
 
@@ -439,7 +440,7 @@ describe("run-task", () => {
     sandbox.mesosRuns(alone);
     goesOn();
     const running = start();
-    await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)));
+    await eventually(hasDecided);
     expect(told()).toBe(`standby ${TASK} runs without a mesos-execute`);
     expect(endedFrameworks()).toEqual([]);
     const failed = { connected: false, state: "TASK_FAILED" };
@@ -595,7 +596,7 @@ describe("run-task", () => {
       sandbox.write(`run/${TASK}/rest`, `${seconds() + 600} 1\n`);
       goesOn();
       const running = start();
-      await eventually(() => existsSync(sandbox.path(`run/${TASK}/decision`)));
+      await eventually(hasDecided);
       await new Promise((resolve) => setTimeout(resolve, 600));
       expect(launches()).toBe(0);
 
