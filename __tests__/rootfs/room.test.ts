@@ -35,7 +35,7 @@ describe("a further copy of a service that could start", () => {
 
   /** The final decisions, if a copy could start at each of these times. */
   async function decisions(copy: string, ...times: number[]): Promise<string[]> {
-    const libraries = ["launcher", "periods", "mesos", "agents", "view", "units", "room"];
+    const libraries = ["launcher", "periods", "mesos", "agents", "record", "view", "units", "room"];
     const script = sandbox.write(
       "script",
       [

@@ -9,7 +9,7 @@ import { progress } from "./volume-data";
 
 const AGAIN_MS = 10_000;
 
-/** Images of Sock Shop that keep no data. Of other tasks, nobody knows. */
+/** Images of Sock Shop that keep no data. Any other task might, so it is never restarted. */
 const WITHOUT_DATA =
   /(^|\/)weaveworksdemos\/(carts|catalogue|front-end|orders|payment|queue-master|shipping|user)[:@]/;
 
@@ -23,7 +23,7 @@ export async function makingRoom(cluster: DeployedCluster, deploy: Promise<void>
   const done = new Set<string>();
   const ended = deploy.then(() => true);
   while (!(await Promise.race([ended, sleep(AGAIN_MS, false, { ref: false })]))) {
-    // the deploy tells what matters
+    // an error here must not end the deploy
     await makeRoom(cluster, done).catch((error: Error) => progress(error.message));
   }
 }

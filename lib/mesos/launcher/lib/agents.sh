@@ -8,7 +8,7 @@
 # When the agents were asked, and on the next line the state and last status of each task, by framework and id.
 AGENTS=$LAUNCHER_RUN/agents
 
-# The name of a framework that a master left when it shut down, see bin/hand-over. That of a moving task ends the same way.
+# The name of a framework that a master left when it shut down, see bin/hand-over. The name for a moving task has this suffix.
 AGENTS_HANDED_OVER="task without a mesos-execute"
 
 # Asks the agents that run such tasks, unless that was less than $AGENTS_SEC ago: agents_refresh NOW STATE

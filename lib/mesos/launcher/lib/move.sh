@@ -14,12 +14,12 @@ move_tasks() {
   if mesos_change_agent DEACTIVATE_AGENT "$id"; then closed=yes; fi
   while read -r task framework apart; do
     if [[ -z $closed && $apart != true ]]; then continue; fi
-    # A busy master may do it and answer too late.
+    # Wait for it even without an answer: a busy master may have detached it anyway.
     frameworks+=("$framework")
     mesos_detach "$framework" "moving $AGENTS_HANDED_OVER" </dev/null || continue
     launcher_log "${task%-*} goes on until its successor is healthy"
-    # It would wait for some seconds, as after a crash.
-    if units_is_enabled "$task" && [[ -e $LAUNCHER_RUN/$task/output ]] && grep --quiet --fixed-strings "$framework" "$LAUNCHER_RUN/$task/output"; then
+    # If this host launched the task, restart its unit now. Otherwise the unit would pause first, as after a crash.
+    if units_is_enabled "$task" && grep --quiet --no-messages --fixed-strings "$framework" "$LAUNCHER_RUN/$task/output"; then
       units_restart "$task" || true
     fi
   done <<<"$movable"

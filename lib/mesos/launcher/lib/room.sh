@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Lets the first copy of every service start before further copies take its room, as when an agent is lost, and tasks with volumes before
-# all others, as only one agent can run them. Sourced after launcher.sh, periods.sh, view.sh and units.sh; holds functions and a time only.
+# all others, as only one agent can run them. Sourced after launcher.sh, periods.sh, record.sh, view.sh and units.sh;
+# holds functions and a time only.
 
 # When this unit first let another one go first.
 room_since=''
@@ -44,7 +45,5 @@ room_is_anywhere() {
 
 # Whether a task has volumes, and does not wait for their agent.
 room_awaits_turn() {
-  local decision=''
-  read -r decision <"$LAUNCHER_RUN/$1/decision" || true
-  [[ $decision != wait*"its volumes"* && $(<"$LAUNCHER_TASKS/$1.json") == *'"host_path":"'* ]]
+  ! record_has_decided "$1" 'wait*its volumes*' && [[ $(<"$LAUNCHER_TASKS/$1.json") == *'"host_path":"'* ]]
 }

@@ -38,7 +38,7 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   return "$status"
 }
 
-# What the commands of ssh_again read.
+# Standard input for the commands that ssh_again runs.
 ssh_input=''
 
 # How long a machine may refuse connections, in seconds.
