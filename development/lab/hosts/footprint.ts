@@ -3,7 +3,7 @@ import type { PlainHost } from "./boot-hosts";
 
 /** Paths that change by themselves, caches, logs and backups of programs that install packages, and a disk of the lab. */
 const VOLATILE = [
-  ...["/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp", "/var/cache", "/var/log"],
+  ...["/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp", "/var/backups", "/var/cache", "/var/log"],
   ...["/var/lib/apt", "/var/lib/cloud", "/var/lib/dpkg", "/var/lib/systemd", "/var/lib/ucf", "*/.cache"],
   ...["/etc/passwd-", "/etc/group-", "/etc/shadow-", "/etc/gshadow-"],
   "/var/lib/docker",

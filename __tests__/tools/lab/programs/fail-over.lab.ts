@@ -111,8 +111,12 @@ describe("three masters and an agent", () => {
   });
 
   it("keep it when the agent's process is killed and started again", async () => {
+    // As in Mesos, a task is TASK_RUNNING before its shell has started the command.
+    await comesTrue(
+      async () => (await running()) !== "",
+      () => "the task's process",
+    );
     const before = await running();
-    expect(before).not.toBe("");
     await agentProgram.stop();
     await seen(({ slaves }) => slaves.every(({ active }) => !active));
     startAgent();
