@@ -10,6 +10,8 @@ import type { AgentPool } from "./capacity/capacity";
 import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/cluster-summary";
 import { DeclaredTasks } from "./capacity/declared-tasks";
 import type { OpenPort } from "./node/ports";
+import { DeclaredRoutes } from "./routes/declared-routes";
+import type { Routers } from "./routes/routers";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "./ssh/connection";
 import type { ResolvedSshAccess } from "./ssh/ssh-access";
 import type { MesosHost } from "./ssh/mesos-host";
@@ -70,6 +72,8 @@ export interface LauncherProps {
   readonly masterRoleArn?: string;
   /** Gives the ARNs of the IAM roles of all agents, or of those of a group, if they have any. */
   readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
+  /** The routers, unless the cluster is imported. */
+  readonly routers?: Routers;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly openPorts?: readonly OpenPort[];
 }
@@ -96,6 +100,7 @@ export class Launcher extends Construct {
   /** Ports at which every agent serves the same, except those whose number AWS changes: no client knows their addresses. */
   public readonly servedPorts = new Set<number>();
   private readonly tasks: DeclaredTasks;
+  private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
   private imageRights?: ImageRights;
   private files?: NullResource[];
@@ -119,6 +124,7 @@ export class Launcher extends Construct {
     this.agents = props.agents;
     this.masterRoleArn = props.masterRoleArn;
     this.tasks = new DeclaredTasks(scope, props.agents);
+    this.routes = new DeclaredRoutes(scope, props.routers);
     this.teardown = new Teardown(this, "Teardown", {
       hosts: props.hosts,
       ssh: props.ssh,
@@ -142,12 +148,13 @@ export class Launcher extends Construct {
    * Registers a service and uploads the launcher if it is the first one.
    *
    * @returns the dependencies of the service's resource
-   * @throws ValidationError when its name is taken
+   * @throws ValidationError when its name or a route is taken
    */
   public addService(scope: Construct, spec: TaskSpec): ITerraformDependable[] {
     this.tasks.add(scope, spec);
+    const routers = this.routes.add(scope, spec);
     this.teardown.add(spec.taskName);
-    return [this.teardown.services, ...this.upload()];
+    return [this.teardown.services, ...this.upload(), ...routers];
   }
 
   /**

@@ -35,9 +35,12 @@ import { outdatedMachines } from "./live-cluster-rules/outdated-machines";
 import { keepWeaveRange } from "./live-cluster-rules/weave-range";
 import type { NodeArtifacts } from "./node/node-artifacts";
 import { ZOOKEEPER_PORT } from "./node/ports";
+import { openRouters } from "./routes/cloud-routers";
+import { Routers } from "./routes/routers";
 import type { MesosHost } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
 import type { DefaultsVersion } from "./task-properties/defaults-version";
+import { groupResource } from "./task-properties/group-name";
 import { CloudVolumes } from "./volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "./volumes/volume";
 
@@ -131,6 +134,12 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @internal
    */
   public readonly _givenArtifacts: NodeArtifacts;
+  /**
+   * The routers, in front of which load balancers put themselves.
+   *
+   * @internal
+   */
+  public readonly _routers: Routers;
   private readonly firewall: Firewall;
   private readonly nodes: Nodes;
   private readonly join: Join;
@@ -171,6 +180,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.join = this.createJoin(props, plan, privateKey, checks);
     this.ready = [this.join.ready];
     this.volumes = this.createVolumes(props, plan, privateKey);
+    this._routers = this.createRouters(props, plan);
     this._launcher = this.createLauncher(props, plan);
     waitFor(privateKey, [this, props.network], this.volumes.report);
   }
@@ -209,6 +219,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     }
     this.groups.push({ group: groupName, count, resources });
     this.join.addAgents(groupName, hosts);
+    this._routers.install(this.agentsFrom(first - 1));
   }
 
   /**
@@ -316,6 +327,29 @@ export class MesosCluster extends Construct implements IMesosCluster {
     return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
   }
 
+  private createRouters(
+    { clusterName, router, forget = false }: MesosClusterProps,
+    { ssh }: ClusterPlan,
+  ): Routers {
+    const routers = new Routers(this, "Routers", {
+      ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.join },
+      environment: { ON_AWS: "yes" },
+      scaledGroups: () =>
+        this.groups.flatMap(({ group, maxCount }) =>
+          maxCount === undefined ? [] : groupResource(group as string),
+        ),
+    });
+    openRouters(this, routers, this.firewall);
+    routers.install(this.agentsFrom(0));
+    return routers;
+  }
+
+  /** The agents from an index on, by keys that do not depend on other groups. */
+  private agentsFrom(first: number): Map<string, MesosHost> {
+    const members = this.nodes.members.slice(first);
+    return new Map(members.map(({ key }, index) => [key, this.agents[first + index] as MesosHost]));
+  }
+
   private createJoin(
     options: MesosClusterProps,
     { ssh, startTimeoutSec }: ClusterPlan,
@@ -346,8 +380,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: this.masterUrl,
       options,
-      // services stop, and agents are drained, before their volumes are released
-      reach: [...this.ready, this.volumes.removal],
+      // services stop, and agents are drained, before their volumes are released and their routers close
+      reach: [...this.ready, this.volumes.removal, this._routers.removal],
+      routers: this._routers,
       agents: {
         count: agentCount,
         resources: agentResources,

@@ -10,6 +10,7 @@ import { localScript } from "./ssh/local-scripts";
 import type { MesosHost } from "./ssh/mesos-host";
 import { definitionHash, definitionText, definitionTokens } from "./task-definitions/task-definition";
 import { copyNames, taskInfo } from "./task-definitions/task-info";
+import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { SecretRights } from "./task-definitions/secret-rights";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import type { TaskSecret } from "./task-properties/task-secret";
@@ -37,11 +38,16 @@ export class MesosTask extends Construct {
     const launcher = props.cluster._launcher;
     const infos = copyNames(spec).map((copy) => taskInfo(spec, copy));
     const definitions = renderDefinitions(this, infos);
+    const routes = routeUpload(spec);
     this.taskName = props.taskName;
     this._image = props.image;
 
     const resource = new NullResource(this, "Resource", {
-      triggers: { ...triggers(launcher, definitions, definitionTokens(infos[0])), ...volumeTriggers(spec) },
+      triggers: {
+        ...triggers(launcher, definitions, definitionTokens(infos[0])),
+        ...volumeTriggers(spec),
+        ...(routes && routeTriggers(this, routes)),
+      },
       // The generation is the time of the plan. It always differs, so only the other triggers may replace the resource.
       lifecycle: { ignoreChanges: ['triggers["generation"]'] },
       dependsOn: [
@@ -50,7 +56,11 @@ export class MesosTask extends Construct {
         ...this.rights(launcher, spec),
         ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
       ],
-      provisioners: provisioners(this, launcher, spec, definitions),
+      provisioners: provisioners(this, launcher, spec, {
+        secrets: secretsText({ ...spec.secrets, ...routeSecrets(spec) }),
+        routes: routes && renderDefinitions(this, [routes]),
+        json: definitions,
+      }),
     });
     const after = spec.links.filter(startsAfter).map(({ taskName }) => taskName);
     launcher.startOrder.add(spec.taskName, resource, after);
@@ -69,19 +79,18 @@ export class MesosTask extends Construct {
 /**
  * Uploads the definitions to every launcher before any of them installs them: if one cannot be reached, nothing changes.
  * Then all install them at once, and the leading master waits for the task.
+ *
+ * @param uploads the texts to upload, by the extension of their file
  */
 function provisioners(
   scope: Construct,
   { ssh, hosts, root }: Launcher,
-  { taskName, secrets, startTimeoutSec }: CompleteTask,
-  definitions: string,
+  { taskName, startTimeoutSec }: CompleteTask,
+  uploads: Readonly<Record<string, string | undefined>>,
 ): (FileProvisioner | LocalExecProvisioner)[] {
-  const path = `${UPLOADS}/${taskName}`;
-  const values = secretsText(secrets);
-  const files = [
-    ...(values === undefined ? [] : [{ content: values, destination: `${path}.secrets` }]),
-    { content: definitions, destination: `${path}.json` },
-  ];
+  const files = Object.entries(uploads).flatMap(([extension, content]) =>
+    content === undefined ? [] : [{ content, destination: `${UPLOADS}/${taskName}.${extension}` }],
+  );
   const upload = (machine: MesosHost): FileProvisioner[] => {
     const connection = sshConnection(ssh, machine);
     return files.map((file) => ({ type: "file", connection, ...file }));
@@ -125,6 +134,12 @@ function triggers(launcher: Launcher, definitions: string, tokens: string[]): Re
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {
   const id = first?.volume._place.instanceId;
   return id === undefined ? {} : { volume_host: id };
+}
+
+/** Other routes are installed again with the same definitions, which restarts nothing. */
+function routeTriggers(scope: Construct, routes: object): Record<string, string> {
+  const values = definitionTokens(routes).map((token, index) => [`route_value_${index + 1}`, token] as const);
+  return { routes: definitionHash(renderDefinitions(scope, [routes])), ...Object.fromEntries(values) };
 }
 
 /** The definitions of all copies, one a line. */

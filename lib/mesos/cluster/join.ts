@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { dependable, type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
+import { dependable, Fn, type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { Machine } from "../../machine/machine";
 import { returnToMajority } from "../live-cluster-rules/keep-majority";
@@ -64,8 +64,8 @@ const ASKED_AGENTS = 10;
 export class Join extends Construct {
   /** Exists once the cluster is ready. */
   public readonly ready: NullResource;
-  /** One resource for each machine. */
-  private readonly joined: NullResource[];
+  /** The resource of each machine. */
+  private readonly joined = new Map<MesosHost, NullResource>();
   /** Whether AWS adds agents that Terraform does not know. */
   private hasMore = false;
   /** The resources of the masters. */
@@ -91,13 +91,23 @@ export class Join extends Construct {
     // Agents join after the masters, because they need them. Otherwise waiting agents could take up all of Terraform's
     // parallel operations, and the masters would never join.
     this.masters = joined;
-    this.joined = [...joined, ...this.join("agent", agents, [...reach, ...joined])];
+    this.join("agent", agents, [...reach, ...joined]);
     this.ready = this.awaitCluster();
   }
 
   /** Adds the agents of another group. The lists in the properties must already contain them. */
   public addAgents(group: string, hosts: readonly MesosHost[]): void {
-    this.joined.push(...this.join("agent", hosts, [...this.props.reach, ...this.masters], group));
+    this.join("agent", hosts, [...this.props.reach, ...this.masters], group);
+  }
+
+  /** The resource that gives a machine of the cluster its secrets. */
+  public resourceOf(machine: MesosHost): NullResource {
+    return this.joined.get(machine) as NullResource;
+  }
+
+  /** Terraform expression for a further password, which only some clusters need. */
+  public derived(purpose: string): string {
+    return Fn.sha256(`${purpose}:${this.secret}`);
   }
 
   /** Accepts more agents than Terraform knows, because AWS adds some. */
@@ -132,28 +142,29 @@ export class Join extends Construct {
       version === undefined ? {} : { registry_auth: terraformLiteral(version) };
     const handed = this.handed(role);
     const files = this.files(role);
-    return hosts.map(
-      (machine, index) =>
-        new NullResource(this, `${group}${this.idOf(role, index)}`, {
-          triggers: { instance_id: machine.instanceId as string, ...logins },
-          dependsOn: [...after],
-          provisioners: onNode(this, ssh, machine, [
-            { type: "remote-exec", inline: awaitBoot(startTimeoutSec) },
-            // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
-            { type: "file", content: handed, destination: `${UPLOADS}/join.env` },
-            { type: "file", content: files, destination: NODE_FILES },
-            {
-              type: "remote-exec",
-              inline: [
-                "set -eu",
-                receiveFiles(role === "master" ? agentAddresses.slice(0, ASKED_AGENTS) : []),
-                `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
-                `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
-              ],
-            },
-          ]),
-        }),
-    );
+    return hosts.map((machine, index) => {
+      const resource = new NullResource(this, `${group}${this.idOf(role, index)}`, {
+        triggers: { instance_id: machine.instanceId as string, ...logins },
+        dependsOn: [...after],
+        provisioners: onNode(this, ssh, machine, [
+          { type: "remote-exec", inline: awaitBoot(startTimeoutSec) },
+          // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
+          { type: "file", content: handed, destination: `${UPLOADS}/join.env` },
+          { type: "file", content: files, destination: NODE_FILES },
+          {
+            type: "remote-exec",
+            inline: [
+              "set -eu",
+              receiveFiles(role === "master" ? agentAddresses.slice(0, ASKED_AGENTS) : []),
+              `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
+              `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
+            ],
+          },
+        ]),
+      });
+      this.joined.set(machine, resource);
+      return resource;
+    });
   }
 
   private idOf(role: NodeRole, index: number): string {
@@ -173,7 +184,10 @@ export class Join extends Construct {
       lifecycle: machines.length === 0 ? undefined : { precondition: [runningMachines(this, machines)] },
     });
     const triggers = () => ({ ...instanceIds("master", masters), ...instanceIds("agent", agents) });
-    const dependencies = () => [...this.joined.map((one) => dependable(one)), ...(ready.dependsOn ?? [])];
+    const dependencies = () => [
+      ...[...this.joined.values()].map((one) => dependable(one)),
+      ...(ready.dependsOn ?? []),
+    ];
     ready.addOverride("triggers", Lazy.anyValue({ produce: triggers }));
     ready.addOverride("depends_on", Lazy.anyValue({ produce: dependencies }));
     return ready;

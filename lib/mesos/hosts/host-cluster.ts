@@ -16,8 +16,9 @@ import type { IMesosCluster } from "../mesos-cluster";
 import { artifactsFile } from "../node/node-artifacts";
 import { archiveOf, nodeFiles, type NodeRole } from "../node/node-files";
 import type { NodeOptions } from "../node/node-options";
-import { type Role, ZOOKEEPER_PORT } from "../node/ports";
+import { type Role, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
 import { usableRegistryAuth } from "../cluster/registry-auth";
+import { Routers } from "../routes/routers";
 import type { MesosHost } from "../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../ssh/private-key";
 import type { DefaultsVersion } from "../task-properties/defaults-version";
@@ -91,6 +92,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   public readonly ready: ITerraformDependable[];
   private readonly plan: HostPlan;
   private readonly volumes: HostVolumes;
+  private readonly routers: Routers;
   private readonly open: OpenPort[] = [];
 
   constructor(scope: Construct, id: string, props: HostClusterProps) {
@@ -125,6 +127,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
     this.volumes = this.createVolumes(props, privateKey);
+    this.routers = this.createRouters(props, join);
     this._launcher = this.createLauncher(props);
     waitFor(privateKey, [this], this.volumes.report);
   }
@@ -141,7 +144,9 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   /** Ports that your own firewall must open if `firewall` is false, a line for each. SSH comes on top of them. */
   public get portsToOpen(): string[] {
-    return (["masters", "agents"] as const).flatMap((role) => portsToOpen(role, this.open));
+    return (["masters", "agents"] as const).flatMap((role) =>
+      portsToOpen(role, this.open, this.routers.options),
+    );
   }
 
   /**
@@ -177,6 +182,20 @@ export class HostCluster extends Construct implements IMesosCluster {
     return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
   }
 
+  private createRouters({ router, forget = false, gone = [] }: HostClusterProps, join: Join): Routers {
+    const { clusterName, masters } = this;
+    const { ssh, agents } = this.plan;
+    const routers = new Routers(this, "Routers", {
+      ...{ clusterName, ssh, forget, masters, join, options: router },
+      environment: { GONE_HOSTS: gone.join(" ") },
+      peers: agents.map(({ address }) => address),
+    });
+    routers.install(new Map(agents.map(({ id, machine }) => [id, machine])));
+    const cidrs = router?.cidrs ?? [];
+    if (cidrs.length > 0) this.open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
+    return routers;
+  }
+
   private createLauncher(props: HostClusterProps): Launcher {
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
@@ -185,8 +204,9 @@ export class HostCluster extends Construct implements IMesosCluster {
       ssh: this.plan.ssh,
       masterUrl: this.masterUrl,
       options: props,
-      // services stop before their volumes are released
-      reach: [...this.ready, this.volumes.removal],
+      // services stop before their volumes are released and their routers close
+      reach: [...this.ready, this.volumes.removal, this.routers.removal],
+      routers: this.routers,
       agents: {
         count: this.plan.agents.length,
         resources: props.agentResources,
@@ -259,7 +279,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   private createRules(): Record<NodeRole, string> {
     const { taskRange: tasks, nodeRange: nodes } = this.plan;
     const refer = (id: string, role: Role) => {
-      const produce = () => nftablesRules(role, { tasks, nodes }, this.open);
+      const produce = () => nftablesRules(role, { tasks, nodes }, this.open, this.routers.options);
       return new TerraformLocal(this, id, Lazy.stringValue({ produce })).asString;
     };
     return { master: refer("MasterRules", "masters"), agent: refer("AgentRules", "agents") };

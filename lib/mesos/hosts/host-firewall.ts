@@ -1,8 +1,19 @@
 import { Fn, Token } from "cdktf";
 import { AGENT_PORTS } from "../capacity/agent-offers";
-import { METRICS_PORT, type OpenPort, PORT_RULES, type PortRule, type Role } from "../node/ports";
+import {
+  METRICS_PORT,
+  type OpenPort,
+  PORT_RULES,
+  type PortRule,
+  type Role,
+  ROUTER_PORTS,
+} from "../node/ports";
+import type { RouterOptions } from "../routes/router-options";
 
 export type { OpenPort };
+
+/** Number of the protocol by which agents share an address. */
+const VRRP = 112;
 
 /** Ranges of the cluster's own network. */
 export interface HostRanges {
@@ -29,7 +40,12 @@ const FOR_TASKS = [
  *
  * @see https://wiki.nftables.org/wiki-nftables/index.php/Quick_reference-nftables_in_10_minutes
  */
-export function nftablesRules(role: Role, { tasks, nodes }: HostRanges, open: readonly OpenPort[]): string {
+export function nftablesRules(
+  role: Role,
+  { tasks, nodes }: HostRanges,
+  open: readonly OpenPort[],
+  router?: RouterOptions,
+): string {
   const lines = [
     "ct state established,related accept",
     'iifname "lo" accept',
@@ -40,6 +56,7 @@ export function nftablesRules(role: Role, { tasks, nodes }: HostRanges, open: re
       isWeave(rule) ? `${match(rule)} accept` : `iifname "weave" ip saddr ${nodes} ${match(rule)} accept`,
     ),
     ...(role === "agents" ? FOR_TASKS : []).map((port) => `iifname "weave" ip saddr ${tasks} ${port} accept`),
+    ...(role === "agents" && router ? routerRules(router) : []),
     ...(role === "agents" ? open : []).flatMap(({ id, port, cidrs, why }) => [
       `# ${why}`,
       `ip saddr { ${listed(cidrs)} } tcp dport ${port} accept comment "${id}"`,
@@ -55,8 +72,16 @@ export function nftablesRules(role: Role, { tasks, nodes }: HostRanges, open: re
   ].join("\n");
 }
 
+/** Masters ask the routers, tasks may use routes, and agents agree on who has the shared address. */
+function routerRules({ sharedAddress }: RouterOptions): string[] {
+  return [
+    `iifname "weave" tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
+    ...(sharedAddress === undefined ? [] : [`meta l4proto ${VRRP} accept`]),
+  ];
+}
+
 /** Ports that an owner's own firewall must open on hosts of a role, for people. */
-export function portsToOpen(role: Role, open: readonly OpenPort[]): string[] {
+export function portsToOpen(role: Role, open: readonly OpenPort[], router?: RouterOptions): string[] {
   return [
     ...ownRules(role)
       .filter(isWeave)
@@ -65,6 +90,9 @@ export function portsToOpen(role: Role, open: readonly OpenPort[]): string[] {
       const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
       return `${role}: tcp ${port} from ${from}: ${why}`;
     }),
+    ...(role === "agents" && router?.sharedAddress !== undefined
+      ? [`${role}: protocol ${VRRP} (VRRP) from all agents: they agree on who has the shared address`]
+      : []),
   ];
 }
 

@@ -1,3 +1,4 @@
+import type { RouterOptions } from "../routes/router-options";
 import type { NodeArtifacts } from "./node-artifacts";
 
 /** Options for the setup of a cluster's machines. */
@@ -52,6 +53,12 @@ export interface NodeOptions {
    * @default false
    */
   readonly tls?: boolean;
+  /**
+   * Routers that serve the `routes` of tasks on ports 80 and 443 of every agent, except those that AWS scales.
+   *
+   * @default - none: no task may have routes
+   */
+  readonly router?: RouterOptions;
   /**
    * Time limit for each machine, and then for the whole cluster, to become ready, in seconds, from 60 to 86400.
    *

@@ -35,6 +35,12 @@ export interface OpenPort {
   readonly why: string;
 }
 
+/** Ports at which the router of an agent serves the routes. Their ids are part of construct ids. */
+export const ROUTER_PORTS = [
+  { id: "RoutesHttp", port: 80, why: "the routes over HTTP" },
+  { id: "RoutesHttps", port: 443, why: "the routes over HTTPS" },
+] as const;
+
 /** A port that only the machine itself may reach, and its purpose. */
 export interface LocalPort {
   readonly protocol: string;

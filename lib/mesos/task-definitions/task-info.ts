@@ -2,6 +2,7 @@ import { WEAVE_NETWORK_NAME } from "../../weave/weave-network";
 import { GROUP_NEEDED, groupResource } from "../task-properties/group-name";
 import { spreadNeeded } from "./spread";
 import { secretReference } from "../task-properties/stored-secret";
+import { routedPorts } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-spec";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -54,6 +55,9 @@ const UPDATE_LABEL = "cdktf-mesos:update";
 /** Label with the version of the secrets, so that the definition also changes when only secrets do. */
 const SECRETS_LABEL = "cdktf-mesos:secrets";
 
+/** Label of a task with routes: the seconds that its open requests get, and its ports. The launchers read it by the same name. */
+const ROUTES_LABEL = "cdktf-mesos:routes";
+
 /** Variable with the user of a task, by which agents start it as Docker does. Launchers add it to definitions without a user. */
 const USER_VARIABLE = "CDKTF_MESOS_USER";
 
@@ -79,6 +83,9 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
   const own = {
     [UPDATE_LABEL]: UpdateStrategy[spec.updateStrategy],
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
+    ...(spec.routes.length > 0 && {
+      [ROUTES_LABEL]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
+    }),
   };
   const labels = Object.entries({ ...spec.labels, ...own }).map(([key, value]) => ({ key, value }));
   const onHost = spec.hostPorts.length > 0;

@@ -106,6 +106,16 @@ export class HealthCheck {
   }
 
   /**
+   * Whether it requests this path at this port.
+   *
+   * @internal
+   */
+  public _asks(port: number, path: string): boolean {
+    const { question } = this;
+    return question.type === "HTTP" && question.http.port === port && question.http.path === path;
+  }
+
+  /**
    * Validates the check.
    *
    * @param scope the task, which errors name

@@ -2,6 +2,7 @@ import type { IMesosCluster } from "../mesos-cluster";
 import type { DefaultsVersion } from "./defaults-version";
 import type { HealthCheck } from "./health-check";
 import type { TaskLink } from "./task-link";
+import type { TaskRoute } from "./task-route";
 import type { TaskSecret } from "./task-secret";
 import type { TaskVolume } from "./task-volume";
 import type { UpdateStrategy } from "./update-strategy";
@@ -105,6 +106,20 @@ export interface MesosTaskProps {
    */
   readonly hostPorts?: number[];
   /**
+   * Host names and paths at which every agent serves the task on ports 80 and 443, at most 100. The cluster needs a `router`.
+   *
+   * A change restarts the task only if it changes a port or the health check, or adds the first route or removes the last one.
+   *
+   * @default - none: only other tasks reach it
+   */
+  readonly routes?: TaskRoute[];
+  /**
+   * Time that open requests of `routes` get before their copy is stopped, in seconds, from 0 to 120. New ones go to other copies by then.
+   *
+   * @default 5
+   */
+  readonly drainSec?: number;
+  /**
    * Volumes of the task, at most 32, whose data outlives it. The task then runs on their agent, in one copy. No other task may use them.
    *
    * @default - none: what the task writes is gone when it ends
@@ -127,7 +142,7 @@ export interface MesosTaskProps {
    * Check that shows Mesos whether the task is healthy. The task counts as started once the check has passed, and is
    * killed and restarted when it is unhealthy.
    *
-   * @default - none: a task is healthy as long as its process runs
+   * @default - that of `routes`; without any, a task is healthy as long as its process runs
    */
   readonly healthCheck?: HealthCheck;
   /**

@@ -9,6 +9,7 @@ import {
 import { validateGroupName } from "./group-name";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
+import { validateRoutes } from "./route-checks";
 import { validateLinkedPorts } from "./task-link";
 import { validateSecrets } from "./task-secret";
 import { validateVolumes } from "./task-volume";
@@ -81,6 +82,8 @@ export const TASK_RULES = {
   },
   ports: { kind: "numbers", check: validatePorts, default: () => [] },
   hostPorts: { kind: "numbers", check: validatePorts, default: () => [] },
+  routes: { kind: "objects", check: validateRoutes, default: () => [] },
+  drainSec: { kind: "number", check: wholeNumber(0, 120), default: () => 5 },
   volumes: { kind: "objects", check: validateVolumes, default: () => [] },
   labels: {
     kind: "object",

@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKind } from "../../private/property-kinds";
 import type { MesosTaskProps } from "./mesos-task-props";
+import { withRoutes } from "./route-checks";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 
@@ -25,7 +26,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   const task = withDefaults(props);
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
   validateVolumeUse(scope, task);
-  return task;
+  return withRoutes(scope, task);
 }
 
 /** All properties of a task, given or by default. */

@@ -8,6 +8,11 @@ LAUNCHER_RUN=/run/cdktf-mesos
 # shellcheck disable=SC2034 # used by the scripts and libraries beside this one
 LAUNCHER_SECRETS=/etc/cdktf-mesos/secrets
 LAUNCHER_FACTS=/etc/cdktf-mesos/facts.env
+# What this master shares with the routers, see routes.sh. The file "lag" there has the seconds until all of them know of a change.
+LAUNCHER_ROUTES=/run/mesos-routes
+# In the definition of a task with routes, this is followed by the seconds that its open requests get, and its ports.
+# shellcheck disable=SC2034 # used by the scripts and libraries beside this one
+LAUNCHER_ROUTES_LABEL='{"key":"cdktf-mesos:routes","value":"'
 
 # Sources libraries beside this one, each after those that it names in its first lines: launcher_load NAME…
 launcher_load() {
@@ -60,6 +65,11 @@ launcher_lock_offers() {
 
 launcher_unlock_offers() {
   exec 8>&-
+}
+
+# Has the routers stop using tasks, frameworks or agents that are about to end. Without routes, it starts no process.
+launcher_leave_routes() {
+  if (($# > 0)) && [[ -e $LAUNCHER_ROUTES/lag ]]; then "$LAUNCHER_ROOT/bin/leave-routes" "$@" </dev/null || true; fi
 }
 
 # The address at which other machines reach this one, or nothing. libprocess would use the one that the host name resolves to,

@@ -56,6 +56,8 @@ mesos_curl() {
 # its launcher keep their tasks running forever.
 mesos_end_frameworks() {
   local what=$1 framework
+  # shellcheck disable=SC2086 # a list
+  launcher_leave_routes $2
   for framework in $2; do
     launcher_log "ending framework $framework of $what"
     mesos_change /teardown --output /dev/null --data "frameworkId=$framework" || launcher_log "could not end framework $framework"

@@ -26,4 +26,11 @@
     | select(lives or ($connected | not))
     | ["task", .id, $framework, (if $connected or stays then 0 else $gone[$framework] // $now end), .state,
        (if well then "well" else "-" end), hash, (.statuses[-1].timestamp // $now | floor)]
-    | join(" "))
+    | join(" ")),
+  ([.frameworks[] | .id as $framework | .tasks[]? | select(lives)
+      | (.labels[]? | select(.key == "cdktf-mesos:routes").value) as $routes
+      | .statuses[-1] as $last
+      | $last.container_status.network_infos[0].ip_addresses[0].ip_address as $address
+      | (if .state != "TASK_RUNNING" or $address == null or (.health_check != null and $last.healthy == null) then 0 elif well then 2 else 1 end) as $rank
+      | "routed \(.id[:-15]) \($framework) \(.slave_id) \($rank) \($address) \(.statuses[0].timestamp // 0) \($routes)"] as $routed
+    | select($routed != []) | $routed[], "size \(.slaves | length) \(.frameworks | length)")

@@ -16,6 +16,12 @@
 #     WELL: "well", or "-" if it does not run, is not healthy, or its agent does not answer
 #     HASH: that of its definition
 #     SINCE: when it entered its state
+#   routed COPY FRAMEWORK AGENT RANK ADDRESS STARTED DRAIN PORTS
+#     a task with routes
+#     RANK: 2 if it is well, 1 if its last check has failed or its agent does not answer, 0 if it cannot serve
+#     DRAIN: the seconds that its open requests get
+#   size AGENTS TASKS
+#     their numbers, if any task has routes
 
 VIEW=$LAUNCHER_RUN/view
 

@@ -3,6 +3,7 @@ import type { ClusterEvent } from "../../../../simulated-mesos/cluster-event";
 import { ClusterState, emptyCluster } from "../../../../simulated-mesos/cluster-state";
 import { authenticate, Credential } from "../../../../simulated-mesos/http/basic-auth";
 import { sendAnswer } from "../../../../simulated-mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../../simulated-mesos/http/assets";
 import { answerAsMaster } from "../../../../simulated-mesos/http/master-api";
 import {
   isSchedulerCall,
@@ -73,6 +74,7 @@ async function answer(view: MasterView, request: http.IncomingMessage, response:
   const isAgent = Object.values<string>(AGENT_PATHS).includes(url.pathname);
   const path = isAgent ? url.pathname : url.pathname.replace(/^\/master(?=\/)/, "");
   if (path === "/health") return void response.writeHead(200).end();
+  if (isAsset(path)) return sendAnswer(response, assetAnswer(path));
   const realm = OPEN_PATHS.includes(path) || isAgent ? undefined : realmOf(path);
   const principal = authenticate(request, view.credentials);
   if (realm !== undefined && isProtected(view.flags, realm) && principal === undefined) {
@@ -81,7 +83,7 @@ async function answer(view: MasterView, request: http.IncomingMessage, response:
   const may = allowed(view.flags.acls, principal);
   if (path === "/flags") {
     if (!may("view_flags")) return void response.writeHead(403).end();
-    return json(response, { flags: shownFlags(view.flags) });
+    return json(response, { flags: shownFlags({ ...view.flags, webui_dir: WEBUI_DIR }) });
   }
   if (path === METRICS_PATH && !may("get_endpoints", path)) return void response.writeHead(403).end();
   const { leader } = view;

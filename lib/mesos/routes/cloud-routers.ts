@@ -1,0 +1,43 @@
+import { Annotations, Aspects, Lazy } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
+import type { Firewall } from "../cluster/firewall";
+import { ROUTER_PORTS } from "../node/ports";
+import type { Routers } from "./routers";
+
+/**
+ * Opens the ports of the routers on AWS: to their networks unless a load balancer is added, and port 80 to the masters, which ask each
+ * router whether it serves a deploy's routes.
+ *
+ * @throws ValidationError when the routers are to share an address
+ */
+export function openRouters(cluster: Construct, routers: Routers, firewall: Firewall): void {
+  if (routers.options === undefined) return;
+  const { cidrs, sharedAddress } = routers.options;
+  if (sharedAddress !== undefined) {
+    throw new ValidationError(
+      cluster,
+      `'router.sharedAddress' must not be given on AWS, got ${JSON.stringify(sharedAddress)}; add a NetworkLoadBalancer`,
+    );
+  }
+  const [{ port: http }] = ROUTER_PORTS;
+  firewall.allowFromGroup(
+    "agents",
+    "RoutesMasters",
+    http,
+    firewall.groupIds.masters,
+    "masters ask the routers",
+  );
+  if (cidrs.length === 0) return;
+  const direct = Lazy.listValue({ produce: () => (routers.balancer === undefined ? cidrs : []) });
+  for (const { id, port, why } of ROUTER_PORTS) firewall.allowFromCidrs("agents", id, port, direct, why);
+  Aspects.of(cluster).add({
+    visit: (node) => {
+      if (node !== cluster || routers.balancer !== undefined) return;
+      Annotations.of(cluster).addWarning(
+        "'router' has no load balancer, so your host names must point to the agents, whose addresses change when they are " +
+          "replaced or stopped; for a name that stays, add a NetworkLoadBalancer",
+      );
+    },
+  });
+}

@@ -1,0 +1,121 @@
+import { type ITerraformDependable, Token } from "cdktf";
+import type { IConstruct } from "constructs";
+import { ValidationError } from "../../errors";
+import { ROUTER_PORTS } from "../node/ports";
+import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
+import type { TaskSpec } from "../task-properties/task-spec";
+import type { RouterOptions } from "./router-options";
+import type { Routers } from "./routers";
+
+/** A route, and the task that declares it. */
+interface Declared {
+  readonly route: TaskRoute;
+  readonly taskName: string;
+  /** Construct path of the task. */
+  readonly path: string;
+}
+
+/** The routes of a cluster's tasks in one stack, and the checks that concern several tasks or the routers. */
+export class DeclaredRoutes {
+  /** By their titles. */
+  private readonly routes = new Map<string, Declared>();
+  /** The first route of each host name. */
+  private readonly hosts = new Map<string, Declared>();
+  /** A task that has a port of the routers. */
+  private rival?: string;
+
+  /** @param routers unknown on an imported cluster, whose masters check the same at a deploy */
+  constructor(
+    cluster: IConstruct,
+    private readonly routers?: Routers,
+  ) {
+    // A load balancer may be added after the tasks.
+    cluster.node.addValidation({ validate: () => this.problems() });
+  }
+
+  /**
+   * Registers the routes of a task.
+   *
+   * @returns the dependencies of its resource
+   * @throws ValidationError when a route or a port is taken, or the cluster has no routers
+   */
+  public add(scope: IConstruct, { taskName, routes, hostPorts }: TaskSpec): ITerraformDependable[] {
+    if (ROUTER_PORTS.some(({ port }) => hostPorts.includes(port))) this.rival ??= taskName;
+    for (const route of routes) this.take(scope, { route, taskName, path: scope.node.path });
+    const [first] = this.routes.values();
+    if (first !== undefined && this.rival !== undefined) {
+      throw new ValidationError(
+        scope,
+        `'hostPorts' must not have 80 or 443 on a cluster with 'routes', got the task "${this.rival}" with such a port and ` +
+          `"${first.taskName}" with routes; give "${this.rival}" a route instead`,
+      );
+    }
+    if (routes.length === 0 || this.routers === undefined) return [];
+    if (this.routers.options !== undefined) return this.routers.installed;
+    throw new ValidationError(
+      scope,
+      "'routes' must be on a cluster with 'router', got one without; " +
+        'name the networks that may use them there, like router: { cidrs: ["0.0.0.0/0"] }',
+    );
+  }
+
+  private take(scope: IConstruct, declared: Declared): void {
+    const title = titleOf(declared.route);
+    const other = this.routes.get(title);
+    if (other !== undefined) {
+      throw new ValidationError(
+        scope,
+        `'routes' must be unique on the cluster, got ${JSON.stringify(title)}, which the task "${other.taskName}" has already; ` +
+          "give it another host name or path",
+      );
+    }
+    const host = hostOf(declared.route) ?? "";
+    const first = this.hosts.get(host) ?? declared;
+    if (host !== "" && certificateOf(first.route) !== certificateOf(declared.route)) {
+      throw new ValidationError(
+        scope,
+        `'routes.certificate' must be the same for all routes of ${host}, got another one than for ${titleOf(first.route)} ` +
+          `of the task "${first.taskName}"`,
+      );
+    }
+    this.routes.set(title, declared);
+    this.hosts.set(host, first);
+  }
+
+  private problems(): string[] {
+    const { options, balancer } = this.routers ?? {};
+    if (options === undefined || balancer?.proxies !== undefined) return [];
+    return [...this.hosts.values()].flatMap(({ route, path }) => {
+      const why = whyNotOrdered(route, options);
+      if (why === undefined) return [];
+      return (
+        `${path}: 'routes.host' must be a name for which a certificate can be ordered, got ${JSON.stringify(route.host)}, ${why}; ` +
+        "set 'router.dnsProvider' of the cluster (DNS-01), or 'certificate' of the route to RouteCertificate.own(…) or .none()"
+      );
+    });
+  }
+}
+
+function certificateOf({ certificate }: TaskRoute): string {
+  return `${certificate?._kind ?? "automatic"} ${certificate?._chain}`;
+}
+
+/** The reason why HTTP-01 cannot prove the name of a route that needs it. */
+function whyNotOrdered(
+  route: TaskRoute,
+  { cidrs, acmeServer, dnsProvider }: RouterOptions,
+): string | undefined {
+  const isOrdered = (route.certificate?._kind ?? "automatic") === "automatic" && route.host !== undefined;
+  if (!isOrdered || dnsProvider !== undefined || (acmeServer === undefined && !hasPublicName(route)))
+    return undefined;
+  if (route.host?.startsWith("*")) return "which is a wildcard";
+  // Let's Encrypt does not publish its addresses.
+  const mayBeOpen = cidrs.length === 0 || Token.isUnresolved(cidrs) || cidrs.some(mayBeEverybody);
+  return mayBeOpen || acmeServer !== undefined
+    ? undefined
+    : "but 'router.cidrs' closes port 80 to Let's Encrypt";
+}
+
+function mayBeEverybody(cidr: string): boolean {
+  return cidr === "0.0.0.0/0" || Token.isUnresolved(cidr);
+}

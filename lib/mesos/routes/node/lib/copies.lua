@@ -1,0 +1,106 @@
+-- Part of HAProxy: keeps the servers of each backend equal to the copies that may get requests, without a reload.
+--
+-- It also runs in a process that a reload has replaced, whose kept connections may still bring a request.
+local RUN = "/run/mesos-router/"
+
+local time, copies_id = 0, nil -- of what was applied last
+local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
+local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, and when each other one became free
+
+local function read(name)
+  local file = io.open(RUN .. name)
+  if not file then return nil end
+  local text = file:read("a")
+  file:close()
+  return text
+end
+
+-- The ports that the routes of each task name.
+local function routed_ports()
+  local ports = {}
+  for name in pairs(core.backends) do
+    local task, port = name:match("^(.+):(%d+):%d+$")
+    if task then
+      ports[task] = ports[task] or {}
+      ports[task][port] = true
+    end
+  end
+  return ports
+end
+
+-- The targets of a backend. While an update changes the only port of a task, each copy gets requests at its own.
+local function targets(copies, port, routed)
+  local found = {}
+  for address, ports in pairs(copies or {}) do
+    if ("," .. ports .. ","):find("," .. port .. ",", 1, true) then
+      found[address .. ":" .. port] = true
+    elseif ports:match("^%d+$") and not routed[ports] then
+      found[address .. ":" .. ports] = true
+    end
+  end
+  return found
+end
+
+local function follow(name, servers, wanted)
+  slots[name] = slots[name] or { used = {}, freed = {} }
+  local used, freed = slots[name].used, slots[name].freed
+  local gone = {}
+  for id, target in pairs(used) do
+    if wanted[target] then wanted[target] = nil else gone[#gone + 1] = id end
+  end
+  local function free(id)
+    servers[id]:set_maint() -- its open requests go on
+    used[id], freed[id] = nil, os.time()
+  end
+  for target in pairs(wanted) do
+    local oldest
+    for id in pairs(servers) do
+      if not used[id] and (not oldest or (freed[id] or 0) < (freed[oldest] or 0)) then oldest = id end
+    end
+    if not oldest and #gone > 0 then
+      oldest = table.remove(gone)
+      free(oldest)
+    end
+    if not oldest then break end -- more copies than are declared: they are about to end
+    local address, port = target:match("^(.+):(%d+)$")
+    servers[oldest]:set_addr(address, port)
+    servers[oldest]:set_ready()
+    used[oldest] = target
+  end
+  -- last, so that a backend is never without a server in between
+  for _, id in ipairs(gone) do free(id) end
+end
+
+local function follow_all()
+  local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
+  if not id then return end
+  if id ~= copies_id then
+    local copies, routed = {}, routed_ports()
+    for task, address, ports in (read("copies") or ""):gmatch("(%S+) (%S+) (%S+) %S+\n") do
+      copies[task] = copies[task] or {}
+      copies[task][address] = ports
+    end
+    for name, backend in pairs(core.backends) do
+      local task, port = name:match("^(.+):([1-9]%d*):%d+$")
+      if task then follow(name, backend.servers, targets(copies[task], port, routed[task])) end
+    end
+  end
+  time, copies_id = its_time, id
+end
+
+core.register_init(follow_all) -- before the first request
+
+core.register_task(function()
+  while true do
+    core.msleep(250)
+    local ok, problem = pcall(follow_all)
+    if not ok then core.Alert("copies.lua: " .. tostring(problem)) end
+  end
+end)
+
+core.register_fetches("closes", function() return read("closes") and "yes" or "no" end)
+core.register_fetches("state", function() return time .. " " .. (os.time() - checked) end)
+core.register_fetches("checked", function()
+  checked = os.time()
+  return "healthy"
+end)

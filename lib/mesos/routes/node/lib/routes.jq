@@ -1,0 +1,23 @@
+# Functions for lines "SERVICE JSON" of routes. The JSON has "copies", and "routes" with these members:
+#
+#   host                 a name, "*.NAME", or none for all others
+#   path                 without a final slash, so "" for all paths
+#   port or redirectTo   where requests go
+#   cidrs, page          who may ask, and what is shown while no copy serves
+#   login                SHA-256 of the credentials of basic authentication
+#   certificate          "automatic", "own" with "pem" and "pemId", or "none"
+#   isPublic             whether Let's Encrypt would accept the host name
+
+# What a route gets with the settings of the cluster.
+def certificate($router):
+  if $router.behindHttps or .host == null then "none"
+  elif .certificate == "automatic" and (.isPublic or $router.acmeServer != null | not) then "none"
+  else .certificate end;
+
+# All routes of the input, each with its "task" and "copies", in the order in which the router tries them.
+def routes($router):
+  [inputs | select(. != "") | capture("^(?<task>[^ ]+) (?<json>.*)$") | .task as $task | .json | fromjson | .copies as $copies
+    | .routes[] | . + {task: $task, copies: $copies, certificate: certificate($router)}]
+  | sort_by(if .host == null then 2 elif .host | startswith("*") then 1 else 0 end, .host, -(.path | length));
+
+def title: (.host // "*") + .path;

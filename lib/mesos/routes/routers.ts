@@ -1,0 +1,194 @@
+import { join } from "node:path";
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import {
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  Lazy,
+  type RemoteExecProvisioner,
+  type TerraformAsset,
+  Token,
+} from "cdktf";
+import { Construct } from "constructs";
+import { scriptDirectory } from "../../machine/script-directory";
+import { resolvedOnce } from "../../private/resolved-once";
+import type { TerraformData } from "../../private/terraform-data";
+import type { Join } from "../cluster/join";
+import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
+import { machineList, sshEnvironment } from "../ssh/host-keys";
+import { localScript } from "../ssh/local-scripts";
+import type { MesosHost } from "../ssh/mesos-host";
+import { onDestroy } from "../ssh/on-destroy";
+import type { ResolvedSshAccess } from "../ssh/ssh-access";
+import { definitionText } from "../task-definitions/task-definition";
+import { type RouterOptions, validateRouter } from "./router-options";
+
+/** Properties for `Routers`. */
+export interface RoutersProps {
+  readonly clusterName: string;
+  /** Without them, the cluster has no routers. */
+  readonly options?: RouterOptions;
+  readonly ssh: ResolvedSshAccess;
+  readonly masters: readonly MesosHost[];
+  readonly join: Join;
+  /** Whether the machines are gone for good. If so, a destroy does not contact them. */
+  readonly forget: boolean;
+  /** More variables for the script `on-router`. */
+  readonly environment: { readonly GONE_HOSTS: string } | { readonly ON_AWS: string };
+  /** Addresses at which hosts of your own reach each agent, to share an address. */
+  readonly peers?: readonly string[];
+  /** Gives the resources of Mesos by which agents without a router are known: those of groups that AWS scales. */
+  readonly scaledGroups?: () => string[];
+}
+
+/** A load balancer in front of the routers. */
+export interface RouterBalancer {
+  /** Networks from which it connects, if it ends HTTP and HTTPS itself. The routers then have no certificates. */
+  readonly proxies?: readonly string[];
+}
+
+/** Path at which every router answers health checks, the same as in `node/lib/router.sh`. */
+export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
+
+const ROOT = "/opt/cdktf-mesos/router";
+
+/** Where the files arrive, below the home directory of the SSH user. */
+const UPLOAD = `${UPLOADS}/router`;
+
+/**
+ * Installs the router on each agent, and what keeps the certificates on each master. They get it over SSH, so live machines need no
+ * renewal. HAProxy starts only when a task has routes.
+ */
+export class Routers extends Construct {
+  public readonly options?: RouterOptions;
+  /** Closes the router of a machine that goes. It exists without routers too, as Terraform runs no provisioner of a block that has left. */
+  public readonly removal: TerraformData;
+  /** Resources that exist once all machines have the router. */
+  public readonly installed: ITerraformDependable[] = [];
+  /** The load balancer in front of them, if there is one. */
+  public balancer?: RouterBalancer;
+  private readonly machines = new Map<string, MesosHost>();
+  private files?: TerraformAsset;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: RoutersProps,
+  ) {
+    super(scope, id);
+    if (props.options !== undefined) validateRouter(scope, props.options);
+    this.options = props.options;
+    this.removal = this.createRemoval();
+  }
+
+  /**
+   * Installs the router on the masters and these agents.
+   *
+   * @param agents by the end of their construct ids
+   */
+  public install(agents: ReadonlyMap<string, MesosHost>): void {
+    const { masters, peers } = this.props;
+    if (this.options === undefined) return;
+    // On hosts of your own, other programs may have the ports. Then no host gets anything.
+    const checks = peers === undefined ? [] : [...agents].map(([key, agent]) => this.check(key, agent));
+    for (const [index, master] of masters.entries()) {
+      if (!this.machines.has(`Master${index + 1}`)) this.installOn(`Master${index + 1}`, master, checks);
+    }
+    for (const [key, agent] of agents) this.installOn(`Agent-${key}`, agent, checks);
+  }
+
+  private check(key: string, machine: MesosHost): NullResource {
+    return new NullResource(this, `Check-${key}`, {
+      triggers: { instance_id: machine.instanceId as string },
+      dependsOn: [this.props.join.ready],
+      provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp("check")]),
+    });
+  }
+
+  private installOn(id: string, machine: MesosHost, checks: readonly ITerraformDependable[]): void {
+    const { ssh, masters, join: nodes, clusterName } = this.props;
+    const isMaster = masters.includes(machine);
+    const settings = Lazy.stringValue({ produce: () => definitionText(this.settings(isMaster)) });
+    const steps = [
+      ...this.upload(),
+      { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
+      { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
+      setUp("install"),
+    ] as const;
+    const restore = {
+      type: "local-exec",
+      command: `${localScript(this, "on-router")} restore ${clusterName}`,
+      environment: { ...sshEnvironment(ssh, [machine]), LAUNCHER_ROOT: ROOT },
+    } as const;
+    const resource = new NullResource(this, id, {
+      // A machine joins again when it gets new secrets.
+      triggers: { joined: nodes.resourceOf(machine).id, files: this.scripts().assetHash, settings },
+      dependsOn: [this.removal, ...checks],
+      provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],
+    });
+    this.machines.set(id, machine);
+    this.installed.push(resource);
+  }
+
+  private upload(): (FileProvisioner | RemoteExecProvisioner)[] {
+    const prepare = [
+      "set -eu",
+      REMOVE_OLD_SCRIPTS,
+      `rm -rf ${UPLOAD}`,
+      `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`,
+    ];
+    return [
+      { type: "remote-exec", inline: prepare },
+      { type: "file", source: `${this.scripts().path}/`, destination: UPLOAD },
+    ];
+  }
+
+  private scripts(): TerraformAsset {
+    this.files ??= scriptDirectory(this, "Files", join(__dirname, "node"));
+    return this.files;
+  }
+
+  /** What a role needs of the options. A change installs the router again on its machines, which goes on serving. */
+  private settings(isMaster: boolean): object {
+    const options = this.options as RouterOptions;
+    const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;
+    const proxies = this.balancer?.proxies;
+    const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined };
+    if (isMaster)
+      return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
+    const trustedProxies = [...(options.trustedProxies ?? []), ...(proxies ?? [])];
+    return { ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers };
+  }
+
+  /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */
+  private secrets(isMaster: boolean): string {
+    const variables = Object.entries((isMaster && this.options?.dnsEnvironment) || {}).map(
+      ([name, value]) => {
+        const encoded = Token.isUnresolved(value)
+          ? Token.asString(Fn.sensitive(Fn.base64encode(value)))
+          : Buffer.from(value).toString("base64");
+        return `"${name}":"${encoded}"`;
+      },
+    );
+    return resolvedOnce(`{"secret":"${this.props.join.derived("routes")}","dns":{${variables.join(",")}}}`);
+  }
+
+  private createRemoval(): TerraformData {
+    const { ssh, forget, environment, clusterName, join: nodes } = this.props;
+    const removal = onDestroy(this, "Removal", {
+      ...{ ssh, forget, environment },
+      hosts: "${each.value}",
+      root: ROOT,
+      command: `on-router remove ${clusterName}`,
+      triggersReplace: { machine: '${split("/", each.value)[1]}' },
+      dependsOn: [nodes.ready],
+    });
+    const produce = () => Object.fromEntries([...this.machines].map(([id, one]) => [id, machineList([one])]));
+    removal.addOverride("for_each", Lazy.anyValue({ produce }));
+    return removal;
+  }
+}
+
+function setUp(step: "check" | "install"): RemoteExecProvisioner {
+  return { type: "remote-exec", inline: [`sudo bash ${UPLOAD}/bin/set-up-router ${step}`] };
+}

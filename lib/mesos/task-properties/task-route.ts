@@ -1,0 +1,101 @@
+import type { RouteCertificate } from "./route-certificate";
+
+/** A host name and a path at which the routers of the cluster pass HTTP and HTTPS requests on to a task. */
+export interface TaskRoute {
+  /**
+   * Host name, like `notes.example.com`. `*.example.com` stands for all names directly below `example.com` that have no route of their own.
+   *
+   * @default - every name and address that has no route of its own, without a certificate
+   */
+  readonly host?: string;
+  /**
+   * Path, like `/api`. The route takes it and everything below it, unless a longer one matches. The task gets the whole path.
+   *
+   * @default "/"
+   */
+  readonly path?: string;
+  /**
+   * Port at which the task serves HTTP.
+   *
+   * @default - the task's only port in `ports`
+   */
+  readonly port?: number;
+  /**
+   * Path that a healthy copy answers with a status from 200 to 399. It becomes the task's `healthCheck`, and only copies that pass it get
+   * requests.
+   *
+   * @default - the task's `healthCheck`; without one, a copy is healthy if it accepts connections
+   */
+  readonly healthPath?: string;
+  /**
+   * URL to which requests are redirected for good, like `https://example.com`. Their path and query are appended to it.
+   *
+   * @default - requests go to the task
+   */
+  readonly redirectTo?: string;
+  /**
+   * Networks that may use the route, like `["203.0.113.0/24"]`, at most 1000. Others get the status 403.
+   *
+   * @default - all that reach the routers
+   */
+  readonly cidrs?: string[];
+  /**
+   * Password for which browsers ask (basic authentication): a Terraform value, like that of an ephemeral variable. If only the value
+   * changes, change `secretsVersion` of the task too.
+   *
+   * @default - none
+   */
+  readonly password?: string;
+  /**
+   * User name that goes with `password`.
+   *
+   * @default "admin"
+   */
+  readonly user?: string;
+  /**
+   * HTML page that visitors get with the status 503 while no copy serves, at most 12,000 bytes.
+   *
+   * @default - a short page of the router
+   */
+  readonly unavailablePage?: string;
+  /**
+   * Certificate for `host`. Once it is there, HTTP is redirected to HTTPS.
+   *
+   * @default RouteCertificate.automatic()
+   */
+  readonly certificate?: RouteCertificate;
+}
+
+/** The host name of a route as the routers compare it. */
+export function hostOf({ host }: TaskRoute): string | undefined {
+  return host?.toLowerCase();
+}
+
+/** The path of a route without a final slash, so empty for all paths. */
+export function pathOf({ path = "/" }: TaskRoute): string {
+  return path.replace(/\/$/, "");
+}
+
+/** A route for people, like `notes.example.com/api`. No two routes of a cluster have the same. */
+export function titleOf(route: TaskRoute): string {
+  return `${hostOf(route) ?? "*"}${pathOf(route)}`;
+}
+
+/**
+ * Top-level names that are reserved for private use or examples, and those that many private networks use.
+ *
+ * @see https://www.iana.org/assignments/special-use-domain-names/
+ */
+const PRIVATE_NAME =
+  /(?:^[^.]+|\.(?:\d+|arpa|corp|example|home|internal|invalid|lan|local|localdomain|localhost|test))$/;
+
+/** Whether Let's Encrypt issues certificates for names like that of a route. */
+export function hasPublicName(route: TaskRoute): boolean {
+  const host = hostOf(route);
+  return host !== undefined && !PRIVATE_NAME.test(host);
+}
+
+/** The ports to which routes lead, sorted. */
+export function routedPorts(routes: readonly TaskRoute[]): number[] {
+  return [...new Set(routes.flatMap(({ port }) => port ?? []))].sort((one, other) => one - other);
+}

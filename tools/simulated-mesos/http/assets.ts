@@ -1,0 +1,26 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { type Answer, NOT_FOUND } from "./answer";
+
+/** Default of the flag `webui_dir` in the package of Mesos. */
+export const WEBUI_DIR = "/usr/local/share/mesos/webui";
+
+/** Whether a master answers a URL from the folder of its web UI. Every master does, whether it leads or not, and without a password. */
+export function isAsset(url: string): boolean {
+  return url.startsWith("/assets/");
+}
+
+/**
+ * A file of the web UI. Like libprocess, this follows links and lists no folders.
+ *
+ * @param locate gives the path at which this process reads a file of the master's machine
+ * @see https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/process.cpp `ProcessBase::consume(HttpEvent&&)`
+ */
+export function assetAnswer(url: string, locate: (file: string) => string = (file) => file): Answer {
+  const { pathname } = new URL(url, "http://master");
+  try {
+    return { status: 200, body: fs.readFileSync(locate(path.posix.join(WEBUI_DIR, pathname))) };
+  } catch {
+    return NOT_FOUND;
+  }
+}
