@@ -30,7 +30,7 @@ const LAYERS = {
   lib: ["private", "network", "machine", "weave", "mesos", "guard", "monitoring", "sock-shop", "app"],
   "lib/mesos": [
     ...["node", "ssh", "volumes", "task-properties", "task-definitions", "capacity"],
-    ...["live-cluster-rules", "cluster", ".", "hosts"],
+    ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
   ],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [

@@ -184,6 +184,8 @@ describe("the construct tree", () => {
                   └── user-db (PlacedVolume)
                       ├── Carrier (TerraformData)
                       └── Record (TerraformData)
+              ├── Routers (Routers)
+                  └── Removal (TerraformData)
               └── Launcher (Launcher)
                   ├── Teardown (Teardown)
                       ├── Agents (TerraformData)

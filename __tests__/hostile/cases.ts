@@ -21,12 +21,17 @@ import {
   type MesosTaskProps,
   Network,
   type NetworkAttributes,
+  NetworkLoadBalancer,
+  type NetworkLoadBalancerProps,
+  RouteCertificate,
+  type RouterOptions,
   SecurityCheck,
   SecurityGuard,
   ServiceCheck,
   SockShop,
   type SockShopProps,
   type SshAccess,
+  type TaskRoute,
   TaskSecret,
   Volume,
   type VolumeProps,
@@ -47,7 +52,7 @@ export interface Case<Value> {
   readonly told?: (value: Value) => string;
   /** Whether it is refused before a construct is known, and so by a plain error. */
   readonly nowhere?: true;
-  /** Whether the value must not be told, as it is a secret. */
+  /** Whether the value must not be told, as it is a secret or a whole file. */
   readonly secret?: true;
 }
 
@@ -147,6 +152,16 @@ const balancer = (stack: TerraformStack, props: Partial<LoadBalancerProps>) =>
     cluster: testCluster(stack),
     port: 8080,
     cidrs: ["192.0.2.0/24"],
+    ...props,
+  });
+const router = (stack: TerraformStack, options: Partial<RouterOptions>) =>
+  void hosts(stack, { router: { cidrs: ["192.0.2.0/24"], ...options } });
+const route = (stack: TerraformStack, props: TaskRoute) => task(stack, { ports: [80], routes: [props] });
+const networkBalancer = (stack: TerraformStack, props: Partial<NetworkLoadBalancerProps>) =>
+  void new NetworkLoadBalancer(stack, "Balancer", {
+    cluster: testCluster(stack, { agentCount: 1, router: { cidrs: ["192.0.2.0/24"] } }),
+    domainNames: ["shop.example.com"],
+    hostedZoneId: "Z7",
     ...props,
   });
 const recorded = (stack: TerraformStack, flowLogs: FlowLogs) => void testNetwork(stack, { flowLogs });
@@ -545,6 +560,14 @@ export const TEXTS: Places<string> = {
     put: (stack, vpcCidr) => network(stack, { vpcCidr }),
   },
   "NetworkAttributes.vpcId": { like: ["vpc-77"], put: (stack, vpcId) => network(stack, { vpcId }) },
+  "NetworkLoadBalancerProps.domainNames": {
+    like: ["sock.example.com"],
+    put: (stack, name) => networkBalancer(stack, { domainNames: [name] }),
+  },
+  "NetworkLoadBalancerProps.hostedZoneId": {
+    like: ["ZONE77"],
+    put: (stack, hostedZoneId) => networkBalancer(stack, { hostedZoneId }),
+  },
   "NetworkProps.availabilityZones": {
     like: ["zone-77"],
     put: (stack, zone) => void testNetwork(stack, { availabilityZones: [zone] }),
@@ -571,6 +594,72 @@ export const TEXTS: Places<string> = {
   "NodeOptions.registryAuthVersion": {
     like: ["a version"],
     put: (stack, registryAuthVersion) => cluster(stack, { registryAuthVersion }),
+  },
+  "RouteCertificate.own.chain": {
+    like: ["-----BEGIN CERTIFICATE-----\nseven"],
+    put: (stack, chain) =>
+      route(stack, { host: "example.com", certificate: RouteCertificate.own(chain, someVariable(stack)) }),
+    named: "routes.certificate.chain",
+    secret: true,
+  },
+  "RouteCertificate.own.privateKey": {
+    like: [],
+    put: (stack, key) =>
+      route(stack, { host: "example.com", certificate: RouteCertificate.own(someVariable(stack), key) }),
+    named: "routes.certificate.privateKey",
+    secret: true,
+  },
+  "RouterOptions.acmeEmail": {
+    like: ["seven@example.org"],
+    put: (stack, acmeEmail) => router(stack, { acmeEmail }),
+    named: "router.acmeEmail",
+  },
+  "RouterOptions.acmeServer": {
+    like: ["https://acme.example.org/seven"],
+    put: (stack, acmeServer) => router(stack, { acmeServer }),
+    named: "router.acmeServer",
+  },
+  "RouterOptions.cidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) => router(stack, { cidrs: [cidr] }),
+    named: "router.cidrs",
+  },
+  "RouterOptions.dnsEnvironment": {
+    like: [],
+    put: (stack, token) => router(stack, { dnsProvider: "route53", dnsEnvironment: { A_TOKEN: token } }),
+    named: "router.dnsEnvironment.A_TOKEN",
+    secret: true,
+  },
+  "RouterOptions.dnsEnvironment name": {
+    like: ["A_NAME"],
+    put: (stack, name) =>
+      router(stack, { dnsProvider: "route53", dnsEnvironment: { [name]: someVariable(stack) } }),
+    named: "router.dnsEnvironment",
+  },
+  "RouterOptions.dnsProvider": {
+    like: ["a-provider"],
+    put: (stack, dnsProvider) => router(stack, { dnsProvider }),
+    named: "router.dnsProvider",
+  },
+  "RouterOptions.dnsVersion": {
+    like: ["a-version"],
+    put: (stack, dnsVersion) => router(stack, { dnsVersion }),
+    named: "router.dnsVersion",
+  },
+  "RouterOptions.keyVersion": {
+    like: ["a-version"],
+    put: (stack, keyVersion) => router(stack, { keyVersion }),
+    named: "router.keyVersion",
+  },
+  "RouterOptions.sharedAddress": {
+    like: ["198.18.7.7"],
+    put: (stack, sharedAddress) => router(stack, { sharedAddress }),
+    named: "router.sharedAddress",
+  },
+  "RouterOptions.trustedProxies": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) => router(stack, { trustedProxies: [cidr] }),
+    named: "router.trustedProxies",
   },
   "SecurityGuard.accept.path": {
     like: ["test/Nowhere"],
@@ -652,6 +741,48 @@ export const TEXTS: Places<string> = {
     like: ["to"],
     put: (stack, taskName) => linked(stack, taskName, 81),
     named: "links",
+  },
+  "TaskRoute.cidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) => route(stack, { cidrs: [cidr] }),
+    named: "routes.cidrs",
+  },
+  "TaskRoute.healthPath": {
+    like: ["/is-it-well"],
+    put: (stack, healthPath) => route(stack, { healthPath }),
+    named: "routes.healthPath",
+  },
+  "TaskRoute.host": {
+    like: ["sock.example.com"],
+    put: (stack, host) => route(stack, { host }),
+    named: "routes.host",
+  },
+  "TaskRoute.password": {
+    like: [],
+    put: (stack, password) => route(stack, { password }),
+    named: "routes.password",
+    secret: true,
+  },
+  "TaskRoute.path": {
+    like: ["/there/is-one"],
+    put: (stack, path) => route(stack, { path }),
+    named: "routes.path",
+  },
+  "TaskRoute.redirectTo": {
+    like: ["https://sock.example.com/a"],
+    put: (stack, redirectTo) => route(stack, { redirectTo }),
+    named: "routes.redirectTo",
+  },
+  "TaskRoute.unavailablePage": {
+    like: ["<p>Back soon</p>"],
+    put: (stack, unavailablePage) => route(stack, { unavailablePage }),
+    named: "routes.unavailablePage",
+    secret: true,
+  },
+  "TaskRoute.user": {
+    like: ["someone"],
+    put: (stack, user) => route(stack, { user, password: someVariable(stack) }),
+    named: "routes.user",
   },
   "TaskSecret.fromParameter.name": {
     like: ["/there/is-one", "one"],
@@ -760,6 +891,10 @@ export const NUMBERS: Places<number> = {
     put: (stack, masterCount) => cluster(stack, { masterCount }),
   },
   "MesosTaskProps.cpus": { like: [0.7], put: (stack, cpus) => task(stack, { cpus }) },
+  "MesosTaskProps.drainSec": {
+    like: [7],
+    put: (stack, drainSec) => task(stack, { drainSec, routes: [{ port: 80 }] }),
+  },
   "MesosTaskProps.hostPorts": { like: [31007], put: (stack, port) => task(stack, { hostPorts: [port] }) },
   "MesosTaskProps.killGraceSec": { like: [7], put: (stack, killGraceSec) => task(stack, { killGraceSec }) },
   "MesosTaskProps.memoryMiB": { like: [77], put: (stack, memoryMiB) => task(stack, { memoryMiB }) },
@@ -829,15 +964,23 @@ export const NUMBERS: Places<number> = {
   },
   "SshAccess.port": { like: [2222], put: (stack, port) => ssh(stack, { port }), named: "ssh.port" },
   "TaskLink.port": { like: [81], put: (stack, port) => linked(stack, "to", port), named: "links" },
+  "TaskRoute.port": {
+    like: [81],
+    put: (stack, port) => route(stack, { port }),
+    named: "routes.port",
+  },
   "WeaveNetworkProps.mtu": {
     like: [1400],
     put: (stack, mtu) => cluster(stack, { weave: new WeaveNetwork(stack, "Weave", { mtu }) }),
   },
 };
 
+function someVariable(stack: TerraformStack): string {
+  return new TerraformVariable(stack, "secret", { type: "string", sensitive: true }).stringValue;
+}
+
 function someSecret(stack: TerraformStack): TaskSecret {
-  const variable = new TerraformVariable(stack, "secret", { type: "string", sensitive: true });
-  return TaskSecret.fromTerraform(variable.stringValue);
+  return TaskSecret.fromTerraform(someVariable(stack));
 }
 
 function repaired(stack: TerraformStack, repair: string): void {

@@ -129,6 +129,7 @@ describe("Teardown", () => {
     ).toEqual([
       expect.stringContaining("null_resource.Cluster_Join_Ready_"),
       expect.stringContaining("terraform_data.Cluster_Volumes_Removal_"),
+      expect.stringContaining("terraform_data.Cluster_Routers_Removal_"),
       expect.stringContaining("terraform_data.Cluster_Launcher_Teardown_Agents_"),
     ]);
   });
@@ -155,6 +156,7 @@ describe("Teardown", () => {
       depends_on: [
         expect.stringContaining("null_resource.Cluster_Join_Ready_"),
         expect.stringContaining("terraform_data.Cluster_Volumes_Removal_"),
+        expect.stringContaining("terraform_data.Cluster_Routers_Removal_"),
       ],
     });
   });

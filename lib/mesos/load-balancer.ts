@@ -1,34 +1,36 @@
-import { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
+import type { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
 import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
 import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
 import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
 import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
-import { SecurityGroup as AwsSecurityGroup } from "@cdktf/provider-aws/lib/security-group";
-import { VpcSecurityGroupEgressRule as AwsEgressRule } from "@cdktf/provider-aws/lib/vpc-security-group-egress-rule";
-import { VpcSecurityGroupIngressRule as AwsIngressRule } from "@cdktf/provider-aws/lib/vpc-security-group-ingress-rule";
-import { Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { validateCidrs } from "../network/cidr-checks";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
-import { ownDependencies } from "../private/own-dependencies";
 import { tags } from "../private/tags";
-import { ingressFromCidrs, validateCidrs, validateOpenPort } from "./cluster/firewall";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
+import { validateOpenPort } from "./cluster/firewall";
 import type { MesosCluster } from "./mesos-cluster";
-import { SSH_PORT } from "./node/ports";
+import { ROUTER_PORTS, SSH_PORT } from "./node/ports";
+import { ROUTER_HEALTH_PATH } from "./routes/routers";
 
 /** Properties for `LoadBalancer`. */
 export interface LoadBalancerProps {
   /** The cluster whose agents get the requests. Its network needs public subnets in at least 2 zones. */
   readonly cluster: MesosCluster;
-  /** Port at which every agent serves HTTP. It must not be one that the machines use among themselves. */
+  /**
+   * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
+   *
+   * On a cluster with `router`, 80 leads to the routers. They then order no certificates, and `router.cidrs` opens no port.
+   */
   readonly port: number;
   /** Networks that may connect to the load balancer, like `["203.0.113.0/24"]`. */
   readonly cidrs: string[];
   /**
    * Path for health checks. An agent gets requests as long as it answers this path with status 200.
    *
-   * @default "/"
+   * @default - that of the routers if `port` leads to them, else "/"
    */
   readonly healthCheckPath?: string;
   /**
@@ -66,12 +68,6 @@ export interface LoadBalancerProps {
  */
 const TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06";
 
-/** Time between two health checks of an agent, and time limit for one, in seconds. */
-const [CHECK_INTERVAL_SEC, CHECK_TIMEOUT_SEC] = [10, 5];
-
-/** Number of equal results in a row after which an agent counts as healthy or unhealthy. */
-const CHECKS = 2;
-
 /**
  * An application load balancer that forwards requests to one port of all agents of a cluster. It costs about $26 a month.
  */
@@ -90,12 +86,21 @@ export class LoadBalancer extends Construct {
     super(scope, id);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
-    this.owner = props.cluster.clusterName;
-    props.cluster._launcher.servedPorts.add(props.port);
-    const group = this.createGroup();
-    this.allowFromNetworks(group);
-    this.allowToAgents(group);
-    const balancer = this.createBalancer(group);
+    const { cluster, port, accessLogBucket } = props;
+    this.owner = cluster.clusterName;
+    cluster._launcher.servedPorts.add(port);
+    if (leadsToRouters(props)) {
+      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs] });
+    }
+    const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
+    this.allowFromNetworks(parts);
+    parts.allowToAgents("", port);
+    const balancer = parts.createBalancer({
+      loadBalancerType: "application",
+      dropInvalidHeaderFields: true,
+      accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
+    });
     const targets = this.createTargets();
     this.listen(balancer, targets);
     this.nameIt(balancer);
@@ -104,67 +109,11 @@ export class LoadBalancer extends Construct {
     this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
   }
 
-  private createGroup(): string {
-    return new AwsSecurityGroup(this, "Group", {
-      vpcId: this.props.cluster.network.vpcId,
-      namePrefix: `${this.owner}-balancer-`,
-      description: `load balancer of the Mesos cluster ${this.owner}`,
-      tags: tags(this.owner, "balancer"),
-      lifecycle: { createBeforeDestroy: true },
-    }).id;
-  }
-
-  private allowFromNetworks(securityGroupId: string): void {
+  private allowFromNetworks(parts: BalancerParts): void {
     const { cidrs, certificateArn } = this.props;
     const tls = certificateArn !== undefined;
-    const open = (id: string, port: number, description: string) =>
-      ingressFromCidrs(this, id, cidrs, {
-        securityGroupId,
-        fromPort: port,
-        toPort: port,
-        description,
-        tags: tags(this.owner, `balancer-${port}`),
-      });
-    open("HttpFromCidrs", 80, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
-    if (tls) open("HttpsFromCidrs", 443, "HTTPS");
-  }
-
-  private allowToAgents(group: string): void {
-    const { cluster, port } = this.props;
-    const rule = {
-      ipProtocol: "tcp",
-      fromPort: port,
-      toPort: port,
-      description: "requests and health checks of the load balancer",
-      tags: tags(this.owner, "balancer-to-agents"),
-    };
-    const agents = cluster.agentSecurityGroupId;
-    new AwsEgressRule(this, "ToAgents", {
-      securityGroupId: group,
-      referencedSecurityGroupId: agents,
-      ...rule,
-    });
-    new AwsIngressRule(this, "AgentsFrom", {
-      securityGroupId: agents,
-      referencedSecurityGroupId: group,
-      ...rule,
-    });
-  }
-
-  private createBalancer(group: string): AwsLb {
-    const { cluster, accessLogBucket } = this.props;
-    // AWS chooses the name. One made from the cluster's name could be taken or too long.
-    return new AwsLb(this, "Resource", {
-      loadBalancerType: "application",
-      internal: false,
-      subnets: cluster.network.publicSubnetIds,
-      securityGroups: [group],
-      dropInvalidHeaderFields: true,
-      enableDeletionProtection: false,
-      accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
-      tags: tags(this.owner, "balancer"),
-      dependsOn: ownDependencies(this, cluster.network.internetAccess),
-    });
+    parts.allowFromCidrs("Http", 80, cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
+    if (tls) parts.allowFromCidrs("Https", 443, cidrs, "HTTPS");
   }
 
   private createTargets(): string {
@@ -174,14 +123,7 @@ export class LoadBalancer extends Construct {
       port,
       protocol: "HTTP",
       targetType: "instance",
-      healthCheck: {
-        path: healthCheckPath ?? "/",
-        matcher: "200",
-        interval: CHECK_INTERVAL_SEC,
-        timeout: CHECK_TIMEOUT_SEC,
-        healthyThreshold: CHECKS,
-        unhealthyThreshold: CHECKS,
-      },
+      healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
       tags: tags(this.owner, "balancer"),
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
@@ -222,19 +164,18 @@ export class LoadBalancer extends Construct {
     });
   }
 
-  private nameIt({ dnsName, zoneId }: AwsLb): void {
+  private nameIt(balancer: AwsLb): void {
     const { domainName, hostedZoneId } = this.props;
     if (domainName === undefined || hostedZoneId === undefined) return;
-    new AwsRoute53Record(this, "Record", {
-      zoneId: hostedZoneId,
-      name: domainName,
-      type: "A",
-      alias: { name: dnsName, zoneId, evaluateTargetHealth: true },
-    });
+    new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
   }
 }
 
-const DOMAIN_NAME = /^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]{0,61}[a-z0-9]$/;
+const [{ port: ROUTER_HTTP }, { port: ROUTER_HTTPS }] = ROUTER_PORTS;
+
+function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
+  return cluster._routers.options !== undefined && port === ROUTER_HTTP;
+}
 
 const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
 
@@ -253,6 +194,12 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
     );
   }
   validateOpenPort(scope, props.port, SSH_PORT);
+  if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
+    throw new ValidationError(
+      scope,
+      `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,
+    );
+  }
   validateCidrs(scope, "cidrs", props.cidrs);
   validateText(
     scope,
@@ -279,15 +226,4 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
       `'${property}' must come with 'domainName', got ${JSON.stringify(value)} alone; give the name it is for`,
     );
   }
-}
-
-function validateText(
-  scope: Construct,
-  property: string,
-  value: string | undefined,
-  form: RegExp,
-  rule: string,
-): void {
-  if (value === undefined || Token.isUnresolved(value) || form.test(value)) return;
-  throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(value)}`);
 }

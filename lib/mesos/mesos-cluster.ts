@@ -1,6 +1,7 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import type { MachineSize } from "../machine/instance-type";
+import { validateCidrs } from "../network/cidr-checks";
 import type { INetwork } from "../network/network";
 import { refuseErroredState } from "../private/errored-state";
 import { validateIdentifier } from "../private/identifier";
@@ -17,13 +18,7 @@ import { AGENT_PORTS, mesosResources } from "./capacity/agent-offers";
 import type { AgentKind } from "./capacity/capacity";
 import { type ClusterPlan, planCluster } from "./cluster/cluster-plan";
 import type { MesosClusterProps } from "./cluster/cluster-props";
-import {
-  Firewall,
-  validateCidrs,
-  validateDescription,
-  validateOpenPort,
-  validateRuleId,
-} from "./cluster/firewall";
+import { Firewall, validateDescription, validateOpenPort, validateRuleId } from "./cluster/firewall";
 import { Join } from "./cluster/join";
 import { zooKeeperUrl } from "./cluster/master-addresses";
 import { Nodes } from "./cluster/nodes";
@@ -145,7 +140,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   private readonly join: Join;
   private readonly volumes: CloudVolumes;
   private readonly groups: AgentKind[] = [];
-  private readonly visitors: ((agent: MesosHost, number: number) => void)[] = [];
+  private readonly visitors: ((agent: MesosHost, number: number, key: string) => void)[] = [];
 
   constructor(scope: Construct, id: string, props: MesosClusterProps) {
     super(scope, id);
@@ -213,13 +208,14 @@ export class MesosCluster extends Construct implements IMesosCluster {
       group: groupName,
       ...others,
     });
-    const first = this.agents.length - hosts.length + 1;
-    for (const [index, host] of hosts.entries()) {
-      for (const visit of this.visitors) visit(host, first + index);
+    const first = this.agents.length - hosts.length;
+    const added = this.agentsFrom(first);
+    for (const [index, [key, host]] of [...added].entries()) {
+      for (const visit of this.visitors) visit(host, first + index + 1, key);
     }
     this.groups.push({ group: groupName, count, resources });
     this.join.addAgents(groupName, hosts);
-    this._routers.install(this.agentsFrom(first - 1));
+    this._routers.install(added);
   }
 
   /**
@@ -264,12 +260,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   /**
-   * Calls a function with each agent and its number, also with those of groups that are added later.
+   * Calls a function with each agent, also with those of groups that are added later. The number of an agent depends on the size of
+   * the groups before it, and its key does not.
    *
    * @internal
    */
-  public _eachAgent(visit: (agent: MesosHost, number: number) => void): void {
-    this.agents.forEach((agent, index) => visit(agent, index + 1));
+  public _eachAgent(visit: (agent: MesosHost, number: number, key: string) => void): void {
+    [...this.agentsFrom(0)].forEach(([key, agent], index) => visit(agent, index + 1, key));
     this.visitors.push(visit);
   }
 

@@ -1,17 +1,17 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { validateCidrs } from "../../network/cidr-checks";
 import type { INetwork } from "../../network/network";
 import { validateIdentifier } from "../../private/identifier";
 import { validateOwnerName } from "../../private/owner-name";
 import { validateKinds } from "../../private/property-kinds";
 import { validateRetentionDays } from "../../private/retention-days";
-import { warnOfForeignSecret } from "../../private/secret-stack";
+import { validateSecret } from "../../private/secret-check";
 import { validateKnownNumber, validateWholeNumber } from "../../private/whole-number";
 import { validatePlainText } from "../task-properties/text-checks";
 import { validateAgentResources, validateInstanceType } from "./agent-size";
 import type { MesosClusterProps } from "./cluster-props";
-import { validateCidrs } from "./firewall";
 
 /** Defaults of properties. */
 export const DEFAULTS = {
@@ -96,18 +96,6 @@ function validateGroupNames(scope: Construct, clusterName: string): void {
     `'clusterName' must not begin with "sg-", got ${JSON.stringify(clusterName)}; ` +
       "AWS refuses security groups with such names, so put another word first",
   );
-}
-
-/** Checks a secret. The error leaves out its value, because many people may read the output. */
-export function validateSecret(scope: Construct, property: string, secret: string | undefined): void {
-  if (secret === undefined) return;
-  warnOfForeignSecret(scope, property, secret);
-  if (!Token.isUnresolved(secret)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
-    );
-  }
 }
 
 function validateKeyName(scope: Construct, keyName: string): void {

@@ -7,7 +7,6 @@ import {
 import { type ITerraformDependable, TerraformIterator, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import { parseCidr } from "../../network/cidr";
 import { requireAwsProvider } from "../../private/aws-provider-version";
 import { tags } from "../../private/tags";
 import { validateWholeNumber } from "../../private/whole-number";
@@ -160,24 +159,6 @@ export function ingressFromCidrs(
     ipProtocol: "tcp",
     ...rule,
   });
-}
-
-/**
- * Refuses texts that are not networks. If the list is a token (a Terraform variable), the variable's own
- * validation checks it.
- *
- * @throws ValidationError naming the property and the value
- */
-export function validateCidrs(scope: Construct, property: string, cidrs: string[]): void {
-  if (Token.isUnresolved(cidrs)) return;
-  for (const cidr of cidrs) {
-    if (!Token.isUnresolved(cidr) && parseCidr(cidr) === undefined) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must hold networks like "203.0.113.7/32", got ${JSON.stringify(cidr)}`,
-      );
-    }
-  }
 }
 
 /**

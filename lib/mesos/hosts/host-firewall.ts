@@ -8,7 +8,7 @@ import {
   type Role,
   ROUTER_PORTS,
 } from "../node/ports";
-import type { RouterOptions } from "../routes/router-options";
+import type { RouterOptions } from "../node/router-options";
 
 export type { OpenPort };
 

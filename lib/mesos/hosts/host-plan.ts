@@ -17,7 +17,7 @@ import { validateKinds } from "../../private/property-kinds";
 import { validateWholeNumber } from "../../private/whole-number";
 import { WeaveNetwork } from "../../weave/weave-network";
 import { validateAgentResources } from "../cluster/agent-size";
-import { validateSecret } from "../cluster/cluster-checks";
+import { validateSecret } from "../../private/secret-check";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../ssh/ssh-access";
 import { validatePlainText } from "../task-properties/text-checks";
 import type { ClusterHost, PlannedHost } from "./cluster-host";

@@ -1,5 +1,5 @@
-import type { RouterOptions } from "../routes/router-options";
 import type { NodeArtifacts } from "./node-artifacts";
+import type { RouterOptions } from "./router-options";
 
 /** Options for the setup of a cluster's machines. */
 export interface NodeOptions {

@@ -2,9 +2,9 @@ import { type ITerraformDependable, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
 import { ROUTER_PORTS } from "../node/ports";
+import type { RouterOptions } from "../node/router-options";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-spec";
-import type { RouterOptions } from "./router-options";
 import type { Routers } from "./routers";
 
 /** A route, and the task that declares it. */

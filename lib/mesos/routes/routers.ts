@@ -10,10 +10,12 @@ import {
   Token,
 } from "cdktf";
 import { Construct } from "constructs";
+import { ValidationError } from "../../errors";
 import { scriptDirectory } from "../../machine/script-directory";
 import { resolvedOnce } from "../../private/resolved-once";
 import type { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../cluster/join";
+import type { RouterOptions } from "../node/router-options";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
 import { machineList, sshEnvironment } from "../ssh/host-keys";
 import { localScript } from "../ssh/local-scripts";
@@ -21,7 +23,7 @@ import type { MesosHost } from "../ssh/mesos-host";
 import { onDestroy } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import { definitionText } from "../task-definitions/task-definition";
-import { type RouterOptions, validateRouter } from "./router-options";
+import { validateRouter } from "./router-checks";
 
 /** Properties for `Routers`. */
 export interface RoutersProps {
@@ -65,8 +67,7 @@ export class Routers extends Construct {
   public readonly removal: TerraformData;
   /** Resources that exist once all machines have the router. */
   public readonly installed: ITerraformDependable[] = [];
-  /** The load balancer in front of them, if there is one. */
-  public balancer?: RouterBalancer;
+  private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
   private files?: TerraformAsset;
 
@@ -79,6 +80,27 @@ export class Routers extends Construct {
     if (props.options !== undefined) validateRouter(scope, props.options);
     this.options = props.options;
     this.removal = this.createRemoval();
+  }
+
+  /** The load balancer in front of them, if there is one. */
+  public get balancer(): RouterBalancer | undefined {
+    return this.front?.balancer;
+  }
+
+  /**
+   * Puts a load balancer in front of the routers. Several may be there only if all of them end HTTPS themselves.
+   *
+   * @throws ValidationError when another one is there
+   */
+  public putBehind(scope: Construct, balancer: RouterBalancer): void {
+    const { front } = this;
+    if (front !== undefined && (front.balancer.proxies === undefined || balancer.proxies === undefined)) {
+      throw new ValidationError(
+        scope,
+        `'cluster' must have no other load balancer in front of its routers, got ${front.path}; remove one of the two`,
+      );
+    }
+    this.front ??= { path: scope.node.path, balancer };
   }
 
   /**

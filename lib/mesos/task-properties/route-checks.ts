@@ -1,10 +1,10 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { validateNetworks } from "../../network/cidr-checks";
 import { validateKind } from "../../private/property-kinds";
+import { validateSecret } from "../../private/secret-check";
 import { validateWholeNumber } from "../../private/whole-number";
-import { validateSecret } from "../cluster/cluster-checks";
-import { validateNetworks } from "../routes/router-options";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
 import type { CompleteTask } from "./task-rules";

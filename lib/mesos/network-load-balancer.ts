@@ -1,0 +1,186 @@
+import type { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
+import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
+import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
+import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
+import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
+import { TerraformIterator, Token } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import { requireAwsProvider } from "../private/aws-provider-version";
+import { validateIdentifier } from "../private/identifier";
+import { validateKinds } from "../private/property-kinds";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
+import type { MesosCluster } from "./mesos-cluster";
+import { ROUTER_PORTS } from "./node/ports";
+import { ROUTER_HEALTH_PATH } from "./routes/routers";
+
+/** Properties for `NetworkLoadBalancer`. */
+export interface NetworkLoadBalancerProps {
+  /** The cluster whose routers get the connections. It needs `router`, and its network needs a public subnet. */
+  readonly cluster: MesosCluster;
+  /**
+   * Names that get a record in `hostedZoneId`, like `["notes.example.com", "*.example.com"]`.
+   *
+   * @default - no records; point the host names of your routes to `dnsName` yourself
+   */
+  readonly domainNames?: string[];
+  /**
+   * Id of the public Route 53 zone that gets a record for each of `domainNames`.
+   *
+   * @default - no records
+   */
+  readonly hostedZoneId?: string;
+}
+
+/**
+ * Time for which an agent that fails its health check keeps its connections, in seconds. A router fails the check on purpose before it
+ * closes. With the default of 0, AWS would end them at once.
+ *
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/network/target-group-health.html
+ */
+const UNHEALTHY_DRAIN_SEC = 3600;
+
+/**
+ * A network load balancer that passes TCP ports 80 and 443 on to the routers of all agents, which see the address of the client.
+ *
+ * It accepts the networks of `router.cidrs`. The agents themselves then no longer do.
+ */
+export class NetworkLoadBalancer extends Construct {
+  /** DNS name that AWS gives the load balancer. */
+  public readonly dnsName: string;
+  private readonly parts: BalancerParts;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: NetworkLoadBalancerProps,
+  ) {
+    super(scope, id);
+    validateKinds(this, props, {
+      required: { cluster: "object" },
+      optional: { domainNames: "texts", hostedZoneId: "text" },
+    });
+    const { cluster } = props;
+    const cidrs = validateCluster(this, cluster);
+    validateNames(this, props);
+    requireAwsProvider(this);
+    cluster._routers.putBehind(this, {});
+    this.parts = new BalancerParts(this, cluster, {
+      name: "network-balancer",
+      title: "network load balancer",
+    });
+    // Without cross-zone balancing, the address of a zone without a healthy agent would serve nothing.
+    const balancer = this.parts.createBalancer({
+      loadBalancerType: "network",
+      enableCrossZoneLoadBalancing: true,
+    });
+    for (const { id: portId, port, why } of ROUTER_PORTS) {
+      this.parts.allowFromCidrs(portId, port, cidrs, why);
+      this.parts.allowToAgents(portId, port);
+      new AwsListener(this, portId, {
+        loadBalancerArn: balancer.arn,
+        port,
+        protocol: "TCP",
+        defaultAction: [{ type: "forward", targetGroupArn: this.createTargets(portId, port) }],
+        tags: this.parts.tags(port),
+      });
+    }
+    this.nameIt(balancer);
+    this.dnsName = balancer.dnsName;
+  }
+
+  private createTargets(id: string, port: number): string {
+    const { cluster } = this.props;
+    const [http] = ROUTER_PORTS;
+    const { arn } = new AwsTargetGroup(this, `${id}Targets`, {
+      vpcId: cluster.network.vpcId,
+      port,
+      protocol: "TCP",
+      targetType: "instance",
+      preserveClientIp: "true",
+      connectionTermination: false,
+      targetHealthState: [
+        { enableUnhealthyConnectionTermination: false, unhealthyDrainingInterval: UNHEALTHY_DRAIN_SEC },
+      ],
+      healthCheck: { protocol: "HTTP", port: String(http.port), ...healthCheck(ROUTER_HEALTH_PATH) },
+      tags: this.parts.tags(port),
+      // A group that is replaced is in use until the listener has moved.
+      lifecycle: { createBeforeDestroy: true },
+    });
+    cluster._eachAgent(
+      ({ instanceId }, _number, key) =>
+        new AwsTargetGroupAttachment(this, `${id}Agent-${key}`, {
+          targetGroupArn: arn,
+          targetId: instanceId as string,
+          port,
+        }),
+    );
+    return arn;
+  }
+
+  private nameIt(balancer: AwsLb): void {
+    const { domainNames, hostedZoneId } = this.props;
+    if (domainNames === undefined || hostedZoneId === undefined) return;
+    const names = TerraformIterator.fromList(domainNames);
+    new AwsRoute53Record(this, "Records", {
+      forEach: names,
+      zoneId: hostedZoneId,
+      name: Token.asString(names.value),
+      ...aliasOf(balancer),
+    });
+  }
+}
+
+/**
+ * @returns the networks that may use the routes
+ * @throws ValidationError when the cluster has no routers, or nobody could reach the balancer
+ */
+function validateCluster(scope: Construct, { _routers: routers, network }: MesosCluster): string[] {
+  if (network === undefined) {
+    throw new ValidationError(
+      scope,
+      "'cluster' must be a new MesosCluster, got another kind; hosts of your own can have 'router.sharedAddress'",
+    );
+  }
+  if (routers.options === undefined) {
+    throw new ValidationError(
+      scope,
+      "'cluster' must have 'router', got one without; " +
+        'name the networks that may use its routes there, like router: { cidrs: ["0.0.0.0/0"] }',
+    );
+  }
+  if (routers.options.cidrs.length === 0) {
+    throw new ValidationError(
+      scope,
+      "'cluster' must have a network in 'router.cidrs', got []; name those that may connect to the load balancer",
+    );
+  }
+  if (network.publicSubnetIds.length === 0) {
+    throw new ValidationError(
+      scope,
+      "'cluster' must be in a network with a public subnet, got none; give its network 'publicSubnetIds'",
+    );
+  }
+  return routers.options.cidrs;
+}
+
+/** @throws ValidationError naming the property and the value */
+function validateNames(scope: Construct, { domainNames, hostedZoneId }: NetworkLoadBalancerProps): void {
+  const form = new RegExp(DOMAIN_NAME.source.replace("^", "^(?:\\*\\.)?"));
+  for (const name of Token.isUnresolved(domainNames) ? [] : (domainNames ?? [])) {
+    validateText(scope, "domainNames", name, form, 'names like "notes.example.com" or "*.example.com"');
+  }
+  if (hostedZoneId !== undefined) validateIdentifier(scope, "hostedZoneId", hostedZoneId);
+  if (domainNames === undefined && hostedZoneId !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'hostedZoneId' must come with 'domainNames', got ${JSON.stringify(hostedZoneId)} alone; give the names it is for`,
+    );
+  }
+  if (domainNames !== undefined && hostedZoneId === undefined) {
+    throw new ValidationError(
+      scope,
+      "'domainNames' must come with 'hostedZoneId', got them alone; give the zone, or point the names to 'dnsName' yourself",
+    );
+  }
+}

@@ -1,0 +1,61 @@
+/** Options for the routers of a cluster: HAProxy on every agent, which serves the `routes` of all tasks on ports 80 and 443. */
+export interface RouterOptions {
+  /**
+   * Networks that may use the routes, like `["0.0.0.0/0"]`. The firewall opens both ports to them: those of the agents, or those of a
+   * `NetworkLoadBalancer`. With an empty list, you open them yourself.
+   */
+  readonly cidrs: string[];
+  /**
+   * Networks of your own proxies, at most 1000. For their requests, the client's address is the last one in `X-Forwarded-For`.
+   *
+   * @default - none; with a `LoadBalancer`, the networks of the VPC
+   */
+  readonly trustedProxies?: string[];
+  /**
+   * Mail address of the account at the certificate authority.
+   *
+   * @default - hostmaster@ and the name of the route
+   */
+  readonly acmeEmail?: string;
+  /**
+   * Directory URL of the certificate authority, like `https://acme-staging-v02.api.letsencrypt.org/directory`. The masters must trust
+   * its certificate. An order accepts its terms of service.
+   *
+   * @default - Let's Encrypt
+   */
+  readonly acmeServer?: string;
+  /**
+   * DNS provider by which the masters prove that a name is yours (DNS-01), by its code in lego, like `route53`. Wildcard names need it, and
+   * so do routers that the internet cannot reach.
+   *
+   * @default - the authority asks the routers on port 80 (HTTP-01)
+   * @see https://go-acme.github.io/lego/dns/
+   */
+  readonly dnsProvider?: string;
+  /**
+   * Variables that lego needs for `dnsProvider`. Tokens and passwords must be Terraform values, like those of ephemeral variables.
+   *
+   * @default - none
+   */
+  readonly dnsEnvironment?: Record<string, string>;
+  /**
+   * Version of `dnsEnvironment`, at most 64 letters, digits and ._-. Change it to give the masters the current values.
+   *
+   * @default - none
+   */
+  readonly dnsVersion?: string;
+  /**
+   * Version of the private key of ordered certificates, at most 64 letters, digits and ._-. A renewal keeps the key: if it has leaked,
+   * change this, and all certificates are ordered again.
+   *
+   * @default - none
+   */
+  readonly keyVersion?: string;
+  /**
+   * A free IPv4 address in the network of the agents, like `192.168.1.100`, on hosts of your own. One agent has it, and another takes it
+   * over when that router fails (VRRP).
+   *
+   * @default - none: clients use the addresses of the agents
+   */
+  readonly sharedAddress?: string;
+}

@@ -1,0 +1,45 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import { validateKind } from "../private/property-kinds";
+import { parseCidr } from "./cidr";
+
+const MOST_NETWORKS = 1000;
+
+/**
+ * Refuses texts that are not networks. If the list is a token (a Terraform variable), the variable's own
+ * validation checks it.
+ *
+ * @throws ValidationError naming the property and the value
+ */
+export function validateCidrs(scope: Construct, property: string, cidrs: string[]): void {
+  if (Token.isUnresolved(cidrs)) return;
+  for (const cidr of cidrs) {
+    if (!Token.isUnresolved(cidr) && parseCidr(cidr) === undefined) {
+      throw new ValidationError(
+        scope,
+        `'${property}' must hold networks like "203.0.113.7/32", got ${JSON.stringify(cidr)}`,
+      );
+    }
+  }
+}
+
+/**
+ * Checks a list of networks that goes into the configuration of the routers. Its entries may be tokens.
+ *
+ * @throws ValidationError naming the property, the value and the rule
+ */
+export function validateNetworks(scope: Construct, property: string, cidrs: string[] | undefined): void {
+  validateKind(scope, property, cidrs, { kind: "texts" });
+  if (cidrs === undefined) return;
+  if (Token.isUnresolved(cidrs)) {
+    throw new ValidationError(
+      scope,
+      `'${property}' must be a list known at synth, got a token; give the list itself, its entries may be tokens`,
+    );
+  }
+  if (cidrs.length > MOST_NETWORKS) {
+    throw new ValidationError(scope, `'${property}' must be at most ${MOST_NETWORKS}, got ${cidrs.length}`);
+  }
+  validateCidrs(scope, property, cidrs);
+}
