@@ -46,16 +46,19 @@ configuration_write() {
   list=$(configuration_certificates) || return
   # shellcheck disable=SC2016 # jq expands these
   text=$(router_jq 'include "haproxy"; routes($settings[0]) | configuration($settings[0]; $ARGS.named; $thumbprint;
-    $list | split("\n") | map({key: (split(" ")[1] // ""), value: true}) | from_entries)' --arg thumbprint "$1" --arg list "$list" \
+    $list | split("\n") | map({key: (split(" ")[1] // ""), value: true}) | from_entries)' --arg thumbprint "$1" --rawfile list <(echo "$list") \
     --arg root "$ROUTER_ROOT" --arg run "$ROUTER_RUN" --arg health "$ROUTER_HEALTH_PATH" --arg state "$ROUTER_STATE_PATH" \
     <"$CONFIGURATION_FOLDER/routes") || return
   id=$(router_id "$list$text$(<"$ROUTER_ROOT/lib/copies.lua")$(stat --format=%Y /var/lib/dpkg/status 2>/dev/null)")
-  printf '%s\n' "$list" >"$CONFIGURATION_LIST"
-  printf '%s\n' "${text/@ID@/$id}" >"$CONFIGURATION.new"
-  haproxy -c -f "$CONFIGURATION.new" >"$CONFIGURATION.log" 2>&1 || {
+  printf '%s\n' "$list" >"$CONFIGURATION_LIST.new"
+  sed "s/ @ID@ / $id /" <<<"$text" >"$CONFIGURATION.new"
+  # The old list stays until the new one is accepted, as HAProxy may have to restart with it.
+  sed "s| $CONFIGURATION_LIST | $CONFIGURATION_LIST.new |" "$CONFIGURATION.new" >"$CONFIGURATION.check"
+  haproxy -c -f "$CONFIGURATION.check" >"$CONFIGURATION.log" 2>&1 || {
     grep --max-count=3 ALERT "$CONFIGURATION.log" >&2
     return 1
   }
+  mv "$CONFIGURATION_LIST.new" "$CONFIGURATION_LIST"
   mv "$CONFIGURATION.new" "$CONFIGURATION"
   cp "$CONFIGURATION_FOLDER/routes" "$CONFIGURATION_FOLDER/applied"
   for file in "$CONFIGURATION_FOLDER"/*.pem; do

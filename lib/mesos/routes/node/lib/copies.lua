@@ -34,7 +34,7 @@ local function targets(copies, port, routed)
   for address, ports in pairs(copies or {}) do
     if ("," .. ports .. ","):find("," .. port .. ",", 1, true) then
       found[address .. ":" .. port] = true
-    elseif ports:match("^%d+$") and not routed[ports] then
+    elseif ports:match("^[1-9]%d*$") and not routed[ports] then
       found[address .. ":" .. ports] = true
     end
   end

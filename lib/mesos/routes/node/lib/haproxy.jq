@@ -4,7 +4,8 @@
 
 include "routes";
 
-def quoted: "\"" + (@uri | gsub("%"; "\\x")) + "\"";
+# With gsub, jq 1.6 needs seconds for a page.
+def quoted: "\"" + (@uri | split("%") | join("\\x")) + "\"";
 def is_guarded: .cidrs != null or .login != null;
 # A line has at most 64 words.
 def acl($name; $test): range(0; length; 50) as $from | "  acl \($name) \($test) \(.[$from:$from + 50] | join(" "))";
@@ -62,6 +63,8 @@ frontend web
   http-request return status 503 content-type text/plain string \"This router closes.\\n\" if own closes
   http-request return status 200 content-type text/plain lf-string \"%[lua.checked]\\n\" if { path \($paths.health) }
   http-request return status 200 content-type text/plain lf-string \"router @ID@ %[lua.state]\\n\" if { path \($paths.state) }
+  # an application might read another name in it than the router does
+  http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }
   http-request disable-l7-retry unless METH_GET or METH_HEAD
   http-request set-var(txn.host) req.hdr(host),field(1,:),lower,regsub('[.]$','')
   http-request set-var(txn.wildcard) var(txn.host),regsub('^[^.]+','*')
@@ -93,8 +96,8 @@ def backend($certified):
   "\nbackend \(backend_name)",
   (select(.cidrs != null) | (.cidrs | acl("allowed"; "var(txn.client) -m ip")), "  http-request deny unless allowed"),
   # Before the certificate has come, visitors would see a warning. But a password must not be sent in clear text even then.
-  (select(.certificate != "none" and ($certified[.host] or .login != null) and .redirectTo == null)
-    | "  http-request redirect scheme https code 308 unless { var(txn.scheme) -m str https }"),
+  (select(.certificate != "none" and (.login != null or ($certified[.host] and .redirectTo == null)))
+    | "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }"),
   (select(.login != null) | "  http-request auth realm \(title | quoted) unless { req.fhdr(authorization),word(2,' '),sha2(256),hex -i \(.login) }"),
   (select(.page != null) | "  http-error status 503 content-type \"text/html; charset=utf-8\" hdr Cache-Control no-store string \(.page | quoted)"),
   if .redirectTo != null then "  http-request redirect prefix \(.redirectTo) code 308" else
