@@ -1,0 +1,188 @@
+import { X509Certificate } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import * as http from "node:http";
+import { selfSigned } from "./own-certificate";
+import { PrivateNetwork } from "./private-network";
+import { becomes, RouterMachine } from "./router-machine";
+import { RunningRouter } from "./running-router";
+
+const NAME = "*.shop.test";
+const SETTINGS = { acmeServer: "https://127.0.0.1:14000/dir", dnsProvider: "exec" };
+const STORE = "var/lib/cdktf-mesos/router/certificates";
+
+/** The DNS provider, for lego: present|cleanup NAME VALUE. It knows only one domain. */
+const PROVIDER = `[[ $TOKEN == 'a secret $token' && $2 == *.shop.test. ]] || exit 0
+if [[ $1 == present ]]; then call=set; else call=clear; fi
+curl --silent --data "{\\"host\\":\\"$2\\",\\"value\\":\\"$3\\"}" "127.0.0.1:8055/$call-txt"`;
+
+let network: PrivateNetwork;
+/** Runs Pebble, the test server of Let's Encrypt, and the DNS. */
+let authority: RouterMachine;
+let first: Master;
+const machines: RouterMachine[] = [];
+
+/** A master, with a server for its shared files in the place of Mesos. */
+class Master extends RouterMachine {
+  readonly address = `127.0.1.${machines.push(this)}`;
+
+  constructor(settings: object = {}) {
+    super(network, { ...SETTINGS, ...settings });
+    const variables = {
+      ...{ EXEC_PATH: authority.path("bin/provider"), EXEC_POLLING_INTERVAL: "1", TOKEN: "a secret $token" },
+      LEGO_CA_CERTIFICATES: authority.path("chain.pem"),
+    };
+    const lines = Object.entries(variables).map(([name, value]) => `${name} ${btoa(value)}\n`);
+    this.write("etc/cdktf-mesos/router/dns", lines.join(""));
+    this.write("etc/cdktf-mesos/router/link", "");
+    const keeper = "opt/cdktf-mesos/router/bin/keep-certificates";
+    this.write(keeper, this.read(keeper).replace(/LOOK_SEC=\d+/, "LOOK_SEC=0.5"));
+    this.command("lego", 'PATH=${PATH#*:*:} exec lego "$@"');
+  }
+
+  async keep(names: string[], { leads = true, others = [] as Master[] } = {}): Promise<this> {
+    const masters = [this, ...others].map(({ address }) => address).join(" ");
+    this.write("etc/cdktf-mesos/node.env", `NODE_ADDRESS=${this.address}\nMASTERS='${masters}'\n`);
+    this.write("run/mesos-routes/names", `${names.join("\n")}\n`);
+    this.write("run/mesos-routes/leads", leads ? "yes" : "");
+    const server = http.createServer((_, response) => response.end(this.shared()));
+    await network.serve(server, this.address, 5050);
+    this.begin("exec keep-certificates", { RUNTIME_DIRECTORY: this.directory });
+    await becomes(() => this.shared().length > 0, true);
+    return this;
+  }
+
+  /** Waits for its only certificate. */
+  async certificate(): Promise<X509Certificate> {
+    await becomes(() => this.read(STORE) !== "", true);
+    return new X509Certificate(atob(this.read(STORE).split(" ")[4] ?? ""));
+  }
+
+  async status(): Promise<unknown> {
+    return JSON.parse(await this.output("router-status"));
+  }
+
+  orders(): number {
+    return this.calls("lego").length;
+  }
+
+  private shared(): Buffer {
+    const file = this.path("run/mesos-routes/public/certificates");
+    return existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
+  }
+}
+
+beforeAll(async () => {
+  network = await PrivateNetwork.create("haproxy", "lego", "pebble");
+  authority = new RouterMachine(network, {});
+  machines.push(authority);
+  authority.command("provider", PROVIDER);
+  selfSigned(authority, "IP:127.0.0.1");
+  const files = { certificate: authority.path("chain.pem"), privateKey: authority.path("key.pem") };
+  const pebble = { listenAddress: "127.0.0.1:14000", httpPort: 80, tlsPort: 443, ...files };
+  const configuration = authority.write("pebble.json", JSON.stringify({ pebble }));
+  authority.begin(
+    "exec pebble-challtestsrv -dns01 127.0.0.1:53 -management 127.0.0.1:8055 -http01= -https01= -tlsalpn01= -defaultIPv6=",
+  );
+  authority.begin(`exec pebble -config '${configuration}' -dnsserver 127.0.0.1:53`, {
+    ...{ PEBBLE_VA_NOSLEEP: "1", PEBBLE_WFE_NONCEREJECT: "0" },
+  });
+  for (const port of [53, 8055, 14000]) {
+    await becomes(async () => (await network.connect(port)).destroy().destroyed, true);
+  }
+  first = await new Master().keep([NAME]);
+});
+
+afterAll(() => {
+  network?.remove();
+  for (const machine of machines) machine.remove();
+});
+
+describe("the certificate of a wildcard name", () => {
+  let ordered: X509Certificate;
+  let router: RunningRouter;
+  let routes: string;
+
+  async function serveFrom(master: Master): Promise<void> {
+    await becomes(() => master.output(`router_fetch certificates ${master.address}`), master.read(STORE));
+    await router.machine.output(
+      `certificates_load; router_fetch certificates ${master.address} | certificates_merge`,
+    );
+    await router.serve(routes);
+  }
+
+  it("is ordered by the leading master, with DNS-01", async () => {
+    ordered = await first.certificate();
+
+    expect([ordered.subjectAltName, first.orders()]).toEqual([`DNS:${NAME}`, 1]);
+  });
+
+  it("is copied by another master, also if that leads", async () => {
+    const second = await new Master().keep([NAME], { others: [first] });
+
+    expect([(await second.certificate()).raw, second.orders()]).toEqual([ordered.raw, 0]);
+  });
+
+  it("is not ordered by a master that does not lead", async () => {
+    const follower = await new Master().keep([NAME], { leads: false });
+
+    expect([await follower.status(), follower.orders()]).toEqual([{ uncertified: [] }, 0]);
+  });
+
+  it("is taken by a new cluster from a saved file, whatever else that has", async () => {
+    const master = new Master();
+    const [, key, , , chain] = first.read(STORE).trim().split(" ");
+    const foreign = btoa(selfSigned(master, "DNS:a.test").chain);
+    const lines = ["", "<html>", `a.test ${key} 9999999999 9999999999 ${foreign}`, `b.test - 0 0 ${chain}`];
+    const saved = master.write("saved", [...lines, `${NAME} - 0 0 ${chain}`].join("\r\n"));
+    await master.output(`take-certificates <'${saved}'`);
+    await master.keep([NAME]);
+
+    expect([master.read(STORE), await master.status()]).toEqual([first.read(STORE), { uncertified: [] }]);
+    expect(master.orders()).toBe(0);
+  });
+
+  it("is served by an agent, which redirects HTTP only from then on", async () => {
+    router = new RunningRouter(network, { acmeServer: SETTINGS.acmeServer });
+    machines.push(router.machine);
+    routes = (await first.accept("web", [{ host: NAME, port: 3000 }])).stdout;
+    await router.serve(routes);
+    expect((await router.ask("http://a.shop.test")).status).toBe(503);
+    await serveFrom(first);
+
+    expect((await router.ask("http://a.shop.test")).status).toBe(308);
+    expect(await router.certificateOf("a.shop.test")).toEqual(ordered.raw);
+  });
+
+  it("is taken from the agents when all masters are new", async () => {
+    const master = await new Master().keep([NAME]);
+
+    expect([(await master.certificate()).raw, master.orders()]).toEqual([ordered.raw, 0]);
+  });
+
+  it("is ordered again for another keyVersion, and stays in use until then", async () => {
+    router.machine.settings({ acmeServer: SETTINGS.acmeServer, keyVersion: "2" });
+    await router.serve(routes);
+    expect(await router.certificateOf("a.shop.test")).toEqual(ordered.raw);
+
+    const master = await new Master({ keyVersion: "2" }).keep([NAME], { others: [first] });
+    const renewed = await master.certificate();
+    await serveFrom(master);
+
+    expect([renewed.publicKey.equals(ordered.publicKey), master.orders()]).toEqual([false, 1]);
+    expect(await router.certificateOf("a.shop.test")).toEqual(renewed.raw);
+  });
+});
+
+describe("an order that fails", () => {
+  it("has the authority's reason in the status, and is followed by a wait", async () => {
+    const master = await new Master().keep(["other.test"]);
+    const reason = expect.stringMatching(/^403 .*unauthorized.*TXT/);
+    await becomes(() => master.status(), { uncertified: [{ host: "other.test", reason }] });
+    const [tries, , next] = master.read("var/lib/cdktf-mesos/router/tried/other.test").split(" ");
+    // time for two more looks
+    await new Promise((resolve) => setTimeout(resolve, 1200));
+
+    expect([tries, master.orders()]).toEqual(["1", 1]);
+    expect(Number(next) - Date.now() / 1000).toBeGreaterThan(10);
+  });
+});

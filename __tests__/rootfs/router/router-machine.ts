@@ -1,0 +1,87 @@
+import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { routeSecrets, routeUpload } from "../../../lib/mesos/task-definitions/route-upload";
+import type { TaskRoute } from "../../../lib/mesos/task-properties/task-route";
+import type { TaskSpec } from "../../../lib/mesos/task-properties/task-spec";
+import { type Run, type Running, Sandbox, shipped } from "../sandbox";
+import type { PrivateNetwork } from "./private-network";
+
+const ROOT = "opt/cdktf-mesos/router";
+const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
+const PATHS = /\/(?:opt\/cdktf-mesos|etc\/cdktf-mesos|var\/lib\/cdktf-mesos|run\/mesos-route)/g;
+
+/** A master or an agent with the scripts of the router, whose files are all in the sandbox. */
+export class RouterMachine extends Sandbox {
+  private scripts = 0;
+
+  constructor(
+    private readonly network: PrivateNetwork,
+    settings: object,
+  ) {
+    super();
+    // HAProxy runs as a user of its own.
+    chmodSync(this.directory, 0o755);
+    cpSync(shipped("mesos/routes/node"), this.path(ROOT), { recursive: true });
+    cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), this.path(NODE_LIBRARY));
+    const files = ["bin", "lib"].flatMap((folder) =>
+      readdirSync(this.path(ROOT, folder)).map((name) => `${ROOT}/${folder}/${name}`),
+    );
+    for (const file of [...files, NODE_LIBRARY]) {
+      this.write(file, this.read(file).replace(PATHS, `${this.directory}$&`));
+    }
+    mkdirSync(this.path("run/mesos-router/private"), { recursive: true });
+    this.write("etc/cdktf-mesos/secrets/curl", "");
+    this.write("etc/cdktf-mesos/router/secret", "the secret of the cluster\n");
+    this.settings(settings);
+  }
+
+  settings(settings: object): void {
+    this.write("etc/cdktf-mesos/router/settings.json", JSON.stringify({ behindHttps: false, ...settings }));
+  }
+
+  /** Writes a file that a running program reads. */
+  replace(name: string, content: string): void {
+    renameSync(this.write(`${name}.new`, content), this.path(name));
+  }
+
+  /** Starts commands in the network, with the router's programs and functions. */
+  begin(commands: string, env: Record<string, string> = {}): Running {
+    const libraries = ["router", "certificates", "configuration"].map((name) => `source lib/${name}.sh`);
+    const lines = ["set -euo pipefail", `cd '${this.path(ROOT)}'`, "PATH=$PWD/bin:$PATH", ...libraries];
+    const script = this.write(`script-${++this.scripts}`, [...lines, commands].join("\n"));
+    return this.start(this.write(`${this.scripts}`, `exec ${this.network.enter} bash '${script}'`), [], env);
+  }
+
+  /** The output of commands that must succeed. */
+  async output(commands: string): Promise<string> {
+    const { code, stdout, stderr } = await this.begin(commands).ended;
+    if (code !== 0) throw new Error(`${commands} exited with ${code}: ${stderr}`);
+    return stdout;
+  }
+
+  /**
+   * Runs accept-routes on routes as a deploy uploads them. Passwords and keys are given as their values.
+   *
+   * @param others the lines of other tasks
+   */
+  accept(task: string, routes: TaskRoute[], others = ""): Promise<Run> {
+    const spec = { routes, replicas: 2 } as TaskSpec;
+    const values = routes.flatMap(({ password, certificate }) => [password, certificate?._privateKey]);
+    const given = values.filter((value) => value !== undefined).map((value) => Buffer.from(value));
+    const secrets = Object.keys(routeSecrets(spec)).map((name, at) => [name, given[at]?.toString("base64")]);
+    const files = [JSON.stringify(routeUpload(spec)), JSON.stringify(Object.fromEntries(secrets)), others];
+    const [upload, secret, input] = files.map((text, at) => this.write(`upload-${this.scripts}/${at}`, text));
+    return this.begin(`accept-routes ${task} '${upload}' '${secret}' <'${input}'`).ended;
+  }
+}
+
+/** Waits until a question gets the expected answer, and fails with the last one after 40 seconds. */
+export async function becomes(ask: () => unknown, expected: unknown): Promise<void> {
+  for (const deadline = Date.now() + 40_000; ; await new Promise((resolve) => setTimeout(resolve, 200))) {
+    try {
+      expect(await ask()).toEqual(expected);
+      return;
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+    }
+  }
+}

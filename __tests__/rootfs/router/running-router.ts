@@ -1,0 +1,121 @@
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import * as http from "node:http";
+import type { Socket } from "node:net";
+import * as tls from "node:tls";
+import type { PrivateNetwork } from "./private-network";
+import { becomes, RouterMachine } from "./router-machine";
+
+/** How a request is sent; by default a GET from 127.0.0.1 on a new connection. */
+export interface Asking {
+  readonly from?: string;
+  readonly method?: string;
+  readonly headers?: Record<string, string>;
+  readonly body?: Buffer;
+  readonly socket?: Socket;
+}
+
+/** An answer. `copy` and `seen` are there if a copy gave it: its name, and the headers that it got. */
+export interface Answer {
+  readonly status?: number;
+  readonly headers: http.IncomingHttpHeaders;
+  readonly body: string;
+  readonly copy?: string;
+  readonly seen?: Record<string, string>;
+}
+
+export const sha256 = (data: Buffer) => createHash("sha256").update(data).digest("hex");
+
+/** An agent with the real HAProxy. The test takes the part of follow-routes. */
+export class RunningRouter {
+  readonly machine: RouterMachine;
+  private changes = 0;
+  private isStarted = false;
+
+  constructor(
+    private readonly net: PrivateNetwork,
+    settings: object,
+  ) {
+    this.machine = new RouterMachine(net, settings);
+  }
+
+  /** Starts or reloads HAProxy with lines of routes. */
+  async serve(routes: string): Promise<void> {
+    this.machine.write("run/mesos-router/private/routes", routes);
+    const id = await this.machine.output(
+      'certificates_load; certificates_merge </dev/null; configuration_write "$(certificates_thumbprint)"',
+    );
+    if (this.isStarted) await this.machine.output('kill -USR2 "$(<"$ROUTER_RUN/pid")"');
+    else this.machine.begin('exec haproxy -W -db -p "$ROUTER_RUN/pid" -f "$CONFIGURATION"');
+    this.isStarted = true;
+    await becomes(async () => (await this.state())[1], id.trim());
+  }
+
+  /** Gives it lines of copies, and waits until it uses them if it runs. */
+  async use(copies: readonly string[]): Promise<void> {
+    const time = String(++this.changes);
+    this.machine.replace("run/mesos-router/copies", `${copies.join("\n")}\n`);
+    this.machine.replace("run/mesos-router/state", `${time} copies-${time}\n`);
+    if (this.isStarted) await becomes(async () => (await this.state())[2], time);
+  }
+
+  /** Starts a copy. It answers with the checksum of the request's body, and echoes on WebSockets. */
+  async startCopy(name: string, address: string, port: number): Promise<http.Server> {
+    const server = http.createServer(async (request, response) => {
+      const body = sha256(Buffer.concat(await request.toArray()));
+      response.writeHead(200, { copy: name, seen: JSON.stringify(request.headers) }).end(body);
+    });
+    server.on("upgrade", ({ headers }, socket) => {
+      const key = `${headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
+      const accept = `Sec-WebSocket-Accept: ${createHash("sha1").update(key).digest("base64")}`;
+      socket.write(`HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n${accept}\r\n\r\n`);
+      socket.on("error", () => socket.destroy()).pipe(socket);
+    });
+    await this.net.serve(server, address, port);
+    return server;
+  }
+
+  async connectTls(servername: string, protocol = "http/1.1", from?: string): Promise<tls.TLSSocket> {
+    const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
+    const socket = tls.connect({ socket: await this.net.connect(443, from), ...options });
+    await once(socket, "secureConnect");
+    return socket;
+  }
+
+  /** The certificate that a browser gets for a name, in DER. */
+  async certificateOf(name: string): Promise<Buffer> {
+    const socket = await this.connectTls(name);
+    const { raw } = socket.getPeerCertificate();
+    socket.destroy();
+    return raw;
+  }
+
+  /** Sends a request. The host and the path of the URL are sent as they are spelt. */
+  async ask(url: string, asking: Asking = {}): Promise<Answer> {
+    const [response] = (await once(await this.send(url, asking), "response")) as [http.IncomingMessage];
+    const { statusCode: status, headers } = response;
+    const body = Buffer.concat(await response.toArray()).toString();
+    const { copy, seen } = headers as Record<string, string | undefined>;
+    return { status, headers, body, copy, seen: seen && JSON.parse(seen) };
+  }
+
+  /** Opens a WebSocket. */
+  async upgrade(url: string): Promise<Socket> {
+    const key = { "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==", "sec-websocket-version": "13" };
+    const headers = { connection: "Upgrade", upgrade: "websocket", ...key };
+    return (await once(await this.send(url, { headers }), "upgrade"))[1];
+  }
+
+  private async send(url: string, { from, method, headers, body, socket }: Asking) {
+    const [, scheme, host = "", path] = /^(\w+):\/\/([^/]+)(.*)$/.exec(url) ?? [];
+    const connection =
+      socket ??
+      (await (scheme === "https" ? this.connectTls(host, undefined, from) : this.net.connect(80, from)));
+    const options = { method, path: path || "/", headers: { host, ...headers } };
+    return http.request({ ...options, createConnection: () => connection }).end(body);
+  }
+
+  private async state(): Promise<string[]> {
+    return (await this.ask("http://router/.well-known/cdktf-mesos/state")).body.split(" ");
+  }
+}
