@@ -56,7 +56,8 @@ router_share() {
 # Prints the same file of one or more masters, as it is: router_get NAME MASTER…
 router_get() {
   local masters=("${@:2}")
-  curl --config /etc/cdktf-mesos/secrets/curl --fail --silent --noproxy '*' --parallel --connect-timeout 1 --max-time 3 \
+  # With --parallel, curl 7.88 shows its progress in spite of --silent.
+  curl --config /etc/cdktf-mesos/secrets/curl --fail --silent --no-progress-meter --noproxy '*' --parallel --connect-timeout 1 --max-time 3 \
     "${masters[@]/%/:5050/assets/cdktf-mesos/$1}"
 }
 
