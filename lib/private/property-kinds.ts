@@ -77,6 +77,25 @@ export function validateKind(
   }
 }
 
+/**
+ * Refuses a misspelt property of an object.
+ *
+ * @throws ValidationError naming the known properties and the unknown one
+ */
+export function refuseUnknown(
+  scope: IConstruct,
+  name: string,
+  value: object,
+  known: readonly string[],
+): void {
+  const unknown = Object.keys(value).find((key) => !known.includes(key));
+  if (unknown === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'${name}' must have only the properties ${known.join(", ")}, got ${JSON.stringify(unknown)}`,
+  );
+}
+
 /** A text instead of an object is left out, as it may be a secret: `PASSWORD=…` for an object of variables. */
 function given(kind: PropertyKind, value: unknown): string {
   if (kind === "object" && typeof value === "string") return "a string";

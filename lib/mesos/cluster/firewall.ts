@@ -65,33 +65,45 @@ export class Firewall extends Construct {
     }
   }
 
-  /** Opens a TCP port of a role's machines to networks. */
-  public allowFromCidrs(role: Role, id: string, port: number, cidrs: string[], why: string): void {
-    if (cidrs.length === 0) return;
-    this.rules.push(
-      ingressFromCidrs(this.roles[role], `${id}FromCidrs`, cidrs, {
-        securityGroupId: this.groupIds[role],
-        fromPort: port,
-        toPort: port,
-        description: why,
-        tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-      }),
-    );
+  /** Opens a TCP port of a role's machines to networks. Returns the rule, unless the list is empty. */
+  public allowFromCidrs(
+    role: Role,
+    id: string,
+    port: number,
+    cidrs: string[],
+    why: string,
+  ): AwsIngressRule | undefined {
+    if (cidrs.length === 0) return undefined;
+    const rule = ingressFromCidrs(this.roles[role], `${id}FromCidrs`, cidrs, {
+      securityGroupId: this.groupIds[role],
+      fromPort: port,
+      toPort: port,
+      description: why,
+      tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
+    });
+    this.rules.push(rule);
+    return rule;
   }
 
-  /** Opens a TCP port of a role's machines to the members of a security group. */
-  public allowFromGroup(role: Role, id: string, port: number, groupId: string, why: string): void {
-    this.rules.push(
-      new AwsIngressRule(this.roles[role], `${id}FromGroup`, {
-        securityGroupId: this.groupIds[role],
-        referencedSecurityGroupId: groupId,
-        ipProtocol: "tcp",
-        fromPort: port,
-        toPort: port,
-        description: why,
-        tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
-      }),
-    );
+  /** Opens a TCP port of a role's machines to the members of a security group, and returns the rule. */
+  public allowFromGroup(
+    role: Role,
+    id: string,
+    port: number,
+    groupId: string,
+    why: string,
+  ): ITerraformDependable {
+    const rule = new AwsIngressRule(this.roles[role], `${id}FromGroup`, {
+      securityGroupId: this.groupIds[role],
+      referencedSecurityGroupId: groupId,
+      ipProtocol: "tcp",
+      fromPort: port,
+      toPort: port,
+      description: why,
+      tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
+    });
+    this.rules.push(rule);
+    return rule;
   }
 
   private createGroup(role: Role, vpcId: string): string {

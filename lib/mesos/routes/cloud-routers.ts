@@ -1,4 +1,4 @@
-import { Annotations, Aspects, Lazy } from "cdktf";
+import { Annotations, Aspects, dependable, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import type { Firewall } from "../cluster/firewall";
@@ -21,16 +21,21 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
     );
   }
   const [{ port: http }] = ROUTER_PORTS;
-  firewall.allowFromGroup(
+  const fromMasters = firewall.allowFromGroup(
     "agents",
     "RoutesMasters",
     http,
     firewall.groupIds.masters,
     "masters ask the routers",
   );
+  // Routers and tasks depend on the removal, so the rule is there from the first route to the last.
+  routers.removal.dependsOn?.push(dependable(fromMasters));
   if (cidrs.length === 0) return;
-  const direct = Lazy.listValue({ produce: () => (routers.balancer === undefined ? cidrs : []) });
-  for (const { id, port, why } of ROUTER_PORTS) firewall.allowFromCidrs("agents", id, port, direct, why);
+  // A load balancer comes later. cdktf cannot resolve a lazy list of literals inside a function, so the whole argument is lazy.
+  const direct = Lazy.anyValue({ produce: () => Fn.toset(routers.balancer === undefined ? cidrs : []) });
+  for (const { id, port, why } of ROUTER_PORTS) {
+    firewall.allowFromCidrs("agents", id, port, cidrs, why)?.addOverride("for_each", direct);
+  }
   Aspects.of(cluster).add({
     visit: (node) => {
       if (node !== cluster || routers.balancer !== undefined) return;

@@ -96,8 +96,10 @@ export class DeclaredRoutes {
   }
 }
 
+/** All chains that only Terraform knows count as the same, because each use of a variable gives another token. */
 function certificateOf({ certificate }: TaskRoute): string {
-  return `${certificate?._kind ?? "automatic"} ${certificate?._chain}`;
+  const chain = certificate?._chain;
+  return `${certificate?._kind ?? "automatic"} ${Token.isUnresolved(chain) ? "token" : chain}`;
 }
 
 /** The reason why HTTP-01 cannot prove the name of a route that needs it. */

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { parseCidr } from "../../network/cidr";
 import { validateCidrs, validateNetworks } from "../../network/cidr-checks";
-import { validateKind } from "../../private/property-kinds";
+import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validateSecret } from "../../private/secret-check";
 import type { RouterOptions } from "../node/router-options";
 import { validateVariableNames } from "../task-properties/text-checks";
@@ -25,9 +25,12 @@ const TEXTS = {
   sharedAddress: { form: /^[\d.]+$/, rule: 'an IPv4 address like "192.168.1.100"' },
 } as const;
 
+const PROPERTIES = ["cidrs", "trustedProxies", "dnsEnvironment", ...Object.keys(TEXTS)];
+
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateKind(scope, "router", router, { kind: "object" });
+  refuseUnknown(scope, "router", router, PROPERTIES);
   validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
   validateCidrs(scope, "router.cidrs", router.cidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies);

@@ -1,5 +1,5 @@
-import { TaskSecret } from "../task-properties/task-secret";
 import { hasPublicName, hostOf, pathOf } from "../task-properties/task-route";
+import { TaskSecret } from "../task-properties/task-secret";
 import type { TaskSpec } from "../task-properties/task-spec";
 
 /** The routes of a task as `accept-routes` on the masters reads them, without their secrets; undefined if it has none. */

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateNetworks } from "../../network/cidr-checks";
-import { validateKind } from "../../private/property-kinds";
+import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validateSecret } from "../../private/secret-check";
 import { validateWholeNumber } from "../../private/whole-number";
 import { HealthCheck } from "./health-check";
@@ -54,7 +54,8 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     );
   }
   for (const route of routes) {
-    refuseUnknown(scope, route);
+    // A misspelt `password` would leave a route open.
+    refuseUnknown(scope, property, route, PROPERTIES);
     for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) validateText(scope, name, route[name]);
     validateKind(scope, "routes.port", route.port, { kind: "number" });
     if (route.port !== undefined) validateWholeNumber(scope, "routes.port", route.port, [1, 65535]);
@@ -63,16 +64,6 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validateRedirect(scope, route);
     validateCertificate(scope, route);
   }
-}
-
-/** `tsx` checks no types, and a misspelt `password` would leave a route open. */
-function refuseUnknown(scope: Construct, route: TaskRoute): void {
-  const unknown = Object.keys(route).find((name) => !(PROPERTIES as readonly string[]).includes(name));
-  if (unknown === undefined) return;
-  throw new ValidationError(
-    scope,
-    `'routes' must have only the properties ${PROPERTIES.join(", ")}, got ${JSON.stringify(unknown)}`,
-  );
 }
 
 function validateText(scope: Construct, name: keyof typeof TEXTS, text: string | undefined): void {
