@@ -1,4 +1,4 @@
-/** Synthesizes shapes of the library that the app does not have, for checkov: a stack for each. */
+/** Synthesizes shapes of the library that the app does not have, for checkov and the real provider: a stack for each. */
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
@@ -10,7 +10,9 @@ import {
   MesosTask,
   NatGateways,
   Network,
+  NetworkLoadBalancer,
   type NetworkProps,
+  type RouterOptions,
   TaskSecret,
 } from "../../lib";
 
@@ -28,8 +30,11 @@ const SHAPES: Readonly<Record<string, (stack: TerraformStack) => void>> = {
       PASSWORD: TaskSecret.fromParameter("/web/password", { keyArn: KEY }),
       TOKEN: TaskSecret.fromSecretsManager("web/token"),
     };
-    const mesos = cluster(stack, new Network(stack, "Network", props));
-    new MesosTask(stack, "Web", { cluster: mesos, taskName: "web", image: "nginx:1.29.3", secrets });
+    const mesos = cluster(stack, new Network(stack, "Network", props), { cidrs: ["0.0.0.0/0"] });
+    const routes = [{ host: "web.example.com", port: 80 }];
+    new MesosTask(stack, "Web", { cluster: mesos, taskName: "web", image: "nginx:1.29.3", secrets, routes });
+    const names = { domainNames: ["web.example.com"], hostedZoneId: "Z0123456789ABC" };
+    new NetworkLoadBalancer(stack, "Balancer", { cluster: mesos, ...names });
   },
   "imported-network": (stack) => {
     const network = Network.fromAttributes(stack, "Network", {
@@ -53,7 +58,7 @@ const SHAPES: Readonly<Record<string, (stack: TerraformStack) => void>> = {
   },
 };
 
-function cluster(stack: TerraformStack, network: INetwork): MesosCluster {
+function cluster(stack: TerraformStack, network: INetwork, router?: RouterOptions): MesosCluster {
   new AwsProvider(stack, "Aws", { region: "eu-west-1" });
   return new MesosCluster(stack, "Mesos", {
     clusterName: "demo",
@@ -63,6 +68,7 @@ function cluster(stack: TerraformStack, network: INetwork): MesosCluster {
     adminCidrs: ["203.0.113.7/32"],
     masterCount: 3,
     volumeKeyArn: KEY,
+    router,
   });
 }
 

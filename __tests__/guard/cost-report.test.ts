@@ -72,12 +72,14 @@ describe("CostReport", () => {
       const cluster = testCluster(stack, { network, masterType: "t3.small", agentCount: 1 });
       cluster.addScalingGroup("Spare", { agentType: "m7i.large", maxCount: 7 });
       new Lb(stack, "Lb", { subnets: ["subnet-1", "subnet-2"] });
+      new Lb(stack, "Nlb", { loadBalancerType: "network", subnets: ["subnet-1"] });
     });
 
     const text = messages(report)[0] as string;
 
     expect(text).toContain("  7 m7i.large ");
     expect(text).toContain("  1 application load balancer ");
+    expect(text).toContain("  1 network load balancer ");
     expect(text).toContain("  1 NAT gateway ");
   });
 

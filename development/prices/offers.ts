@@ -23,6 +23,12 @@ const ON_DEMAND: Readonly<Record<string, string>> = {
   operation: "RunInstances",
 };
 
+/** Load balancers, by their product family. */
+const BALANCERS: Readonly<Record<string, string>> = {
+  "Load Balancer-Application": ITEMS.loadBalancer,
+  "Load Balancer-Network": ITEMS.networkBalancer,
+};
+
 /**
  * The price lists with what a cluster needs.
  *
@@ -46,11 +52,9 @@ export const OFFERS: readonly Offer[] = [
   },
   {
     code: "AWSELB",
-    items: [ITEMS.loadBalancer],
-    itemOf: ({ productFamily, attributes = {} }) =>
-      productFamily === "Load Balancer-Application" && isUsage(attributes, "LoadBalancerUsage")
-        ? ITEMS.loadBalancer
-        : undefined,
+    items: Object.values(BALANCERS),
+    itemOf: ({ productFamily = "", attributes = {} }) =>
+      isUsage(attributes, "LoadBalancerUsage") ? BALANCERS[productFamily] : undefined,
   },
   {
     code: "AmazonVPC",

@@ -20,6 +20,7 @@ export const ITEMS = {
   volume: "gp3 volume",
   address: "public IPv4 address",
   loadBalancer: "application load balancer",
+  networkBalancer: "network load balancer",
   natGateway: "NAT gateway",
 } as const;
 

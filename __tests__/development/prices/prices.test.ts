@@ -103,14 +103,18 @@ describe("the update of the prices", () => {
     const { regions } = JSON.parse(readFileSync(file, "utf8")) as PriceTable;
     const source = (offer: string) => `${address}/offers/v1.0/aws/${offer}/current/eu-west-1/index.json`;
     const date = "2026-12-20";
-    expect(line).toMatch(/^eu-west-1: 5 prices: 1 changed, 0 new, \d+ gone$/);
+    expect(line).toMatch(/^eu-west-1: 6 prices: 1 changed, 1 new, \d+ gone$/);
     expect(regions["eu-west-1"]).toEqual([
       {
         date,
         prices: { "gp3 volume": 0.088, "NAT gateway": 0.048, "t3.large": 0.0999 },
         source: source("AmazonEC2"),
       },
-      { date, prices: { "application load balancer": 0.0252 }, source: source("AWSELB") },
+      {
+        date,
+        prices: { "application load balancer": 0.0252, "network load balancer": 0.02 },
+        source: source("AWSELB"),
+      },
       { date, prices: { "public IPv4 address": 0.005 }, source: source("AmazonVPC") },
     ]);
     expect({ ...regions, "eu-west-1": [] }).toEqual({ ...before.regions, "eu-west-1": [] });

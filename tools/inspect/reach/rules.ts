@@ -98,6 +98,7 @@ export function networksOf(value: unknown, forEach?: unknown): string[] {
   const text = String(value);
   if (!text.includes("${")) return [text];
   const expression = text === "${each.value}" ? String(forEach) : text;
+  if (expression === "${toset([])}") return [];
   const variables = new Set([...expression.matchAll(/\bvar\.\w+/g)].map(([name]) => name));
   const ranges = [...expression.matchAll(/"([0-9a-fA-F.:]+\/\d+)"/g)].map(([, range]) => range as string);
   const found = variables.size > 0 ? [[...variables].join(" or "), ...ranges] : ranges;

@@ -6,6 +6,7 @@ import type { TerraformStack } from "cdktf";
 
 import { LoadBalancer } from "../../../../lib/mesos/load-balancer";
 import type { MesosCluster } from "../../../../lib/mesos/mesos-cluster";
+import { NetworkLoadBalancer } from "../../../../lib/mesos/network-load-balancer";
 import { NatGateways, Network } from "../../../../lib/network/network";
 import { appStacks } from "../../../support/app";
 import { importedCluster, testCluster, testNetwork, testStack } from "../../../support/stacks";
@@ -140,6 +141,23 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
         [80, 443].map((port) => `demo-${role} > demo-balancer: tcp ${port}`),
       ),
       "demo-balancer > demo-agents: tcp 8080",
+    ],
+  },
+  "routers behind a network load balancer": {
+    build: inStack((stack) => {
+      const cluster = testCluster(stack, { adminCidrs: ADMINS, router: { cidrs: ["192.0.2.0/24"] } });
+      new NetworkLoadBalancer(stack, "Web", { cluster });
+    }),
+    owner: "demo",
+    outside: [
+      ...fetching("demo"),
+      "203.0.113.7/32 > demo-agents: tcp 22 over the internet",
+      "203.0.113.7/32 > demo-masters: tcp 22 over the internet",
+      "demo-masters > demo-agents: tcp 80",
+      ...[80, 443].flatMap((port) => [
+        `192.0.2.0/24 > demo-network-balancer: tcp ${port} over the internet`,
+        `demo-network-balancer > demo-agents: tcp ${port}`,
+      ]),
     ],
   },
   "a public network, web open to all": {

@@ -57,6 +57,11 @@ describe("ids", () => {
       /^arn:aws:elasticloadbalancing:eu-west-1:\d{12}:loadbalancer\/app\/web\/[0-9a-f]{16}$/,
     ],
     [
+      "aws_lb",
+      { name: "tcp", load_balancer_type: "network", internal: true, subnets: ["subnet-1"] },
+      /:loadbalancer\/net\/tcp\/[0-9a-f]{16}$/,
+    ],
+    [
       "aws_lb_target_group",
       {},
       /^arn:aws:elasticloadbalancing:eu-west-1:\d{12}:targetgroup\/tf-\d{18}[0-9a-f]{8}\/[0-9a-f]{16}$/,

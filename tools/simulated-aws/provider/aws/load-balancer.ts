@@ -10,8 +10,8 @@ import { hasInternetGateway } from "./internet-gateway";
 import { arn, newName } from "./naming";
 import { refuseForeignGroups } from "./security-group";
 
-/** Zone of Route 53 in which AWS keeps the names of load balancers of eu-west-1. */
-const BALANCERS_ZONE = "Z32O12XQLNTSW2";
+/** Zones of Route 53 in which AWS keeps the names of application and network load balancers of eu-west-1. */
+const [APPLICATION_ZONE, NETWORK_ZONE] = ["Z32O12XQLNTSW2", "Z2IFOLAFXWLO4F"];
 
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb */
 export const LOAD_BALANCER: Rules = {
@@ -92,17 +92,21 @@ function createBalancer(object: Fields, world: World): Computed {
   if (!internal && vpc !== undefined && !hasInternetGateway(vpc, world)) {
     throw new CloudError("InvalidSubnet", `VPC ${vpc} has no internet gateway`);
   }
-  const suffix = `app/${name}/${someHex()}`;
+  const isNetwork = object.load_balancer_type === "network";
+  const hex = someHex();
+  const suffix = `${isNetwork ? "net" : "app"}/${name}/${hex}`;
   return {
     ...balancingIdentity(`loadbalancer/${suffix}`, world),
     arn_suffix: suffix,
     name,
-    dns_name: `${internal ? "internal-" : ""}${name}-${randomBytes(4).readUInt32BE()}.${region}.elb.amazonaws.com`,
-    zone_id: BALANCERS_ZONE,
+    dns_name: isNetwork
+      ? `${name}-${hex}.elb.${region}.amazonaws.com`
+      : `${internal ? "internal-" : ""}${name}-${randomBytes(4).readUInt32BE()}.${region}.elb.amazonaws.com`,
+    zone_id: isNetwork ? NETWORK_ZONE : APPLICATION_ZONE,
     vpc_id: vpc ?? "",
     internal,
     ip_address_type: "ipv4",
-    enable_cross_zone_load_balancing: true,
+    enable_cross_zone_load_balancing: !isNetwork || object.enable_cross_zone_load_balancing === true,
   };
 }
 
