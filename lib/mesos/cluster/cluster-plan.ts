@@ -17,7 +17,7 @@ import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses"
 
 // programs of earlier releases import them from here
 export { taskResourcesOf, validateAgentResources, validateInstanceType } from "./agent-size";
-export { validateSecret } from "./cluster-checks";
+export { validateSecret } from "../../private/secret-check";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
 export interface ClusterPlan {

@@ -12,6 +12,9 @@ import { tags } from "../../private/tags";
 import { validateWholeNumber } from "../../private/whole-number";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../node/ports";
 
+// programs of earlier releases import it from here
+export { validateCidrs } from "../../network/cidr-checks";
+
 /** Properties for `Firewall`. */
 export interface FirewallProps {
   readonly owner: string;
