@@ -49,6 +49,8 @@ export interface Rehearsal extends SimulatedAccount {
   machine(id: string): Machine | undefined;
   /** Where tasks run now. */
   placements(): readonly Placement[];
+  /** Ids of the agents whose router serves routes now. */
+  routers(): string[];
   /** Says which images did not run, and what they need; undefined if there is nothing to say. */
   imageAdvice(): string | undefined;
   /**
@@ -111,6 +113,8 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     ...{ privateKeyFile, publicKey },
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
+    routers: () =>
+      cloud.instances().flatMap(({ servesRoutes, machine }) => (servesRoutes ? machine.name : [])),
     imageAdvice: () => images.advice,
     existingMachines: () => existing.machines(),
     machine: (id) => instance(id)?.machine,

@@ -14,6 +14,7 @@ import { mesosAgent } from "./mesos/mesos-agent";
 import { mesosExecute } from "./mesos/mesos-execute";
 import { type NodeSettings, nodeSettings } from "./mesos/node-settings";
 import { standInForNode } from "./node-stand-ins";
+import { Router, ROUTER_PORT } from "./router/router";
 import { type Forwarding, SshServer } from "./ssh-server";
 import { StandIns } from "./stand-in/stand-ins";
 import { Journal } from "./systemd/journal";
@@ -86,7 +87,12 @@ export class Instance implements CloudMachine {
     forwardTo,
   }: InstanceOptions): Promise<Instance> {
     const folder = path.join(directory, id);
-    const ports = clusters.connected ? [...API_PORTS, DNS_PORT] : API_PORTS;
+    const isMaster = nodeSettings(files ?? [])?.role === "master";
+    const ports = [
+      ...API_PORTS,
+      ...(clusters.connected ? [DNS_PORT] : []),
+      ...(isMaster ? [ROUTER_PORT] : []),
+    ];
     const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports });
     try {
       return await Instance.equip(machine, folder, { publicKey, faults, clusters, files, node, forwardTo });
@@ -115,14 +121,16 @@ export class Instance implements CloudMachine {
     const fromUserData = nodeSettings(files);
     const settings = node ?? fromUserData;
     writeUserDataFiles(machine.root, files);
-    if (fromUserData !== undefined) standInForNode(machine.root);
+    if (fromUserData !== undefined) standInForNode(machine);
     const membership = clusters.join(machine, settings);
     if (settings?.role === "agent") await connect(machine, membership.cluster);
+    const router = addNode(machine, membership.cluster, fromUserData?.role);
     const standIns = StandIns.install(machine, {
       systemctl: systemctl(supervisor),
       journalctl: journalctl(supervisor.journal, machine.name),
       "mesos-execute": mesosExecute(machine, membership.cluster),
       ...(fromUserData?.role === "agent" && { "mesos-agent": mesosAgent(machine, membership) }),
+      ...(router && { "simulated-router": router.program }),
     });
     const apiServer = new ApiServer(machine, membership.cluster, settings === undefined);
     void supervisor.startEnabled();
@@ -142,6 +150,11 @@ export class Instance implements CloudMachine {
   /** The cluster it is in. */
   public get cluster(): Cluster {
     return this.membership.cluster;
+  }
+
+  /** Whether it is an agent whose router serves routes. */
+  public get servesRoutes(): boolean {
+    return this.cluster.nodes.get(this.machine.address)?.router?.running === true;
   }
 
   /** Its public host key. */
@@ -182,7 +195,27 @@ export class Instance implements CloudMachine {
     this.standIns.close();
     this.sshServer.close();
     this.cluster.network?.disconnect(this.machine);
+    const { nodes } = this.cluster;
+    // its successor may have the address already
+    if (nodes.get(this.machine.address)?.machine === this.machine) nodes.delete(this.machine.address);
   }
+}
+
+/** Adds a machine to the nodes of its cluster. An agent gets a router, which is returned, and a master can ask all routers. */
+function addNode(
+  machine: Machine,
+  { nodes, network }: Cluster,
+  role?: NodeSettings["role"],
+): Router | undefined {
+  const router =
+    role === "agent" ? new Router(machine, (...target) => network?.dial(machine.name, ...target)) : undefined;
+  nodes.set(machine.address, { machine, router });
+  machine.listener(ROUTER_PORT)?.on("connection", (socket) => {
+    const asked = nodes.get(socket.localAddress ?? "")?.router;
+    if (asked === undefined) socket.on("error", () => undefined).resetAndDestroy();
+    else asked.accept(socket);
+  });
+  return router;
 }
 
 /** Connects an agent to the task network of its cluster, if there is one. */

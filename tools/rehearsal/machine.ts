@@ -162,6 +162,12 @@ export class Machine {
     return listener as net.Server;
   }
 
+  /** Opens listeners on a port at some addresses only. The caller closes them. */
+  public listenAt(addresses: readonly string[], port: number): Promise<net.Server[]> {
+    const places = addresses.map((address) => `${address}:${port}`);
+    return listenInside(this.holder.pid, this.options.mode, places);
+  }
+
   /**
    * Starts a process that relays connections into and out of its network until its power is cut.
    *

@@ -8,6 +8,7 @@ const NEEDED: Readonly<Record<string, string>> = {
   curl: "package curl",
   jq: "package jq",
   ssh: "package openssh-client",
+  openssl: "package openssl",
   ip: "package iproute2",
   flock: "package util-linux",
   unshare: "package util-linux",

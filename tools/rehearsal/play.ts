@@ -160,6 +160,8 @@ export class Play {
     const shop = await openShop(this.project.account);
     howToReach(this.project, stacks, { directory, shopUrl: shop.url }).forEach(print);
     print(`Sock Shop, if it is deployed: ${shop.url}`);
+    if (this.project.account.routers().length > 0)
+      print(`Any route, over HTTP: curl --header 'Host: NAME' ${shop.url}`);
     print("");
     print(`To destroy everything and remove its files, press Ctrl-C here, or run: kill ${process.pid}`);
     await this.interrupt.wait();

@@ -1,11 +1,10 @@
 import { once } from "node:events";
 import * as net from "node:net";
 import type { Rehearsal } from "./index";
+import { ROUTER_PORT } from "./router/router";
 
 /** Task ids of the edge router's copies. */
 const EDGE_ROUTER = /^edge-router-/;
-
-const HTTP_PORT = 80;
 
 /** Access from this host to the shop of a rehearsal, whose agents accept no connections from here on port 80. */
 export interface Shop {
@@ -13,12 +12,16 @@ export interface Shop {
   close(): void;
 }
 
-/** Forwards each connection to port 80 of an agent that runs an edge router. */
-export async function openShop({ placements, dial }: Pick<Rehearsal, "placements" | "dial">): Promise<Shop> {
+/** Forwards each connection to port 80 of an agent that serves routes, or else of one that runs an edge router. */
+export async function openShop({
+  routers,
+  placements,
+  dial,
+}: Pick<Rehearsal, "routers" | "placements" | "dial">): Promise<Shop> {
   const sockets = new Set<net.Socket>();
   const server = net.createServer((from) => {
-    const router = placements().find(({ task }) => EDGE_ROUTER.test(task));
-    const to = router && dial(router.machine, HTTP_PORT);
+    const agent = routers()[0] ?? placements().find(({ task }) => EDGE_ROUTER.test(task))?.machine;
+    const to = agent === undefined ? undefined : dial(agent, ROUTER_PORT);
     if (to === undefined) return void from.resetAndDestroy();
     for (const [one, other] of [
       [from, to],

@@ -23,7 +23,7 @@ describe("the stand-ins for a node's programs", () => {
 
   beforeAll(async () => {
     ({ machine, powerOff } = await bootTestMachine());
-    standInForNode(machine.root);
+    standInForNode(machine);
     mkdirSync(hostPath(machine.root, "/home/ubuntu/.cdktf-mesos"), { mode: 0o700 });
   });
   afterAll(() => powerOff());

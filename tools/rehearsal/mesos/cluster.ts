@@ -6,6 +6,7 @@ import { type AgentOrder, RunningCluster } from "../../simulated-mesos/running-c
 import { networksOf } from "../../simulated-mesos/task-info";
 import { unknownToAgent } from "../../simulated-mesos/task-life";
 import type { Machine } from "../machine";
+import type { Router } from "../router/router";
 import { TaskNetwork } from "../task-network/task-network";
 import { Executor } from "./executor";
 import { faultOf } from "./faults";
@@ -65,6 +66,8 @@ export type Patience = Pick<ClusterRules, "agentTimeoutSec" | "failOver">;
 export class Cluster extends RunningCluster {
   /** The network of its tasks, if they are connected. */
   public readonly network?: TaskNetwork;
+  /** Its machines that have power, by their addresses. */
+  public readonly nodes = new Map<string, { readonly machine: Machine; readonly router?: Router }>();
   private readonly agents = new Map<string, Machine>();
   private readonly executors = new Map<string, Executor>();
   private readonly runs = new Map<string, number>();

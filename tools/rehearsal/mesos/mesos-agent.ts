@@ -11,11 +11,9 @@ EnvironmentFile=/etc/cdktf-mesos/node.env
 ExecStart=/usr/local/bin/mesos-agent \${MESOS_RESOURCES}
 `;
 
-/** Gives an agent its unit, and the file with its address. Returns the program of that unit. */
-export function mesosAgent({ root, address }: Machine, membership: Membership): StandIn {
+/** Gives an agent its unit. Returns the program of that unit. */
+export function mesosAgent({ root }: Machine, membership: Membership): StandIn {
   fs.writeFileSync(`${root}/etc/systemd/system/mesos-agent.service`, UNIT);
-  fs.mkdirSync(`${root}/etc/cdktf-mesos`, { recursive: true });
-  fs.writeFileSync(`${root}/etc/cdktf-mesos/facts.env`, `NODE_ADDRESS="${address}"\n`);
   return async ({ args: [resources = ""] }) => {
     membership.start(parseResources(resources));
     return 0;

@@ -57,15 +57,19 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     StartLimitBurst: ({ definition, value }) => void (definition.startLimitBurst = integer(value)),
   },
   Service: {
-    Type: ({ definition, value }) => void (definition.type = oneOf(value, ["simple", "exec", "oneshot"])),
+    Type: serviceType,
     ExecStartPre: commands("ExecStartPre"),
     ExecStart: commands("ExecStart"),
     ExecStartPost: commands("ExecStartPost"),
+    ExecReload: commands("ExecReload"),
     ExecStop: commands("ExecStop"),
     ExecStopPost: commands("ExecStopPost"),
     Environment: environment,
     EnvironmentFile: environmentFile,
     WorkingDirectory: ({ definition, value, expand }) => void (definition.workingDirectory = expand(value)),
+    RuntimeDirectory: ({ definition, value, expand }) =>
+      void (definition.runtimeDirectory = `/run/${expand(value)}`),
+    RuntimeDirectoryMode: ({ value }) => void oneOf(value, ["0700"]),
     User: ({ value }) => void oneOf(value, ["root"]),
     Group: ({ value }) => void oneOf(value, ["root"]),
     Restart: ({ definition, value }) => void (definition.restart = oneOf(value, RESTART_POLICIES)),
@@ -102,6 +106,12 @@ const RESTART_POLICIES: readonly RestartPolicy[] = [
   "on-abnormal",
   "on-abort",
 ];
+
+/** No program of a rehearsal reports that it is ready, so one of the type `notify` is ready when it runs. */
+function serviceType({ definition, value }: DirectiveContext): void {
+  const type = oneOf(value, ["simple", "exec", "notify", "oneshot"]);
+  definition.type = type === "notify" ? "exec" : type;
+}
 
 function commands(name: CommandList): Directive {
   return ({ definition, value, expand }) => {

@@ -5,12 +5,18 @@ import { ServiceDefinition } from "./service-definition";
 
 /**
  * Environment variables of a service. Files override the variables in the unit, and later files override earlier ones.
+ * Its runtime directory is made here, as one of them names it.
  *
  * @param root the machine's root directory
  * @throws Error when a required file is missing
  */
 export function serviceEnvironment(definition: ServiceDefinition, root: string): Record<string, string> {
-  const env = { ...definition.environment };
+  const { environment, runtimeDirectory } = definition;
+  const env = { ...environment };
+  if (runtimeDirectory !== undefined) {
+    fs.mkdirSync(hostPath(root, runtimeDirectory), { recursive: true, mode: 0o700 });
+    env.RUNTIME_DIRECTORY = runtimeDirectory;
+  }
   for (const { path, optional } of definition.environmentFiles) {
     const file = hostPath(root, path);
     if (fs.existsSync(file)) Object.assign(env, parseEnvironmentFile(fs.readFileSync(file, "utf8")));

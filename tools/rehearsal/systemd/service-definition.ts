@@ -1,7 +1,8 @@
 import { UnitName } from "./unit-name";
 
 /** The lists of commands that a service may have, in the order in which they run. */
-export type CommandList = "ExecStartPre" | "ExecStart" | "ExecStartPost" | "ExecStop" | "ExecStopPost";
+export type CommandList =
+  "ExecStartPre" | "ExecStart" | "ExecStartPost" | "ExecReload" | "ExecStop" | "ExecStopPost";
 
 /** One command line. */
 export interface ExecCommand {
@@ -31,6 +32,8 @@ export interface ServiceDefinition {
   environment: Record<string, string>;
   environmentFiles: EnvironmentFile[];
   workingDirectory: string;
+  /** Folder in `/run` that is made for it. */
+  runtimeDirectory?: string;
   restart: RestartPolicy;
   /** Seconds. */
   restartSec: number;
@@ -67,7 +70,14 @@ export function emptyDefinition(name: UnitName): ServiceDefinition {
     name,
     description: name.full,
     type: "simple",
-    commands: { ExecStartPre: [], ExecStart: [], ExecStartPost: [], ExecStop: [], ExecStopPost: [] },
+    commands: {
+      ExecStartPre: [],
+      ExecStart: [],
+      ExecStartPost: [],
+      ExecReload: [],
+      ExecStop: [],
+      ExecStopPost: [],
+    },
     environment: {},
     environmentFiles: [],
     workingDirectory: "/",

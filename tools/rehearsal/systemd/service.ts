@@ -80,6 +80,17 @@ export class Service {
     await this.until(() => isIdle(this.current.phase) || undefined);
   }
 
+  /** Whether it runs, and has commands for a reload. */
+  public get canReload(): boolean {
+    return this.current.phase === "running" && this.definition.commands.ExecReload.length > 0;
+  }
+
+  /** Runs its commands for a reload. It goes on running if they fail. */
+  public async reload(): Promise<StartResult> {
+    const { code } = await this.runInTurn(this.definition.commands.ExecReload, "running");
+    return code === 0 ? "done" : "failed";
+  }
+
   /** Forgets that it failed. */
   public resetFailed(): void {
     this.dispatch({ kind: "resetFailed" });

@@ -24,11 +24,11 @@ const EXIT = { failure: 1, inactive: 3, unknown: 4, notLoaded: 5 };
 const UNIT_VERBS: Readonly<Record<string, UnitVerb>> = {
   start: (context, unit) => job(context, unit, "start", (service) => context.supervisor.start(service)),
   stop: (context, unit) => stop(context, unit),
-  restart: (context, unit) =>
-    job(context, unit, "restart", async (service) => {
-      await service.stop();
-      return context.supervisor.start(service);
-    }),
+  restart: (context, unit) => job(context, unit, "restart", (service) => restart(context, service)),
+  "reload-or-restart": (context, unit) =>
+    job(context, unit, "reload-or-restart", (service) =>
+      service.canReload ? service.reload() : restart(context, service),
+    ),
   enable: async (context, unit) => {
     context.supervisor.reload();
     for (const line of enable(context.supervisor, unit)) tell(context, line);
@@ -135,6 +135,11 @@ async function job(
   const result = await done;
   if (result !== "done") call.err(explanation(full(unit), result, loaded));
   return result === "done" ? 0 : EXIT.failure;
+}
+
+async function restart({ supervisor }: Context, service: Service): Promise<StartResult> {
+  await service.stop();
+  return supervisor.start(service);
 }
 
 async function stop({ supervisor, request, call }: Context, unit: string): Promise<number> {

@@ -6,12 +6,13 @@ import type { NamespaceMode } from "./namespace";
 /** Program that listens on the given ports and passes each listener to its parent, which alone accepts connections. */
 const LISTEN = `
 const net = require("node:net");
-const ports = process.argv.slice(1).map(Number);
+const ports = process.argv.slice(1);
 const next = () => {
   if (ports.length === 0) return;
   const server = net.createServer();
   server.on("error", (error) => process.send(error.message));
-  server.listen(ports.shift(), "0.0.0.0", () => process.send("", server, {}, next));
+  const [port, address = "0.0.0.0"] = ports.shift().split(":").reverse();
+  server.listen(Number(port), address, () => process.send("", server, {}, next));
 };
 next();
 `;
@@ -20,14 +21,14 @@ next();
  * Opens listeners inside a machine's network. This process accepts their connections itself, with no other in between.
  *
  * @param pid host id of the process that holds the machine's network
- * @param ports to listen on, at every address of the machine; 0 means any free port
+ * @param ports to listen on, at every address of the machine unless they are `ADDRESS:PORT`; 0 means any free port
  * @returns a listener for each port, in their order
  * @throws Error when it cannot listen on a port
  */
 export function listenInside(
   pid: number,
   mode: Pick<NamespaceMode, "network">,
-  ports: readonly number[],
+  ports: readonly (number | string)[],
 ): Promise<net.Server[]> {
   const enter = ["--target", String(pid), ...mode.network, "--", process.execPath, "-e", LISTEN, "--"];
   const child = spawn(findProgram("nsenter"), [...enter, ...ports.map(String)], {

@@ -211,7 +211,10 @@ describe("interpretUnit", () => {
       "Restart=sometimes",
       'f:3: Restart: must be one of no, always, on-success, on-failure, on-abnormal, on-abort in the rehearsal, got "sometimes"',
     ],
-    ["Type=notify", 'f:3: Type: must be one of simple, exec, oneshot in the rehearsal, got "notify"'],
+    [
+      "Type=forking",
+      'f:3: Type: must be one of simple, exec, notify, oneshot in the rehearsal, got "forking"',
+    ],
     [
       "KillMode=process",
       'f:3: KillMode: must be one of control-group, mixed in the rehearsal, got "process"',

@@ -3,7 +3,8 @@ import * as net from "node:net";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { answerAsAgent } from "../../../simulated-mesos/http/agent-api";
-import { Answer, ApiRequest, NOT_FOUND, sendAnswer } from "../../../simulated-mesos/http/answer";
+import { Answer, ApiRequest, jsonAnswer, NOT_FOUND, sendAnswer } from "../../../simulated-mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../simulated-mesos/http/assets";
 import { agentFrameworksJson } from "../../../simulated-mesos/http/executor-json";
 import { answerAsMaster } from "../../../simulated-mesos/http/master-api";
 import { isLive, tasksOn } from "../../../simulated-mesos/cluster-state";
@@ -76,13 +77,24 @@ export class ApiServer {
     const { socket, method = "GET", url = "/", headers } = request;
     const asked = { method, url, contentType: headers["content-type"], body: await text(request) };
     const address = this.owner(socket);
+    if (socket.localPort === MASTER_PORT && isAsset(url))
+      return sendAnswer(response, this.asset(url, address));
     if (!isAllowed(this.machine.root, url, headers.authorization)) return sendAnswer(response, UNAUTHORIZED);
     if (socket.localPort !== MASTER_PORT) return sendAnswer(response, this.asAgent(asked, address));
     await this.silenceOver(socket);
+    if (url === "/flags") return sendAnswer(response, jsonAnswer({ flags: { webui_dir: WEBUI_DIR } }));
     const answer = this.asMaster(asked, address);
     if (answer.subscription === undefined) return sendAnswer(response, answer);
     // a caller that gave up during a silence would stay connected forever
     if (!socket.destroyed) serveSubscription(this.cluster, answer.subscription, response);
+  }
+
+  private asset(url: string, address: string): Answer {
+    const root = this.cluster.nodes.get(address)?.machine.root;
+    // a machine's /usr/local is the folder "local" in its root
+    return root === undefined
+      ? NOT_FOUND
+      : assetAnswer(url, (file) => hostPath(root, file.replace(/^\/usr/, "")));
   }
 
   private asMaster(request: ApiRequest, address: string): Answer {

@@ -1,0 +1,55 @@
+import * as http from "node:http";
+import type { Socket } from "node:net";
+import { pipeline } from "node:stream";
+
+/**
+ * Passes a request on to a copy, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
+ *
+ * @param socket connection to the copy
+ * @returns whether the copy has answered. If not, nothing was sent to the client
+ */
+export function forward(
+  request: http.IncomingMessage,
+  response: http.ServerResponse,
+  socket: Socket,
+): Promise<boolean> {
+  const { method, url: path } = request;
+  const onward = http.request({ method, path, headers: headersFor(request), createConnection: () => socket });
+  response.once("close", () => socket.destroy());
+  if (hasBody(request)) request.pipe(onward);
+  else onward.end();
+  return new Promise((resolve) => {
+    onward.on("error", () => resolve(false));
+    onward.once("response", (answer) => {
+      const headers = { ...answer.headers };
+      delete headers.connection;
+      pipeline(answer, response.writeHead(answer.statusCode ?? 502, headers), () => undefined);
+      resolve(true);
+    });
+    onward.once("upgrade", (answer, _, first) => {
+      response.writeHead(101, answer.headers).flushHeaders();
+      socket.unshift(first);
+      pipeline(request.socket, socket, request.socket, () => undefined);
+      resolve(true);
+    });
+  });
+}
+
+/** Whether a request has a body, which can be sent only once. */
+export function hasBody({ headers }: http.IncomingMessage): boolean {
+  return Number(headers["content-length"] ?? 0) > 0 || "transfer-encoding" in headers;
+}
+
+function headersFor({ headers, socket }: http.IncomingMessage): http.OutgoingHttpHeaders {
+  const own = { ...headers };
+  delete own.forwarded;
+  return {
+    ...own,
+    connection: headers.upgrade === undefined ? "close" : "upgrade",
+    "x-forwarded-for": socket.remoteAddress ?? "",
+    "x-real-ip": socket.remoteAddress ?? "",
+    "x-forwarded-host": headers.host ?? "",
+    "x-forwarded-proto": "http",
+    "x-forwarded-port": "80",
+  };
+}

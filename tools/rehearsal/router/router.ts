@@ -1,0 +1,187 @@
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import * as http from "node:http";
+import type { Socket } from "node:net";
+import * as path from "node:path";
+import type { Machine } from "../machine";
+import type { StandIn } from "../stand-in/stand-ins";
+import { forward, hasBody } from "./forward";
+import { findRoute, parseRoutes, type Route, type Target, targetsOf } from "./routes";
+
+/** The only port of a simulated router: it has no HTTPS. */
+export const ROUTER_PORT = 80;
+
+/** Folder in which `follow-routes` keeps the files of HAProxy. */
+const RUN = "run/mesos-router";
+
+const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
+
+const STATUS_CLASSES = [1, 2, 3, 4, 5];
+
+/** Opens a connection from the agent to a copy; undefined if tasks are not connected. */
+export type Dial = (...target: Target) => Socket | undefined;
+
+/** What one configuration of HAProxy serves. */
+interface Configuration {
+  readonly id: string;
+  readonly routes: readonly Route[];
+  /** Numbers of answers, by "INDEX_OF_ROUTE CLASS_OF_STATUS". */
+  readonly answers: Map<string, number>;
+}
+
+/** Simulates HAProxy on an agent, in this process. It follows the files that the real scripts of the router write. */
+export class Router {
+  private readonly server = http.createServer((request, response) => this.serve(request, response));
+  private readonly sockets = new Set<Socket>();
+  private configuration?: Configuration;
+  private turn = 0;
+  /** When a load balancer last asked, in milliseconds. */
+  private checked = 0;
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly dial: Dial,
+  ) {
+    this.server.on("upgrade", (request: http.IncomingMessage) => {
+      const response = new http.ServerResponse(request);
+      response.assignSocket(request.socket);
+      response.once("finish", () => request.socket.end());
+      this.serve(request, response);
+    });
+  }
+
+  /** Whether HAProxy runs, which it does only while there are routes. */
+  public get running(): boolean {
+    return this.configuration !== undefined;
+  }
+
+  /** Takes a connection to its port, or refuses it if HAProxy does not run. */
+  public readonly accept = (socket: Socket): void => {
+    socket.on("error", () => socket.destroy());
+    if (!this.running) return void socket.resetAndDestroy();
+    this.sockets.add(socket.setNoDelay(true));
+    socket.once("close", () => this.sockets.delete(socket));
+    this.server.emit("connection", socket);
+  };
+
+  /** The program that the simulated `haproxy` calls, with `serve` or `reload`. */
+  public readonly program: StandIn = async ({ args: [verb], gone }) => {
+    if (verb === "serve") await this.run(gone);
+    else if (this.running) this.load();
+    return 0;
+  };
+
+  private async run(gone: AbortSignal): Promise<void> {
+    // not at every address: tasks have port 80 at theirs
+    const listeners = await this.machine.listenAt([this.machine.address, "127.0.0.1"], ROUTER_PORT);
+    let closeStatistics: (() => void) | undefined;
+    try {
+      for (const listener of listeners) listener.on("connection", this.accept);
+      this.load();
+      closeStatistics = this.serveStatistics();
+      if (!gone.aborted) await once(gone, "abort");
+    } finally {
+      this.configuration = undefined;
+      for (const listener of listeners) listener.close();
+      for (const socket of this.sockets) socket.destroy();
+      closeStatistics?.();
+    }
+  }
+
+  private load(): void {
+    const [, id = ""] = /lf-string "router (\S+) /.exec(this.read("private/haproxy.cfg") ?? "") ?? [];
+    this.configuration = { id, routes: parseRoutes(this.read("private/applied") ?? ""), answers: new Map() };
+  }
+
+  private read(file: string): string | undefined {
+    try {
+      return fs.readFileSync(path.join(this.machine.root, RUN, file), "utf8");
+    } catch {
+      return undefined;
+    }
+  }
+
+  private serve(request: http.IncomingMessage, response: http.ServerResponse): void {
+    const { configuration } = this;
+    const { url = "/", headers } = request;
+    if (configuration === undefined) return void response.destroy();
+    const { id, routes, answers } = configuration;
+    const own = OWN_PATH.exec(url)?.[1];
+    if (own !== undefined) return this.answerItself(own, id, response);
+    const route = findRoute(routes, headers.host ?? "", url);
+    if (route === undefined) return plain(response, 404, "No application has this address.");
+    response.once("finish", () => {
+      const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
+      answers.set(key, (answers.get(key) ?? 0) + 1);
+    });
+    if (!isLoggedIn(route, headers.authorization))
+      response
+        .writeHead(401, { "WWW-Authenticate": `Basic realm="${route.host ?? "*"}${route.path}"` })
+        .end();
+    else if (route.redirectTo !== undefined)
+      response.writeHead(308, { Location: route.redirectTo + url }).end();
+    else this.pass(route, routes, request, response).catch(() => response.destroy());
+  }
+
+  private answerItself(own: string, id: string, response: http.ServerResponse): void {
+    if (this.read("closes") !== undefined) return plain(response, 503, "This router closes.");
+    if (own === "health") {
+      this.checked = Date.now();
+      return plain(response, 200, "healthy");
+    }
+    const time = this.read("state")?.split(" ")[0] || "0";
+    plain(response, 200, `router ${id} ${time} ${Math.floor((Date.now() - this.checked) / 1000)}`);
+  }
+
+  /** Tries the copies in turn, until one answers. */
+  private async pass(
+    route: Route,
+    routes: readonly Route[],
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+  ): Promise<void> {
+    const targets = targetsOf(route, routes, this.read("copies") ?? "");
+    const first = this.turn++ % targets.length;
+    for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
+      const socket = this.dial(...target);
+      if (socket !== undefined && (await forward(request, response, socket))) return;
+      if (hasBody(request) || response.destroyed) break;
+    }
+    if (route.page === undefined)
+      return plain(response, 503, "No server is available to handle this request.");
+    response.writeHead(503, { "Content-Type": "text/html; charset=utf-8" }).end(route.page);
+  }
+
+  /** Answers at the socket of the statistics. Returns a function that ends this. */
+  private serveStatistics(): () => void {
+    // by its descriptor, because a socket's path may have at most 108 characters
+    const folder = fs.openSync(path.join(this.machine.root, RUN, "private"), "r");
+    const socket = `/proc/self/fd/${folder}/statistics.sock`;
+    fs.rmSync(socket, { force: true });
+    const server = http.createServer((_, response) => response.end(this.statistics()));
+    server.on("error", () => undefined).listen(socket);
+    return () => server.close(() => fs.closeSync(folder)).closeAllConnections();
+  }
+
+  /** The columns that `router-status` reads, except for response times. */
+  private statistics(): string {
+    const { routes = [], answers } = this.configuration ?? {};
+    const copies = this.read("copies") ?? "";
+    const rows = routes.map((route, index) => [
+      ...[`${route.task}:${route.port ?? 0}:${index}`, "BACKEND", targetsOf(route, routes, copies).length],
+      ...STATUS_CLASSES.map((digit) => answers?.get(`${index} ${digit}`) ?? 0),
+    ]);
+    const names = ["# pxname", "svname", "act", ...STATUS_CLASSES.map((digit) => `hrsp_${digit}xx`)];
+    return [names, ...rows].map((row) => `${row.join(",")}\n`).join("");
+  }
+}
+
+function isLoggedIn({ login }: Route, authorization = ""): boolean {
+  const credentials = authorization.split(" ")[1] ?? "";
+  return login === undefined || createHash("sha256").update(credentials).digest("hex") === login;
+}
+
+function plain(response: http.ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { "Content-Type": "text/plain" }).end(`${text}\n`);
+}
