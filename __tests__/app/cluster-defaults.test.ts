@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion } from "../../lib";
 import { readSettings, StateLocation } from "../../lib/app";
-import { clusterDefaults, withShopVolumes } from "../../lib/app/live-cluster-rules/cluster-defaults";
+import { clusterDefaults, withShopDefaults } from "../../lib/app/live-cluster-rules/cluster-defaults";
 import { recordSettings } from "../../lib/app/live-cluster-rules/settings-check";
 import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
 
@@ -96,14 +96,17 @@ describe("version of the task defaults", () => {
   });
 });
 
-it("version 3 is recorded as shopVolumes, which a lower version must then set", () => {
+it.each([
+  ["shopVolumes", DefaultsVersion.V3, V2],
+  ["shopRoutes", DefaultsVersion.V4, DefaultsVersion.V3],
+])("%s is recorded for version %d, and version %d must then set it", (name, first, lower) => {
   const record = (version: DefaultsVersion, context = {}) => {
-    const settings = withShopVolumes(readSettings({}, context), version);
+    const settings = withShopDefaults(readSettings({}, context), version);
     return JSON.stringify(recordSettings(new TerraformStack(new App(), "mesos"), settings, {}).toTerraform());
   };
 
-  expect(record(DefaultsVersion.V3)).toContain('"shopVolumes":true');
-  expect(record(DefaultsVersion.V3)).not.toContain("shopVolumes is not set");
-  expect(record(V2)).toContain("shopVolumes is not set");
-  expect(record(V2, { shopVolumes: false })).not.toContain("shopVolumes is not set");
+  expect(record(first)).toContain(`"${name}":true`);
+  expect(record(first)).not.toContain(`${name} is not set`);
+  expect(record(lower)).toContain(`${name} is not set`);
+  expect(record(lower, { [name]: false })).not.toContain(`${name} is not set`);
 });

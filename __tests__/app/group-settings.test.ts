@@ -10,8 +10,9 @@ const GROUPS = {
 };
 
 describe("context.agentGroups", () => {
-  it("adds agents to the cluster, and edge routers for them", () => {
-    const [app, state, settings] = [testApp(), StateLocation.from("/", undefined), readSettings({})];
+  it("adds agents to the cluster, and before version 4 edge routers for them", () => {
+    const [app, state] = [testApp(), StateLocation.from("/", undefined)];
+    const settings = readSettings({}, { defaultsVersion: 3 });
     const groups = readGroups(GROUPS);
     const mesos = new MesosStack(app, "mesos", settings, state, {}, { groups });
     const shop = new SockShopStack(app, "sock-shop", settings, state, groups);

@@ -14,6 +14,7 @@ const DEFAULTS = {
   agentMemoryMiB: 0,
   defaultsVersion: 0,
   shopVolumes: false,
+  shopRoutes: false,
   copies: 1,
   monitoring: false,
   clusterMetrics: false,
@@ -44,6 +45,7 @@ const OTHERS = {
   agentMemoryMiB: 12000,
   defaultsVersion: 2,
   shopVolumes: true,
+  shopRoutes: true,
   copies: 2,
   monitoring: true,
   clusterMetrics: true,
@@ -89,7 +91,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(26);
+    expect(Object.keys(env)).toHaveLength(27);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
@@ -107,6 +109,7 @@ describe("readSettings", () => {
         CDKTF_MESOS_AGENT_MEMORY_MIB: "12000",
         CDKTF_MESOS_DEFAULTS_VERSION: "2",
         CDKTF_MESOS_SHOP_VOLUMES: "true",
+        CDKTF_MESOS_SHOP_ROUTES: "true",
         CDKTF_MESOS_COPIES: "2",
         CDKTF_MESOS_MONITORING: "true",
         CDKTF_MESOS_CLUSTER_METRICS: "true",

@@ -11,8 +11,8 @@ import { TerraformStack } from "cdktf";
 import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
 import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
-import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { appStacks } from "../support/app";
+import { ROUTED_SHOP } from "../support/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
 import { testApp } from "../support/stacks";
 import { connectingById, connectionOf } from "../support/connecting";
@@ -53,6 +53,7 @@ const VARIABLES = {
   agent_memory_mib: 0,
   defaults_version: 0,
   shop_volumes: false,
+  shop_routes: false,
   copies: 1,
   monitoring: false,
   cluster_metrics: false,
@@ -191,6 +192,7 @@ describe("the stack mesos", () => {
 
     expect(opened).toEqual([
       [80, `\${toset((length(${SHOP}) >= 1) ? ${SHOP} : ${ADMIN})}`],
+      [443, `\${toset((length(${SHOP}) >= 1) ? ${SHOP} : ${ADMIN})}`],
       ["${var.ssh_port}", `\${toset(${ADMIN})}`],
       ["${var.ssh_port}", `\${toset(${ADMIN})}`],
     ]);
@@ -303,6 +305,7 @@ describe("the stack mesos", () => {
         for_each ?? /\.(\w+)_\w+\.id/.exec(from)?.[1],
       ]),
     ).toEqual([
+      ["Cluster_Firewall_Agents", "Cluster_Firewall_Masters"],
       ["Cluster_Firewall_Agents", "LoadBalancer_Group"],
       ["LoadBalancer_Group", `\${toset((length(${SHOP}) >= 1) ? ${SHOP} : ${ADMIN})}`],
       ["LoadBalancer_Group", `\${toset((length(${SHOP}) >= 1) ? ${SHOP} : ${ADMIN})}`],
@@ -472,7 +475,7 @@ describe("the stack sock-shop", () => {
     expect(new Set(JSON.stringify(resources).match(/"timeout":"[^"]*"/g))).toEqual(
       new Set(['"timeout":"${var.ssh_timeout_sec}s"']),
     );
-    expect(starts).toHaveLength(SOCK_SHOP_SERVICES.length);
+    expect(starts).toHaveLength(ROUTED_SHOP.length);
   });
 
   it("can be planned and destroyed when mesos is gone, whatever the number of masters", () => {
@@ -494,7 +497,7 @@ describe("the stack sock-shop", () => {
     expect(sockShopJson.output).toEqual({
       services: {
         description: "Names of the services",
-        value: SOCK_SHOP_SERVICES.map(({ name }) => name),
+        value: ROUTED_SHOP,
       },
     });
   });
@@ -504,13 +507,11 @@ describe("the stack sock-shop", () => {
       ({ triggers }) => "definition" in triggers,
     );
 
-    expect(services.map(({ triggers }) => triggers.repair)).toEqual(
-      SOCK_SHOP_SERVICES.map(() => "${var.repair}"),
-    );
+    expect(services.map(({ triggers }) => triggers.repair)).toEqual(ROUTED_SHOP.map(() => "${var.repair}"));
   });
 
-  it("has the edge router on every agent there is", () => {
-    const { sockShop: four } = appStacks({ CDKTF_MESOS_AGENT_COUNT: "4" });
+  it("has the edge router on every agent there is, before version 4", () => {
+    const { sockShop: four } = appStacks({ CDKTF_MESOS_AGENT_COUNT: "4", CDKTF_MESOS_DEFAULTS_VERSION: "3" });
     const [router] = resourcesOf(four, NullResource).filter(({ provisioner }) =>
       provisioner[1].file?.destination.endsWith("/edge-router.json"),
     );
@@ -518,11 +519,24 @@ describe("the stack sock-shop", () => {
     expect(router.provisioner[1].file.content.split("\n")).toHaveLength(4);
   });
 
+  it("has the route of version 4 with shopRoutes, and the stack mesos has routers only then", () => {
+    const ids = (stack: TerraformStack) => allResources(stack).map(({ id }) => id);
+    const old = appStacks({ CDKTF_MESOS_DEFAULTS_VERSION: "3" });
+    const switched = appStacks({ CDKTF_MESOS_DEFAULTS_VERSION: "3", CDKTF_MESOS_SHOP_ROUTES: "true" });
+
+    expect(resourcesOf(switched.sockShop, NullResource)).toEqual(resourcesOf(sockShop, NullResource));
+    expect(ids(switched.mesos)).toEqual(ids(mesos));
+    expect(ids(mesos)).toEqual(expect.arrayContaining(ids(old.mesos)));
+    expect(
+      ids(old.mesos).filter((id) => /Route[rs]|Https.*Cidrs/.test(id) && !id.startsWith("Network")),
+    ).toEqual([expect.stringMatching(/^Cluster_Routers_Removal/)]);
+  });
+
   it("is refused when the agents cannot hold it, whatever their type", () => {
     const synth = (env: Record<string, string>) => () => configurationOf(appStacks(env).sockShop);
 
     expect(synth({ CDKTF_MESOS_AGENT_COUNT: "1" })).toThrow(
-      "sock-shop/Cluster: the tasks must fit on the agents, got 3.1 cpus of tasks (0.2 of them to update the largest) for 2 cpus of 1 agents",
+      "sock-shop/Cluster: the tasks must fit on the agents, got 3 cpus of tasks (0.2 of them to update the largest) for 2 cpus of 1 agents",
     );
     expect(synth({ CDKTF_MESOS_AGENT_TYPE: "t3.small" })).toThrow(
       "sock-shop/SockShop/FrontEnd: 'memoryMiB' must be at most 736, as an agent has 768",

@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { synthesizedMachines } from "../../development/lab/synthesized-user-data";
-import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
+import { eventually } from "../../tools/simulated-aws/account/eventually";
 import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { plainText } from "../../tools/project/deploy-log";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import { serviceStatus } from "../../tools/rehearsal/service-status";
-import { declareOnly, declareServices } from "../support/declare-services";
+import { declareOnly, declareServices, ROUTED_SHOP } from "../support/declare-services";
 import { plans, results } from "./deploy-output";
 import { runningTasks, sshConnections } from "./running-tasks";
 import { withoutCli } from "./without-cli";
@@ -21,9 +21,11 @@ const MASTER = "sock-shop-master-1";
 
 /**
  * Connections, one for each provisioner, and one to record a machine's host keys: by which a machine joins, by which all are
- * waited for, by which the launcher's files come.
+ * waited for, by which the launcher's files come, by which a machine gets the router.
  */
-const [JOIN, READY, LAUNCHER] = [1 + 4, 1, 5];
+const [JOIN, READY, LAUNCHER, ROUTER] = [1 + 4, 1, 5, 5];
+
+const DECLARED = ROUTED_SHOP.map((name) => `${name}-1 TASK_RUNNING active`).sort();
 
 const NOTHING = "0 added, 0 changed, 0 destroyed";
 
@@ -52,33 +54,25 @@ const destroy = (stacks: string[], env: Record<string, string> = {}) =>
   withoutCli(project, "destroy", stacks, env);
 
 async function expectAllRunning() {
-  expect(await runningServices()).toEqual(declaredServices(3));
+  expect(await runningServices()).toEqual(DECLARED);
 }
 
 /**
  * Units start again ten seconds after their tasks were moved, and those of a new master first look who runs what. Once all run, `user`
  * may still restart after its database, so a second look could find it missing.
  */
-async function expectAllRunningSoon(agents: number) {
-  const declared = declaredServices(agents);
+async function expectAllRunningSoon() {
   let services = await runningServices();
-  for (let left = 120; left > 0 && services.join() !== declared.join(); left--) {
+  for (let left = 120; left > 0 && services.join() !== DECLARED.join(); left--) {
     await sleep(1_000);
     services = await runningServices();
   }
-  expect(services).toEqual(declared);
+  expect(services).toEqual(DECLARED);
 }
 
 async function runningServices() {
   const services = await serviceStatus(project.account);
   return services.map(({ service, state, unit }) => `${service} ${state} ${unit}`).sort();
-}
-
-function declaredServices(agents: number) {
-  const units = SOCK_SHOP_SERVICES.flatMap(({ name, hostPorts }) =>
-    Array.from({ length: hostPorts === undefined ? 1 : agents }, (_, index) => `${name}-${index + 1}`),
-  );
-  return units.map((unit) => `${unit} TASK_RUNNING active`).sort();
 }
 
 /** The one resource of a type whose Terraform name begins so. */
@@ -108,15 +102,17 @@ describe("the cycle of a deployment", () => {
     await expectAllRunning();
   });
 
-  it("opens at most three connections to a master for each service, and none to an agent that has joined, except for its volumes", () => {
+  it("opens at most three connections to a master for each service, and none to an agent that has joined, except for its router and volumes", () => {
     const { [MASTER]: toMaster, ...toAgents } = sshConnections(project.account);
 
-    const ofItself = JOIN + READY + LAUNCHER;
+    const ofItself = JOIN + READY + LAUNCHER + ROUTER;
     expect(toMaster).toBeGreaterThan(ofItself);
-    expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * SOCK_SHOP_SERVICES.length);
+    // and one for the routes of the front end
+    expect(toMaster).toBeLessThanOrEqual(ofItself + 3 * ROUTED_SHOP.length + 1);
     // three for their scripts, one for each, and one to offer them
     const ofVolumes = 3 + SHOP_VOLUMES.length + 1;
-    expect(Object.values(toAgents).sort((a, b) => a - b)).toEqual([JOIN, JOIN, JOIN + ofVolumes]);
+    const ofAgent = JOIN + ROUTER;
+    expect(Object.values(toAgents).sort((a, b) => a - b)).toEqual([ofAgent, ofAgent, ofAgent + ofVolumes]);
   });
 
   it("finds nothing to do the second time: no connection is opened, every process and framework is the same", async () => {
@@ -143,10 +139,10 @@ describe("the cycle of a deployment", () => {
     const { code, output } = await deploy(STACKS, { TF_VAR_private_key_file: moved });
 
     expect(code).toBe(0);
-    // the checks of the key, one of the stack and one of the cluster
+    // the checks of the key, one of the stack and one of the cluster; what removes the router of each machine learns the path
     expect(plans(output)).toEqual([
-      `2 to add, ${3 + SHOP_VOLUMES.length} to change, 2 to destroy`,
-      `2 to add, ${SOCK_SHOP_SERVICES.length + 1} to change, 2 to destroy`,
+      `2 to add, ${3 + SHOP_VOLUMES.length + 4} to change, 2 to destroy`,
+      `2 to add, ${ROUTED_SHOP.length + 1} to change, 2 to destroy`,
     ]);
     expect(sshConnections(project.account)).toEqual(before.connections);
     expect(await runningTasks(project.account)).toEqual(before.tasks);
@@ -159,7 +155,7 @@ describe("the cycle of a deployment", () => {
 
     expect(code).toBe(0);
     // with the checks of the key, which lies where it was before
-    expect(plans(output).at(-1)).toBe(`3 to add, ${SOCK_SHOP_SERVICES.length + 1} to change, 3 to destroy`);
+    expect(plans(output).at(-1)).toBe(`3 to add, ${ROUTED_SHOP.length + 1} to change, 3 to destroy`);
     const { "payment-1": payment, ...others } = await runningTasks(project.account);
     const { "payment-1": old, ...same } = before;
     expect(others).toEqual(same);
@@ -190,19 +186,17 @@ describe("the cycle of a deployment", () => {
   });
 
   it.each([
-    // a machine, its joining, what empties it before it goes, and the wait for all; the record of the settings changes
-    ["4", "4 to add, 1 to change, 1 to destroy", 5, 0],
-    ["2", "1 to add, 1 to change, 7 to destroy", 3, 2],
-    ["3", "4 to add, 1 to change, 1 to destroy", 4, 0],
+    // a machine, its joining, its router, what empties it and closes the router before it goes, and the wait for all; the record of the settings changes
+    ["4", "6 to add, 1 to change, 1 to destroy", 5, 0],
+    ["2", "1 to add, 1 to change, 11 to destroy", 3, 2],
+    ["3", "6 to add, 1 to change, 1 to destroy", 4, 0],
   ])(
-    "goes to %s agents by touching only those, and the edge router, of which only copies come or go",
+    "goes to %s agents by touching only those, and each of them serves the routes",
     async (count, plan, machines, emptied) => {
       const { code, output } = await deploy(STACKS, { CDKTF_MESOS_AGENT_COUNT: count });
 
       expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
-      expect(plans(output)).toEqual([plan, "1 to add, 0 to change, 1 to destroy"]);
-      // of the first two copies, one at the most is on an agent that goes
-      expect(output).toMatch(/edge-router-[12] runs as declared/);
+      expect(plans(output)).toEqual([plan]);
       const moved = /drain-agent: moving the tasks of ([\d.]+) to other agents/g;
       expect(new Set([...plainText(output).matchAll(moved)].map(([, address]) => address)).size).toBe(
         emptied,
@@ -210,7 +204,8 @@ describe("the cycle of a deployment", () => {
       expect(output).not.toContain("giving up");
       expect(output).not.toContain("(local-exec): its tasks end");
       expect(project.account.machines()).toHaveLength(machines);
-      await expectAllRunningSoon(Number(count));
+      await expectAllRunningSoon();
+      expect(await eventually(() => project.account.routers().length === Number(count), 30_000)).toBe(true);
     },
   );
 
@@ -251,8 +246,8 @@ describe("the cycle of a deployment", () => {
       `-replace=aws_instance.${name}`,
     ]);
     expect(replaced.code).toBe(0);
-    // the machine, its joining, and the wait for all; what would empty each agent learns its id
-    expect(results(replaced.output)).toEqual(["3 added, 3 changed, 3 destroyed"]);
+    // the machine, its joining, its router and the removal of that, and the wait for all; what would empty each agent learns its id
+    expect(results(replaced.output)).toEqual(["5 added, 3 changed, 5 destroyed"]);
     expect(address()).toBe(before.address);
     expect(networkInterface()).toMatchObject({
       id: before.interface.id,
@@ -262,7 +257,7 @@ describe("the cycle of a deployment", () => {
 
     const { code } = await deploy();
     expect(code).toBe(0);
-    await expectAllRunningSoon(3);
+    await expectAllRunningSoon();
   });
 
   it("is not destroyed by the CLI while sock-shop needs it, unless told to", async () => {
@@ -270,7 +265,7 @@ describe("the cycle of a deployment", () => {
 
     expect(code).not.toBe(0);
     expect(output).toContain("--ignore-missing-stack-dependencies");
-    await expectAllRunningSoon(3);
+    await expectAllRunningSoon();
   });
 
   it("then fails to destroy sock-shop with a hint, and succeeds when told to forget the cluster", async () => {

@@ -225,7 +225,7 @@ describeTerraform("the guide, rehearsed", () => {
     const report = JSON.parse(readFileSync(file, "utf8")) as GuideReport;
     expect(outcomesOf(report)).toEqual({ exitCode: 0, outcomes: indices.map(() => "passed") });
     expect(report.left).toEqual([]);
-    expect(output()).toMatch(/^17 of 17 are well$/m);
+    expect(output()).toMatch(/^14 of 14 are well$/m);
     expect(output()).toMatch(/^\d+ requests in \d+ s, 0 failed$/m);
     expect(output()).toMatch(/^8 of 8 are well$/m);
     expect(SHOWN).toHaveLength(4);

@@ -92,7 +92,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     const { code, all } = await sockShop("status");
 
     expect(code).toBe(0);
-    expect(all).toMatch(/\n16 of 16 are well\n$/);
+    expect(all).toMatch(/\n14 of 14 are well\n$/);
     expect(Math.max(...all.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
     inDocs("status", "status", all);
     const { code: jsonCode, stdout } = await sockShop("status", "--json");
@@ -174,7 +174,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(code).toBe(0);
     expect(frameworks()["payment-1"]).toBeDefined();
     expect(await unitsOf("payment")).toEqual(Array(3).fill("enabled active"));
-    await watching.soon(() => /^16 of 16 are well\n$/m.test(watching.said.all.split("\n\n").at(-1) ?? ""));
+    await watching.soon(() => /^14 of 14 are well\n$/m.test(watching.said.all.split("\n\n").at(-1) ?? ""));
     await watching.interrupt();
     inDocs("start", "start payment", all);
   });

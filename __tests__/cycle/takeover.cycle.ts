@@ -147,10 +147,36 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
         shop.close();
       }
     });
+
+    it("serves the same shop by a route when shopRoutes is set, and restarts only the front end for that", async () => {
+      const env = { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" };
+      const { machines, tasks } = await cluster();
+      expect(project.account.routers()).toEqual([]);
+
+      const output = await mustSucceed("deploy", { ...env, CDKTF_MESOS_SHOP_ROUTES: "true" });
+
+      const stopped = output.search(/\["edge-router"\]: Destruction complete/);
+      expect(stopped).toBeGreaterThan(0);
+      expect(output.search(/SockShop_FrontEnd_\w+: Creating/)).toBeGreaterThan(stopped);
+      const kept = Object.entries(tasks).filter(([name]) => !/^(edge-router|front-end)-/.test(name));
+      expect(await cluster()).toMatchObject({ machines, tasks: Object.fromEntries(kept) });
+      expect(project.account.placements().filter(({ task }) => task.startsWith("edge-router"))).toEqual([]);
+      expect(project.account.routers()).toHaveLength(3);
+      const shop = await openShop(project.account);
+      await new Shopper(shop.url, "early").expectOrders(1).finally(() => shop.close());
+
+      const forgotten = await withoutCli(project, "deploy", ["mesos"], env);
+      expect(forgotten.code).not.toBe(0);
+      expect(forgotten.output).toContain('"shopRoutes": true');
+    });
   }
 
   it("is destroyed, and nothing is left", async () => {
-    await mustSucceed("destroy", { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" });
+    await mustSucceed("destroy", {
+      ...SHAPE,
+      CDKTF_MESOS_AGENT_COUNT: "3",
+      CDKTF_MESOS_SHOP_ROUTES: `${connected}`,
+    });
 
     for (const stack of STACKS) expect(project.state(stack).resources).toEqual([]);
     expect(project.account.machines()).toEqual([]);

@@ -1,6 +1,5 @@
 import { join } from "node:path";
 
-import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { stageProject } from "../../tools/project/staged-project";
 import {
   type NamedFault,
@@ -9,7 +8,7 @@ import {
   rehearsalFault,
 } from "../../tools/rehearsal/rehearsal-faults";
 import { rehearse } from "../../tools/rehearsal/rehearse";
-import { declareOnly } from "../support/declare-services";
+import { declareOnly, ROUTED_SHOP } from "../support/declare-services";
 import { temporaryDirectory } from "../tools/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -17,12 +16,7 @@ const REPOSITORY = join(__dirname, "../..");
 /** The service with the faults of tasks, and others that need no service either. */
 const VICTIMS = ["payment", "carts-db", "orders-db", "user-db"];
 
-/** Agents of the stack mesos as it is by default: the edge router runs on each. */
-const AGENTS = 3;
-
-const ALL = SOCK_SHOP_SERVICES.flatMap(({ name, hostPorts }) =>
-  Array.from({ length: hostPorts === undefined ? 1 : AGENTS }, (_, index) => `${name}-${index + 1}`),
-);
+const ALL = ROUTED_SHOP.map((name) => `${name}-1`);
 
 const names = Object.keys(REHEARSAL_FAULTS);
 const faults = names.map(rehearsalFault);
@@ -51,11 +45,11 @@ const REHEARSED = [
 
 describe("a rehearsal with the fault", () => {
   const { directory, remove } = temporaryDirectory();
-  /** The app with those services only. */
+  /** The app with those services only, and without routers. */
   const small = join(directory, "small");
 
   beforeAll(() => {
-    stageProject(REPOSITORY, small, { agentCount: 1 });
+    stageProject(REPOSITORY, small, { agentCount: 1, defaultsVersion: 3 });
     declareOnly(small, VICTIMS);
   });
   afterAll(remove);

@@ -7,7 +7,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
+import { DefaultsVersion, NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
@@ -16,11 +16,11 @@ import { importedCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
-/** Three agents of the default size. Newer defaults must not change the definitions. */
+/** Three agents of the default size, and the last defaults with the edge router. They must not change the definitions. */
 const AGENTS = {
   agentCount: 3,
   agentResources: { cpus: 2, memoryMiB: 6144 },
-  defaultsVersion: NEWEST_DEFAULTS,
+  defaultsVersion: DefaultsVersion.V3,
 };
 
 const NAMES = SOCK_SHOP_SERVICES.map(({ name }) => name);
@@ -108,6 +108,16 @@ describe("SockShop", () => {
     expect(readTemplate(all[name].provisioner[1].file.content.split("\n")[0])).toBe(
       JSON.stringify(definition),
     );
+  });
+
+  it("declares all but the front end in the same way when it has routes", () => {
+    const routed = services({}, { ...AGENTS, defaultsVersion: NEWEST_DEFAULTS });
+    const hashes = (some: Record<string, Block>) =>
+      NAMES.filter((name) => !["front-end", "edge-router"].includes(name)).map(
+        (name) => some[name].triggers.definition,
+      );
+
+    expect(hashes(routed)).toEqual(hashes(all));
   });
 
   it("corrects what the first release declared, without a change of the definitions", () => {

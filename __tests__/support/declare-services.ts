@@ -2,6 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 
+/** The services of a shop with routes. */
+export const ROUTED_SHOP = SOCK_SHOP_SERVICES.map(({ name }) => name).filter(
+  (name) => name !== "edge-router",
+);
+
 const FILE = "lib/app/sock-shop-stack.ts";
 const CODE = sockShopCode(join(__dirname, "../.."));
 

@@ -55,7 +55,8 @@ describeTerraform("the app, with keys of an account and a secret", () => {
   beforeAll(async () => {
     rehearsal = await startRehearsal({ directory: join(directory, "rehearsal") });
     project = await terraformProject(rehearsal.hooks);
-    synthApp(project, { CDKTF_MESOS_AGENT_COUNT: "2" });
+    // with the edge router: the other tests of a new cluster have routes
+    synthApp(project, { CDKTF_MESOS_AGENT_COUNT: "2", CDKTF_MESOS_DEFAULTS_VERSION: "3" });
     setVariables(project, {
       private_key_file: "~/rehearsal/id_ed25519",
       aws_key_name: "demo",

@@ -4,10 +4,10 @@ import { App, TerraformOutput, TerraformStack, TerraformVariable } from "cdktf";
 import {
   DefaultsVersion,
   HealthCheck,
-  LoadBalancer,
   MesosCluster,
   MesosTask,
   Network,
+  NetworkLoadBalancer,
   TaskSecret,
 } from "cdktf-mesos";
 
@@ -22,11 +22,12 @@ const password = TaskSecret.fromTerraform(variable.stringValue);
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
-  defaultsVersion: DefaultsVersion.V3,
+  defaultsVersion: DefaultsVersion.V4,
   network: new Network(stack, "Network", { networkName: "notes" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
   adminCidrs: ["203.0.113.7/32"],
+  router: { cidrs: ["0.0.0.0/0"] },
 });
 
 const database = new MesosTask(stack, "Database", {
@@ -45,19 +46,14 @@ new MesosTask(stack, "Web", {
   taskName: "web",
   image: "registry.example.com/notes/web:1.0",
   replicas: 2,
-  hostPorts: [31080],
-  environment: { PORT: "31080", DATABASE_HOST: "database.mesos-executeinstance.weave.local" },
+  spread: true,
+  routes: [{ host: "notes.example.com", port: 3000, healthPath: "/health" }],
+  environment: { PORT: "3000", DATABASE_HOST: "database.mesos-executeinstance.weave.local" },
   secrets: { DATABASE_PASSWORD: password },
   secretsVersion: "1",
   links: [{ taskName: database.taskName, port: 5432, startAfter: true }],
-  healthCheck: HealthCheck.http(31080, "/health"),
 });
 
-const balancer = new LoadBalancer(stack, "LoadBalancer", {
-  cluster,
-  port: 31080,
-  healthCheckPath: "/health",
-  cidrs: ["0.0.0.0/0"],
-});
-new TerraformOutput(stack, "url", { value: balancer.url });
+const balancer = new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
+new TerraformOutput(stack, "dns_name", { value: balancer.dnsName });
 app.synth();

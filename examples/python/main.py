@@ -12,11 +12,12 @@ cluster = MesosCluster(
     stack,
     "Mesos",
     cluster_name="payments",
-    defaults_version=DefaultsVersion.V3,
+    defaults_version=DefaultsVersion.V4,
     network=Network(stack, "Network", network_name="payments"),
     key_name="my-key-pair",
     ssh={"private_key_file": "~/.ssh/id_ed25519"},
     admin_cidrs=["203.0.113.7/32"],
+    router={"cidrs": ["0.0.0.0/0"]},
 )
 SockShop(stack, "SockShop", cluster=cluster, services={"payment": {"memory_mib": 128}})
 app.synth()

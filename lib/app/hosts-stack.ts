@@ -9,9 +9,10 @@ import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
 import {
   clusterDefaults,
+  hasShopRoutes,
   hasShopVolumes,
   recordDefaults,
-  withShopVolumes,
+  withShopDefaults,
 } from "./live-cluster-rules/cluster-defaults";
 import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
@@ -20,7 +21,7 @@ import type { ArtifactSettings } from "./settings/artifact-settings";
 import type { HostSettings } from "./settings/host-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
-import { addClusterOutputs, addOutput, SHOP_PORT } from "./stack-outputs";
+import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
 
@@ -38,7 +39,7 @@ export class HostsStack extends TerraformStack {
     state.store(this);
     const live = readDeployedCluster(state.selectedFile(this));
     const defaultsVersion = clusterDefaults(this, settings, state, id, live);
-    const recorded = withShopVolumes(settings, defaultsVersion);
+    const recorded = withShopDefaults(settings, defaultsVersion);
     warnOfDefaults(this, recorded, live.recorded);
     warnOfUnreadKeys(this, false);
     Aspects.of(this).add(new SecurityGuard());
@@ -51,6 +52,7 @@ export class HostsStack extends TerraformStack {
       ...machines,
       ...artifacts,
       defaultsVersion,
+      router: hasShopRoutes(settings, defaultsVersion) ? SHOP_ROUTER : undefined,
       agentResources: agentResources(settings),
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined
@@ -63,12 +65,18 @@ export class HostsStack extends TerraformStack {
       },
       clusterSecret: variables.clusterSecret,
     });
-    cluster.allowToAgents("Shop", SHOP_PORT, variables.shopCidrs, "the shop");
+    this.openShop(cluster, settings, variables.shopCidrs);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
     addClusterOutputs(this, cluster, settings, variables);
     this.addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
+  }
+
+  private openShop(cluster: HostCluster, settings: Settings, cidrs: string[]): void {
+    cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop");
+    if (hasShopRoutes(settings, cluster._launcher.defaultsVersion))
+      cluster.allowToAgents("ShopHttps", SHOP_HTTPS_PORT, cidrs, "routes over HTTPS");
   }
 
   private addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {

@@ -6,6 +6,7 @@ import { SecurityGuard } from "../guard/security-guard";
 import { MachineImage } from "../machine/machine-image";
 import { LoadBalancer } from "../mesos/load-balancer";
 import { MesosCluster } from "../mesos/mesos-cluster";
+import type { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { FlowLogs } from "../network/flow-logs";
 import { type INetwork, Network } from "../network/network";
 import type { TerraformData } from "../private/terraform-data";
@@ -16,9 +17,10 @@ import { addAwsProvider } from "./aws-provider";
 import { importNetwork } from "./existing-network";
 import {
   clusterDefaults,
+  hasShopRoutes,
   hasShopVolumes,
   recordDefaults,
-  withShopVolumes,
+  withShopDefaults,
 } from "./live-cluster-rules/cluster-defaults";
 import { type DeployedSettings, readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { keepNetwork, recordWithNetwork } from "./live-cluster-rules/kept-network";
@@ -33,7 +35,7 @@ import { addGroups, type GroupSettings } from "./settings/group-settings";
 import type { NetworkSettings } from "./settings/network-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
-import { addClusterOutputs, addOutput, SHOP_PORT } from "./stack-outputs";
+import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
 
@@ -86,7 +88,7 @@ export class MesosStack extends TerraformStack {
     const live = readDeployedCluster(stateFile);
     const deployed = { ...live.unrecorded, ...(stateFile === state.localFile(id) ? given : {}) };
     const defaultsVersion = clusterDefaults(this, settings, state, id, live);
-    warnOfDefaults(this, withShopVolumes(settings, defaultsVersion), { ...deployed, ...live.recorded });
+    warnOfDefaults(this, withShopDefaults(settings, defaultsVersion), { ...deployed, ...live.recorded });
     warnOfUnreadKeys(this);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, true, bastion !== undefined);
@@ -118,7 +120,7 @@ export class MesosStack extends TerraformStack {
     deployed: DeployedSettings,
     network: NetworkSettings["network"],
   ): TerraformData {
-    const recorded = withShopVolumes(settings, cluster._launcher.defaultsVersion);
+    const recorded = withShopDefaults(settings, cluster._launcher.defaultsVersion);
     const record =
       network === undefined
         ? recordSettings(this, recorded, deployed)
@@ -136,7 +138,7 @@ export class MesosStack extends TerraformStack {
   }
 
   private createCluster(
-    settings: Settings,
+    settings: Settings & { readonly defaultsVersion: DefaultsVersion },
     artifacts: ArtifactSettings,
     variables: Variables,
     { network, bastion }: NetworkSettings,
@@ -147,6 +149,7 @@ export class MesosStack extends TerraformStack {
       masterType: defaultSettings(settings).includes("masterType") ? undefined : settings.masterType,
       image: settings.machineImage === "" ? undefined : MachineImage.fromId(settings.machineImage, "ubuntu"),
       agentResources: agentResources(settings),
+      router: hasShopRoutes(settings, settings.defaultsVersion) ? SHOP_ROUTER : undefined,
       taskLogDays: settings.taskLogDays === 0 ? undefined : settings.taskLogDays,
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined
@@ -170,6 +173,8 @@ export class MesosStack extends TerraformStack {
     cluster._launcher.servedPorts.add(SHOP_PORT);
     if (!settings.loadBalancer) {
       cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop from shop_cidrs");
+      if (hasShopRoutes(settings, cluster._launcher.defaultsVersion))
+        cluster.allowToAgents("ShopHttps", SHOP_HTTPS_PORT, cidrs, "routes over HTTPS from shop_cidrs");
       return cluster.agents.map(({ host }) => `http://${host}`);
     }
     const { url } = new LoadBalancer(this, "LoadBalancer", {

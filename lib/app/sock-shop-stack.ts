@@ -5,9 +5,11 @@ import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
 import { Volume } from "../mesos/imported-volume";
 import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import type { TaskRoute } from "../mesos/task-properties/task-route";
 import type { IVolume } from "../mesos/volumes/volume";
 import { keepValue } from "../private/kept-value";
 import type { TerraformData } from "../private/terraform-data";
+import { CATCH_ALL, SHOP_ROUTES_VERSION } from "../sock-shop/shop-routes";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
@@ -62,6 +64,7 @@ export class SockShopStack extends TerraformStack {
     const { copies, monitoring, clusterMetrics } = settings;
     const shop = new SockShop(this, "SockShop", {
       ...{ cluster, copies, monitoring, clusterMetrics, volumes: volumesOf(cluster, settings) },
+      routes: routesOf(cluster, settings),
       startTimeoutSec: variables.taskTimeoutSec,
     });
 
@@ -71,6 +74,11 @@ export class SockShopStack extends TerraformStack {
     const checked = requireDefaults(record, settings, cluster, deployed);
     checkPrivateKeyFirst(this, variables.privateKeyFile, checked);
   }
+}
+
+/** The route that the setting `shopRoutes` gives a shop whose defaults have none. */
+function routesOf({ _launcher: launcher }: IMesosCluster, { shopRoutes }: Settings): TaskRoute[] | undefined {
+  return shopRoutes === true && launcher.defaultsVersion < SHOP_ROUTES_VERSION ? [...CATCH_ALL] : undefined;
 }
 
 /** The volumes that the stack `mesos` adds for the shop, by the names of their services. */

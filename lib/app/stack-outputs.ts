@@ -1,14 +1,21 @@
 import { TerraformOutput, type TerraformStack } from "cdktf";
 import type { HostCluster } from "../mesos/hosts/host-cluster";
 import type { MesosCluster } from "../mesos/mesos-cluster";
+import type { RouterOptions } from "../mesos/node/router-options";
 import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
 import type { Bastion } from "./settings/context-objects";
 import type { Settings } from "./settings/settings";
 import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
 
-/** Port of the shop on every agent, where the edge router listens. */
+/** Port of the shop on every agent, where the router or the shop's edge router listens. */
 export const SHOP_PORT = 80;
+
+/** Port at which the routers serve HTTPS. */
+export const SHOP_HTTPS_PORT = 443;
+
+/** The routers of a shop with routes. They open no ports: the stacks have a rule for the shop already, and AWS refuses an equal one. */
+export const SHOP_ROUTER: RouterOptions = { cidrs: [] };
 
 /** Adds an output that has exactly this name in Terraform. */
 export function addOutput(stack: TerraformStack, name: string, description: string, value: unknown): void {
@@ -27,6 +34,7 @@ export function addClusterOutputs(
     ...clusterOutput(cluster, settings),
     ...bastionOutput(bastion, variables.sshPort),
     defaults_version: RECORDED_DEFAULTS,
+    ...(settings.shopRoutes === true && { shop_routes: true }),
   };
   const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) => hosts.map(({ host }) => host));
   const ssh = sshLineThrough(bastion, cluster, variables);

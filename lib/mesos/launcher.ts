@@ -181,6 +181,11 @@ export class Launcher extends Construct {
     return this.tasks.specs.some(({ defaultsVersion }) => defaultsVersion === undefined);
   }
 
+  /** Whether the cluster is known to have no routers. Of an imported one, only its masters know. */
+  public get lacksRouter(): boolean {
+    return this.props.routers !== undefined && this.props.routers.options === undefined;
+  }
+
   /** Names of the services declared so far. */
   public get services(): readonly string[] {
     return this.teardown.names;

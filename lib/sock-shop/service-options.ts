@@ -8,7 +8,7 @@ export interface SockShopServiceOptions {
   /**
    * Whether the service runs.
    *
-   * @default true
+   * @default - true, except for the edge router of a shop with routes
    */
   readonly enabled?: boolean;
   /**

@@ -2,7 +2,7 @@ import type { HealthCheck } from "../mesos/task-properties/health-check";
 import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 
 /** Properties of a task that the shop chooses, not the service. */
-type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes";
+type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes" | "routes";
 
 /** One service of Sock Shop, as its authors built it: what it declares as a task, its image, and facts about it. */
 export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {

@@ -2,7 +2,9 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
+import { ROUTER_PORTS } from "../mesos/node/ports";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
+import type { TaskRoute } from "../mesos/task-properties/task-route";
 import type { IVolume } from "../mesos/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import { validateRegistry } from "../private/docker-registry";
@@ -12,6 +14,7 @@ import { corrections } from "./corrections";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
 import { SOCK_SHOP_SERVICES, type SockShopService } from "./services";
+import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
 
 export type { SockShopServiceOptions } from "./service-options";
@@ -83,26 +86,42 @@ export interface SockShopProps {
    * @default - from `DefaultsVersion.V3` on, folders on the first agent, which a destroy deletes; none on an imported cluster
    */
   readonly volumes?: Record<string, IVolume>;
+  /**
+   * Routes to `front-end`, like `[{ host: "shop.example.com" }]`; their `port` is 8079. The cluster needs `router`, and the shop then
+   * runs no edge router. With an empty list, it has neither.
+   *
+   * @default - from `DefaultsVersion.V4` on, one for all names and addresses, unless `services` sets `enabled` of `edge-router`; else none
+   */
+  readonly routes?: TaskRoute[];
 }
 
 /** Default time limit for the start of a service, in seconds: longer than the Java services may take on a busy agent. */
 const START_TIMEOUT_SEC = 900;
 
-/** The Sock Shop microservices, with the edge router on every agent. */
+/** The Sock Shop microservices, which every agent serves: by routes, or by the shop's own edge router. */
 export class SockShop extends Construct {
   /** Names of the enabled services. */
   public readonly serviceNames: string[];
 
   constructor(scope: Construct, id: string, props: SockShopProps) {
     super(scope, id);
-    validateServices(this, props.services ?? {});
+    const routes = shopRoutes(this, props.cluster, props.services ?? {}, props.routes);
+    const services: Record<string, SockShopServiceOptions> = {
+      ...props.services,
+      ...(routes && { [EDGE_ROUTER]: { enabled: false } }),
+    };
+    validateServices(this, services);
     validateRegistry(this, props.registry);
     validateWholeNumber(this, "copies", props.copies ?? 1, [1, 1000]);
     refuseCopies(this, props);
-    const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => props.services?.[name]?.enabled !== false);
+    const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => services[name]?.enabled !== false);
     this.serviceNames = enabled.map(({ name }) => name);
-    const shop = { ...props, volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes) };
-    for (const service of enabled) this.createTask(service, shop, props.services?.[service.name] ?? {});
+    const shop = {
+      ...props,
+      routes,
+      volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes),
+    };
+    for (const service of enabled) this.createTask(service, shop, services[service.name] ?? {});
     if (props.monitoring === true || props.clusterMetrics === true) this.monitor(enabled, props);
   }
 
@@ -125,12 +144,15 @@ export class SockShop extends Construct {
   private createTask(service: SockShopService, shop: SockShopProps, options: SockShopServiceOptions): void {
     const { name, onEveryAgent, hostPorts = [], dataPath } = service;
     const volume = shop.volumes?.[name];
+    const routes = name === FRONT_END ? shop.routes : undefined;
     const { amendments, servedPorts } = shop.cluster._launcher;
     const corrected = corrections(service);
     if (corrected !== undefined) amendments.set(name, corrected);
     // The edge router edits its settings, which belong to root.
     amendments.setUser(name, "root");
     if (onEveryAgent) for (const port of hostPorts) servedPorts.add(port);
+    // As with the edge router, so that the switch changes nothing for agents that AWS scales.
+    if (routes?.length) servedPorts.add(ROUTER_PORTS[0].port);
     new MesosTask(this, pascalCase(name), {
       cpus: shop.cpus,
       startTimeoutSec: shop.startTimeoutSec ?? START_TIMEOUT_SEC,
@@ -142,6 +164,7 @@ export class SockShop extends Construct {
       // the services are the same on every cluster
       defaultsVersion: DefaultsVersion.V1,
       taskName: name,
+      routes,
       volumes: volume === undefined || dataPath === undefined ? undefined : [{ volume, path: dataPath }],
       image: options.image ?? imageName(service, shop),
       environment: { ...service.environment, ...shop.environment, ...options.environment },

@@ -11,7 +11,7 @@ import type { Placement } from "../../../tools/rehearsal/mesos/clusters";
 export interface FirstAnswers {
   /** At the address of its task. */
   readonly task?: number;
-  /** Through an edge router. */
+  /** Through a router. */
   readonly shop?: number;
 }
 
@@ -62,7 +62,7 @@ export async function firstAnswers(
   };
   const [task, shop] = await Promise.all([
     firstAnswer(({ machine, address }) => account.dial(machine, FRONT_END_PORT, address)),
-    // every agent has an edge router
+    // every agent has a router
     firstAnswer(({ machine }) => account.dial(machine, ROUTER_PORT)),
   ]);
   return { task, shop };

@@ -63,7 +63,7 @@ export async function deployUpdate(
   clearTimeout(timer);
   requireReplaced(deployed, 1);
   if (task === undefined || shop === undefined) {
-    const way = task === undefined ? "at its own address" : "through the edge router";
+    const way = task === undefined ? "at its own address" : "through the router";
     throw new Error(`version ${version} of the front end was deployed, but did not answer ${way}`);
   }
   const since = (at: number): number => (at - deployed.begin) / 1000;

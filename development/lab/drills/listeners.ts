@@ -20,12 +20,13 @@ const OWN: Readonly<Record<string, readonly Role[]>> = {
   "udp/53": ["agents"],
   // metrics, for the agent's own tasks
   [`tcp/${METRICS_PORT}`]: ["agents"],
-  // the edge router, from shopCidrs
+  // the router or the shop's edge router, from shopCidrs
   "tcp/80": ["agents"],
+  "tcp/443": ["agents"],
 };
 
-/** Ports on which nothing has to listen: ZooKeeper is alone here, and only one of several agents may have the edge router. */
-const MAY = ["tcp/2888", "tcp/3888", "tcp/80", "udp/6783"];
+/** Ports on which nothing has to listen: ZooKeeper is alone here, and a router listens only while there are routes. */
+const MAY = ["tcp/2888", "tcp/3888", "tcp/80", "tcp/443", "udp/6783"];
 
 /**
  * Checks that every machine listens on exactly the expected ports.

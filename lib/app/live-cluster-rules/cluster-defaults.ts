@@ -2,6 +2,7 @@ import { Lazy, type TerraformStack } from "cdktf";
 import type { IMesosCluster } from "../../mesos/mesos-cluster";
 import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/task-properties/defaults-version";
 import type { TerraformData } from "../../private/terraform-data";
+import { SHOP_ROUTES_VERSION } from "../../sock-shop/shop-routes";
 import { SHOP_VOLUMES_VERSION } from "../../sock-shop/shop-volumes";
 import type { Settings } from "../settings/settings";
 import type { StateLocation } from "../state/state-location";
@@ -39,15 +40,24 @@ export function clusterDefaults(
 
 /** Whether the databases of the shop have volumes. */
 export function hasShopVolumes(settings: Settings, { _launcher: launcher }: IMesosCluster): boolean {
-  return withShopVolumes(settings, launcher.defaultsVersion).shopVolumes === true;
+  return withShopDefaults(settings, launcher.defaultsVersion).shopVolumes === true;
+}
+
+/** Whether the shop has a route instead of its edge router. */
+export function hasShopRoutes(settings: Settings, version: DefaultsVersion): boolean {
+  return withShopDefaults(settings, version).shopRoutes === true;
 }
 
 /**
  * The settings to record and compare. Version 3 counts as `shopVolumes`, so that a lower one deletes the shop's data only if that
- * setting is false on purpose.
+ * setting is false on purpose. In the same way, version 4 counts as `shopRoutes`.
  */
-export function withShopVolumes(settings: Settings, version: DefaultsVersion): Settings {
-  return version >= SHOP_VOLUMES_VERSION ? { ...settings, shopVolumes: true } : settings;
+export function withShopDefaults(settings: Settings, version: DefaultsVersion): Settings {
+  return {
+    ...settings,
+    ...(version >= SHOP_VOLUMES_VERSION && { shopVolumes: true }),
+    ...(version >= SHOP_ROUTES_VERSION && { shopRoutes: true }),
+  };
 }
 
 /**
@@ -74,7 +84,8 @@ export function recordDefaults(
 }
 
 /**
- * Stops a plan of the stack `sock-shop` that would give its tasks another version than that of the cluster.
+ * Stops a plan of the stack `sock-shop` that would give its tasks another version than that of the cluster, or whose shop does not fit
+ * the routers there.
  *
  * @param record resource that Terraform checks first
  * @param output expression for the output of `mesos` about the cluster
@@ -89,23 +100,46 @@ export function requireDefaults(
   // the output of an older version has none, nor has that of a cluster that was destroyed
   const live = `try(${output}.defaults_version, ${output}.name == "" ? ${cluster.defaultsVersion} : ${DefaultsVersion.V1})`;
   const { precondition = [], ...lifecycle } = record.lifecycle ?? {};
-  record.lifecycle = { ...lifecycle, precondition: [...precondition, sameDefaults(cluster, settings, live)] };
+  const checks = [sameDefaults(cluster, settings, live), fitsRouters(cluster, settings, output, live)];
+  record.lifecycle = { ...lifecycle, precondition: [...precondition, ...checks] };
   return record;
 }
 
 /**
+ * Check that the shop has routes exactly if the stack `mesos` was deployed for that. Otherwise a deploy would close the shop.
+ */
+function fitsRouters(
+  { _launcher: launcher }: IMesosCluster,
+  settings: Settings,
+  output: string,
+  live: string,
+) {
+  const has = hasShopRoutes(settings, launcher.defaultsVersion);
+  const had = `(try(${output}.shop_routes, false) || ${live} >= ${SHOP_ROUTES_VERSION})`;
+  return {
+    condition: `\${${output}.name == "" || ${had} == ${has}}`,
+    errorMessage: has
+      ? "The shop is to have routes, but its cluster has no routers yet. Deploy both stacks: npx cdktf deploy mesos sock-shop"
+      : `The shop would lose its routes, but the routers of its cluster still have port 80. ${keepLine("shopRoutes", "true")}`,
+  };
+}
+
+/**
  * Check that tasks have the defaults of the live cluster. If every task names its own version, as those of Sock Shop do, it only checks
- * that the shop neither gets nor loses its volumes.
+ * that the shop neither gets nor loses its volumes or its routes.
  *
  * @param live expression for the version of the live cluster
  */
 function sameDefaults(cluster: IMesosCluster, settings: Settings, live: string) {
   const { _launcher: launcher, defaultsVersion: version } = cluster;
   const hadVolumes = `(${settings.shopVolumes === true} || ${live} >= ${SHOP_VOLUMES_VERSION})`;
-  const sameVolumes = `${hadVolumes} == ${hasShopVolumes(settings, cluster)}`;
+  const hadRoutes = `(${settings.shopRoutes === true} || ${live} >= ${SHOP_ROUTES_VERSION})`;
+  const sameShop =
+    `${hadVolumes} == ${hasShopVolumes(settings, cluster)} && ` +
+    `${hadRoutes} == ${hasShopRoutes(settings, launcher.defaultsVersion)}`;
   return {
     condition: Lazy.stringValue({
-      produce: () => `\${${live} == ${version} || (${!launcher.hasTasksWithDefaults} && ${sameVolumes})}`,
+      produce: () => `\${${live} == ${version} || (${!launcher.hasTasksWithDefaults} && ${sameShop})}`,
     }),
     errorMessage:
       `The tasks of this cluster have version \${${live}} of the defaults, and version ${version} would restart them. ` +

@@ -104,6 +104,12 @@ const SETTINGS = {
     description:
       "true gives the shop's databases volumes also with defaults before version 3; sock-shop move-data sets it",
   },
+  shopRoutes: {
+    name: "shop_routes",
+    kind: TRUE_OR_FALSE,
+    default: false,
+    description: "true gives the shop a route instead of its edge router also with defaults before version 4",
+  },
   copies: {
     name: "copies",
     kind: COUNT,

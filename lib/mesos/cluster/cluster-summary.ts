@@ -2,6 +2,7 @@ import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
 import type { AgentPool } from "../capacity/capacity";
 import type { TaskSpec } from "../task-definitions/task-info";
+import { titleOf } from "../task-properties/task-route";
 
 /** Summary of a cluster and its tasks. */
 export interface ClusterSummary {
@@ -33,6 +34,8 @@ export interface TaskSummary {
   readonly group?: string;
   readonly hostPorts: readonly number[];
   readonly links: readonly { readonly task: string; readonly port: number }[];
+  /** Host names and paths of its routes. Absent if it has none. */
+  readonly routes?: readonly string[];
   /** Absent if it has none. */
   readonly volumes?: readonly { readonly name: string; readonly path: string }[];
 }
@@ -55,6 +58,7 @@ export function clusterSummary(
       group: task.agentGroup,
       hostPorts: task.hostPorts,
       links: task.links.map(({ taskName, port }) => ({ task: taskName, port })),
+      ...(task.routes.length > 0 && { routes: task.routes.map(titleOf) }),
       ...(task.volumes.length > 0 && {
         volumes: task.volumes.map(({ volume, path }) => ({ name: volume.volumeName, path })),
       }),

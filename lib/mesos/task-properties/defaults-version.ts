@@ -13,6 +13,8 @@ export enum DefaultsVersion {
   V2 = 2,
   /** As `V2`, and the databases of `SockShop` keep their data in volumes. */
   V3 = 3,
+  /** As `V3`, and `SockShop` has a route instead of its edge router, so its cluster needs `router`. */
+  V4 = 4,
 }
 
 /** Defaults that differ between versions. */
@@ -32,10 +34,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V1]: { memoryMiB: 256 },
   [DefaultsVersion.V2]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V3;
+export const NEWEST_DEFAULTS = DefaultsVersion.V4;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

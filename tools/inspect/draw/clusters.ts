@@ -16,6 +16,8 @@ export interface Task {
   /** Group of agents that runs it. */
   readonly group?: string;
   readonly hostPorts?: readonly number[];
+  /** Host names and paths at which the routers serve it. */
+  readonly routes?: readonly string[];
   readonly links?: readonly { readonly task: string; readonly port: number }[];
 }
 

@@ -5,6 +5,9 @@ import type { Cluster } from "./clusters";
 import type { Arrow, Box } from "./drawing";
 import type { Place } from "./places";
 
+/** Ports at which the routers of agents serve the routes of tasks. */
+const ROUTER_PORTS = [80, 443];
+
 /** Connections that security groups allow, and the outsiders who open them. */
 export interface Connections {
   readonly outsiders: readonly Box[];
@@ -31,8 +34,8 @@ export function connectionsOf(known: Template, places: readonly Place[]): Connec
       const to = placeOf(reach.to);
       if (from === undefined || to === undefined) return [];
       const { first, last } = reach.traffic;
-      const task = to.cluster && first === last ? taskOn(to.cluster, first) : undefined;
-      return [{ from, to: task ?? to.boxId, label: labelOf(reach) }];
+      const tasks = to.cluster && first === last ? tasksOn(to.cluster, first) : undefined;
+      return (tasks ?? [to.boxId]).map((box) => ({ from, to: box, label: labelOf(reach) }));
     }),
   };
 }
@@ -47,11 +50,13 @@ export function openPortsOf(cluster: Cluster): Connections {
   );
   return {
     outsiders: open.map(({ from }) => outsider(from)),
-    arrows: open.map(({ from, port }) => ({
-      from: outsider(from).id,
-      to: taskOn(cluster, port) ?? roleId(cluster, "agents"),
-      label: `port ${port}`,
-    })),
+    arrows: open.flatMap(({ from, port }) =>
+      (tasksOn(cluster, port) ?? [roleId(cluster, "agents")]).map((to) => ({
+        from: outsider(from).id,
+        to,
+        label: `port ${port}`,
+      })),
+    ),
   };
 }
 
@@ -59,10 +64,12 @@ function outsider(name: string): Box {
   return { id: `outside ${name}`, lines: [name], isOutside: true };
 }
 
-/** The task that listens on a port of the agents. */
-function taskOn(cluster: Cluster, port: number): string | undefined {
-  const task = cluster.tasks.find(({ hostPorts = [] }) => hostPorts.includes(port));
-  return task && taskId(cluster, task.name);
+/** The task that listens on a port of the agents, or all that the routers serve there; undefined if there are none. */
+function tasksOn(cluster: Cluster, port: number): string[] | undefined {
+  const own = cluster.tasks.find(({ hostPorts = [] }) => hostPorts.includes(port));
+  const routed = cluster.tasks.filter(({ routes }) => routes !== undefined && ROUTER_PORTS.includes(port));
+  const tasks = own === undefined ? routed : [own];
+  return tasks.length === 0 ? undefined : tasks.map(({ name }) => taskId(cluster, name));
 }
 
 /** `SSH`, also on another port, `port 80`, or the protocol. */

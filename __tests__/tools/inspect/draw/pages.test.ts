@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { SockShop } from "../../../../lib";
+import { DefaultsVersion, SockShop } from "../../../../lib";
 import { drawStacks, mermaidChart, readStacks } from "../../../../tools/inspect/draw";
 import { appStacks } from "../../../support/app";
 import { testCluster, testNetwork, testStack } from "../../../support/stacks";
@@ -32,7 +32,12 @@ function chartOfExample(example: string): string {
 function chartOfPython(): string {
   const stack = testStack();
   const network = testNetwork(stack, { networkName: "payments" });
-  const cluster = testCluster(stack, { clusterName: "payments", network });
+  const cluster = testCluster(stack, {
+    clusterName: "payments",
+    network,
+    defaultsVersion: DefaultsVersion.V4,
+    router: { cidrs: ["0.0.0.0/0"] },
+  });
   new SockShop(stack, "SockShop", { cluster });
   return chartOf(stack);
 }

@@ -103,6 +103,8 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
       "var.admin_cidrs > sock-shop-agents: tcp var.ssh_port over the internet",
       "var.admin_cidrs > sock-shop-masters: tcp var.ssh_port over the internet",
       "var.shop_cidrs or var.admin_cidrs > sock-shop-agents: tcp 80 over the internet",
+      "var.shop_cidrs or var.admin_cidrs > sock-shop-agents: tcp 443 over the internet",
+      "sock-shop-masters > sock-shop-agents: tcp 80",
     ],
   },
   "the app behind a load balancer": {
@@ -114,6 +116,7 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
       "var.admin_cidrs > sock-shop-masters: tcp var.ssh_port over the internet",
       "var.shop_cidrs or var.admin_cidrs > sock-shop-balancer: tcp 80 over the internet",
       "sock-shop-balancer > sock-shop-agents: tcp 80",
+      "sock-shop-masters > sock-shop-agents: tcp 80",
     ],
   },
   "a private network behind a load balancer with TLS": {
