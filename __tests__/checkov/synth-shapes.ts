@@ -1,4 +1,4 @@
-/** Synthesizes shapes of the library that the app does not have, for checkov and the real provider: a stack for each. */
+/** Synthesizes shapes of the library that the app does not have, for checkov: a stack for each. */
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";

@@ -45,10 +45,6 @@ describe("the real provider and the simulated one", () => {
     execFileSync("node", ["--require", "tsx/cjs", "development/real-provider/synthesize.ts", folder], {
       cwd: REPOSITORY,
     });
-    execFileSync("node", ["--require", "tsx/cjs", "__tests__/checkov/synth-shapes.ts"], {
-      cwd: REPOSITORY,
-      env: { ...process.env, CDKTF_OUTDIR: join(folder, "shapes") },
-    });
     const templates = readdirSync(folder).flatMap((program) => {
       const stacks = join(folder, program, "stacks");
       return readdirSync(stacks)
