@@ -109,6 +109,21 @@ export class Firewall extends Construct {
     return rule;
   }
 
+  /** Lets a role's machines connect to a TCP port of the members of a security group. */
+  public allowToGroup(role: Role, id: string, port: number, groupId: string, why: string): void {
+    this.rules.push(
+      new AwsEgressRule(this.roles[role], `${id}ToGroup`, {
+        securityGroupId: this.groupIds[role],
+        referencedSecurityGroupId: groupId,
+        ipProtocol: "tcp",
+        fromPort: port,
+        toPort: port,
+        description: why,
+        tags: tags(this.owner, `${role}-${id.toLowerCase()}`),
+      }),
+    );
+  }
+
   private createGroup(role: Role, vpcId: string): string {
     return new AwsSecurityGroup(this.roles[role], "Resource", {
       vpcId,

@@ -28,6 +28,7 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
     firewall.groupIds.masters,
     "masters ask the routers",
   );
+  firewall.allowToGroup("masters", "RoutesAgents", http, firewall.groupIds.agents, "masters ask the routers");
   // Routers and tasks depend on the removal, so the rule is there from the first route to the last.
   routers.removal.dependsOn?.push(dependable(fromMasters));
   if (cidrs.length === 0) return;
