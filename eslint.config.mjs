@@ -99,7 +99,7 @@ export default tseslint.config(
     rules: { "max-lines-per-function": "off" },
   },
   {
-    files: ["*.js", "tools/**/*.js", "development/**/*.js"],
+    files: ["*.js", "tools/**/*.js", "development/**/*.js", "__tests__/**/*.js"],
     languageOptions: { sourceType: "commonjs" },
     rules: { "@typescript-eslint/no-require-imports": "off" },
   },

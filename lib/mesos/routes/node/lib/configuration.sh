@@ -8,7 +8,7 @@ CONFIGURATION_LIST=$CONFIGURATION_FOLDER/certificates.list
 
 # Writes a file for each certificate, and prints "FILE HOST". The first one is for all other names, and browsers warn of it.
 configuration_certificates() {
-  local host kind id pem name end chain file default=$CONFIGURATION_FOLDER/default.pem
+  local host kind id pem name end chain file key='' default=$CONFIGURATION_FOLDER/default.pem
   local -A files=() chains=()
   if [[ ! -e $default ]]; then
     openssl req -x509 -config /dev/null -days 3650 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=none \
@@ -31,7 +31,8 @@ configuration_certificates() {
     if [[ $kind == own ]]; then file=$CONFIGURATION_FOLDER/own-$id.pem; else file=${files[x$host]-}; fi
     if [[ -z $file ]]; then continue; fi
     if [[ ! -e $file ]]; then
-      if [[ $kind == own ]]; then base64 --decode <<<"$pem"; else certificates_key routes && base64 --decode <<<"${chains[x$host]}"; fi >"$file.new"
+      if [[ $kind != own && -z $key ]]; then key=$(certificates_key routes); fi
+      if [[ $kind == own ]]; then base64 --decode <<<"$pem"; else echo "$key" && base64 --decode <<<"${chains[x$host]}"; fi >"$file.new"
       mv "$file.new" "$file"
     fi
     echo "$file $host"
@@ -43,6 +44,7 @@ configuration_certificates() {
 # The id also changes with the packages of the machine, so that a reload brings the fixes of HAProxy and its libraries.
 configuration_write() {
   local list text id file
+  local -A listed=()
   list=$(configuration_certificates) || return
   # shellcheck disable=SC2016 # jq expands these
   text=$(router_jq 'include "haproxy"; routes($settings[0]) | configuration($settings[0]; $ARGS.named; $thumbprint;
@@ -51,7 +53,7 @@ configuration_write() {
     <"$CONFIGURATION_FOLDER/routes") || return
   id=$(router_id "$list$text$(<"$ROUTER_ROOT/lib/copies.lua")$(stat --format=%Y /var/lib/dpkg/status 2>/dev/null)")
   printf '%s\n' "$list" >"$CONFIGURATION_LIST.new"
-  sed "s/ @ID@ / $id /" <<<"$text" >"$CONFIGURATION.new"
+  sed "s/ @ID@ / $id /" < <(echo "$text") >"$CONFIGURATION.new"
   # The old list stays until the new one is accepted, as HAProxy may have to restart with it.
   sed "s| $CONFIGURATION_LIST | $CONFIGURATION_LIST.new |" "$CONFIGURATION.new" >"$CONFIGURATION.check"
   haproxy -c -f "$CONFIGURATION.check" >"$CONFIGURATION.log" 2>&1 || {
@@ -61,8 +63,9 @@ configuration_write() {
   mv "$CONFIGURATION_LIST.new" "$CONFIGURATION_LIST"
   mv "$CONFIGURATION.new" "$CONFIGURATION"
   cp "$CONFIGURATION_FOLDER/routes" "$CONFIGURATION_FOLDER/applied"
+  while read -r file _; do listed[$file]=yes; done <"$CONFIGURATION_LIST"
   for file in "$CONFIGURATION_FOLDER"/*.pem; do
-    if [[ $list != *"$file"* ]]; then rm "$file"; fi
+    if [[ -z ${listed[$file]-} ]]; then rm "$file"; fi
   done
   echo "$id"
 }

@@ -90,7 +90,7 @@ def challenges($thumbprint):
 # An application would read /public/../admin as /admin, and so would get a request that the router has not guarded.
 def ambiguous_paths:
   map(select(is_guarded and .path != "") | host_test) | unique[]
-  | "  http-request deny deny_status 400 if \(.){ var(txn.path) -m reg '(/[.][.]?(/|;|$)|\\\\|;.*/)' } || \(.)!{ path,url_dec -m found } || \(.){ path -m sub %00 }";
+  | "  http-request deny deny_status 400 if \(.){ var(txn.path) -m reg '(/[.][.]?(/|;|$)|\\\\|;.*/)' } || \(.)!{ path,url_dec -m found } || \(.){ path -m sub %00 '#' }";
 
 def backend($certified):
   "\nbackend \(backend_name)",
