@@ -65,8 +65,11 @@ decide() {
 decide_sort() {
   local kind id owner gone well its_hash since steady replaces lone=' ' moving=' ' twin='' replaced=() left=()
   while read -r kind id owner gone _ well its_hash since; do
-    if [[ $kind == alone ]]; then lone+="$id "; fi
-    if [[ $kind == moving ]]; then moving+="$id "; fi
+    case $kind in
+      alone) lone+="$id " ;;
+      moving) moving+="$id " ;;
+      routed) break ;; # these come last, and may be half of the view
+    esac
     if [[ $kind != task || ${id%-*} != "${task%-*}" || ! ${id##*-} =~ ^[0-9]{14}$ ]]; then continue; fi
     # A task that has just come up may fail at once. An agent's clock may be ahead.
     steady=''

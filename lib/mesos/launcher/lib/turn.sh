@@ -85,7 +85,7 @@ turn_sees() {
 # turn_sees_other COPY HASH
 turn_sees_other() {
   local kind id hash
-  while read -r kind id _ _ _ _ hash _; do
+  while read -r kind id _ _ _ _ hash _ && [[ $kind != routed ]]; do
     if [[ $kind == task && ${id%-*} == "$1" && $hash != "$2" ]]; then return; fi
   done <"$VIEW"
   return 1
