@@ -15,6 +15,7 @@ import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
 import { resultsTable } from "./results-table";
+import { SERVED_ROUTES } from "./routes/served-routes";
 import { KEPT_DATA } from "./volumes/kept-data";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -28,6 +29,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   hosts: OWN_HOSTS,
   images: APPLICATIONS,
   volumes: KEPT_DATA,
+  routes: SERVED_ROUTES,
 };
 
 /** Drills that had other names, which still work. */
@@ -47,6 +49,7 @@ Parts, each in a lab of its own:
   hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
+  routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

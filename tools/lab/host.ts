@@ -37,7 +37,11 @@ export function prepareHost(print: (line: string) => void): void {
   requireHost(host);
   provideTerraform();
   raiseLimit(print);
-  const missing = missingPackages(host);
+  installPackages(missingPackages(host), print);
+}
+
+/** Installs packages of Debian on this host. */
+export function installPackages(missing: readonly string[], print: (line: string) => void): void {
   if (missing.length === 0) return;
   print(`installing ${missing.join(", ")}`);
   apt("update", "--quiet", "--quiet");

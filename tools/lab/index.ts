@@ -38,6 +38,10 @@ export interface LabOptions extends Downloads {
 export interface Lab extends SimulatedAccount {
   /** A machine by its instance's id. */
   machine(id: string): LabMachine | undefined;
+  /** The network between the machines, in which servers of your own can run. */
+  readonly network: Pick<LabNamespace, "start" | "connect">;
+  /** Has the resolver of the machines know a name. */
+  addName(name: string, address: string): void;
   /** Puts a subnet with one host behind a router, so that it reaches all others, but cannot be reached. */
   hide(subnet: string, host: string): Promise<void>;
   /** Texts that machines have written to a stream in CloudWatch, in the order they came. */
@@ -112,6 +116,8 @@ async function openAccount(
     },
     machines: () => cloud.machines(),
     machine: (id) => cloud.instance(id),
+    network: lab,
+    addName: (name, address) => services.names.register(address, name),
     hide: (subnet, host) => lab.hide(subnet, host),
     logTexts: (group, stream) => services.aws.logs.texts(group, stream),
     setForAll: (wanted) => void circumstances.set(EVERYWHERE, wanted),

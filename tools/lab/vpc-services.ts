@@ -15,7 +15,7 @@ import { NameServer } from "./name-server";
 import { RESOLVER } from "./seed";
 
 /** Address of the web server, from a range reserved for network tests. */
-const WEB_ADDRESS = "198.18.0.1";
+export const WEB_ADDRESS = "198.18.0.1";
 
 /** Addresses of the services, which the lab itself must have. */
 export const SERVICE_ADDRESSES = [METADATA_ADDRESS, RESOLVER, WEB_ADDRESS];
@@ -69,7 +69,8 @@ export class VpcServices {
   private readonly listeners: net.Server[] = [];
 
   private constructor(
-    private readonly names: NameServer,
+    /** The resolver. */
+    public readonly names: NameServer,
     /** Certificate that machines must trust to download over HTTPS, in PEM. */
     public readonly certificate: string,
     private readonly circumstances: CircumstancesByAddress,

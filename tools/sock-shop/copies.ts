@@ -20,6 +20,8 @@ export interface CopyStatus {
   readonly why?: string;
   /** Its volumes, with their paths in the container. Absent if it has none. */
   readonly volumes?: readonly { readonly name: string; readonly path: string }[];
+  /** Whether it has routes. Absent if it has none. */
+  readonly routed?: boolean;
   /** Its tasks in Mesos: exactly one when all is in order. */
   readonly mesos: readonly {
     readonly framework: string;

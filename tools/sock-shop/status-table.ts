@@ -9,12 +9,12 @@ const TABLE_WIDTH = 80;
  *
  * @param definitions as a master reports them: during an update, a copy has several, and the newest counts
  * @param others more remarks
- * @param volumes lines of the table of volumes
+ * @param tables the lines of more tables
  */
 export function statusLines(
   definitions: readonly CopyStatus[],
   others: readonly string[] = [],
-  volumes: readonly string[] = [],
+  ...tables: (readonly string[])[]
 ): string[] {
   const head = ["copy", "state", "health", "agent", "address", "restarts"];
   const sorted = [...definitions].sort((one, other) =>
@@ -35,7 +35,7 @@ export function statusLines(
     rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
   );
   const remarks = [...absenceLines(copies), ...silenceLines(copies), ...others];
-  const parts = [table, volumes, remarks].filter((lines) => lines.length > 0);
+  const parts = [table, ...tables, remarks].filter((lines) => lines.length > 0);
   return [...parts.flatMap((lines) => [...lines, ""]), `${well} of ${copies.length} are well`];
 }
 

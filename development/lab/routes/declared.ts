@@ -1,0 +1,28 @@
+/** `context.labRoutes` in the cdktf.json of the lab's copy of the project. */
+export interface Declared {
+  readonly masters: readonly string[];
+  readonly agents: readonly string[];
+  /** An agent that is set up again. */
+  readonly renewed?: string;
+  /** Version of the task `notes`. The version `bad` never becomes healthy. */
+  readonly version: string;
+  readonly copies: number;
+  readonly port: number;
+  readonly stopsFirst?: boolean;
+  /** Whether `notes` also has a second name, a redirect and a path with a password. */
+  readonly moreRoutes?: boolean;
+}
+
+/** Host names of the two applications, and those that come with `moreRoutes`. */
+export const NAMES = {
+  notes: "notes.example.com",
+  wiki: "wiki.example.org",
+  second: "notes.example.net",
+  redirected: "www.notes.example.com",
+} as const;
+
+/** The address that the agents share, to which all names point. */
+export const SHARED_ADDRESS = "192.168.1.100";
+
+/** Host name and port of the test server of Let's Encrypt. */
+export const [AUTHORITY, AUTHORITY_PORT] = ["acme.lab.internal", 14000];

@@ -1,0 +1,96 @@
+import "../../../lib/app/plain-packages";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { App, Fn, TerraformStack } from "cdktf";
+import {
+  DefaultsVersion,
+  HealthCheck,
+  HostCluster,
+  MesosTask,
+  type TaskRoute,
+  UpdateStrategy,
+} from "../../../lib";
+import { readContext } from "../../../lib/app";
+import { shellExports } from "../../../lib/app/shell-outputs";
+import { addOutput } from "../../../lib/app/stack-outputs";
+import { Variables } from "../../../lib/app/variables/variables";
+import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
+import { pullName } from "../images/image-layout";
+import { POSTGRES } from "../volumes/declared";
+import { AUTHORITY, AUTHORITY_PORT, type Declared, NAMES, SHARED_ADDRESS } from "./declared";
+
+/** One stack on hosts of your own: two applications with a name each, and their database. */
+function main(): void {
+  const app = new App();
+  const declared = app.node.getContext("labRoutes") as Declared;
+  const cluster = createCluster(new TerraformStack(app, "mesos"), declared);
+  const volume = cluster.addVolume("database", { host: declared.agents.at(-1), deleteOnRemoval: true });
+  new MesosTask(cluster, "Database", {
+    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432] },
+    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
+    healthCheck: HealthCheck.tcp(5432, { graceSec: 300 }),
+    volumes: [{ volume, path: "/var/lib/postgresql/data" }],
+  });
+  const { version, copies, port, stopsFirst = false, moreRoutes = false } = declared;
+  const route = { host: NAMES.notes, port, healthPath: "/health" };
+  const more: TaskRoute[] = [
+    { ...route, host: NAMES.second },
+    { ...route, path: "/admin", password: Fn.lower("OPEN-SESAME") },
+    { host: NAMES.redirected, redirectTo: `https://${NAMES.notes}` },
+  ];
+  new MesosTask(cluster, "Notes", {
+    ...application(cluster, "notes", version, port),
+    replicas: copies,
+    routes: [route, ...(moreRoutes ? more : [])],
+    updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
+    startTimeoutSec: version === "bad" ? 30 : undefined,
+  });
+  new MesosTask(cluster, "Wiki", {
+    ...application(cluster, "wiki", "wiki", 8080),
+    routes: [{ host: NAMES.wiki, port: 8080 }],
+  });
+  app.synth();
+}
+
+function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
+  const { settings, artifacts } = readContext(
+    process.env,
+    stack.node.getAllContext() as Record<string, unknown>,
+  );
+  const variables = new Variables(stack, settings, false);
+  const hostsOf = (hosts: readonly string[]) =>
+    hosts.map((host) => ({ host, instanceId: host === declared.renewed ? "renewed" : undefined }));
+  new NullProvider(stack, "Null");
+  const cluster = new HostCluster(stack, "Cluster", {
+    ...artifacts,
+    clusterName: "notes",
+    masters: hostsOf(declared.masters),
+    agents: hostsOf(declared.agents),
+    ssh: { user: "admin", privateKeyFile: variables.privateKeyFile, port: variables.sshPort },
+    defaultsVersion: DefaultsVersion.V3,
+    router: {
+      cidrs: ["0.0.0.0/0"],
+      acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
+      sharedAddress: SHARED_ADDRESS,
+    },
+  });
+  const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) =>
+    hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId })),
+  );
+  addOutput(stack, "cluster", "For sock-shop", { ssh_user: cluster.sshUser, masters, agents });
+  addOutput(stack, "agent_addresses", "For sock-shop", declared.agents);
+  addOutput(stack, "exports", "For sock-shop", shellExports(cluster, variables));
+  return cluster;
+}
+
+/** The image has Node.js. */
+function application(cluster: HostCluster, taskName: string, version: string, port: number) {
+  return {
+    ...{ cluster, taskName, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
+    command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, "application.js"), "utf8")],
+    environment: { VERSION: version, PORT: String(port), DATABASE: `database.${TASK_DOMAIN}` },
+  };
+}
+
+main();
