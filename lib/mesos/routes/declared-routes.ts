@@ -51,6 +51,7 @@ export class DeclaredRoutes {
       );
     }
     if (routes.length === 0 || this.routers === undefined) return [];
+    this.routers.hasRoutes = true;
     if (this.routers.options !== undefined) return this.routers.installed;
     throw new ValidationError(
       scope,

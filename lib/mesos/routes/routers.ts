@@ -67,6 +67,8 @@ export class Routers extends Construct {
   public readonly removal: TerraformData;
   /** Resources that exist once all machines have the router. */
   public readonly installed: ITerraformDependable[] = [];
+  /** Whether tasks of the same stack have routes. */
+  public hasRoutes = false;
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
   private files?: TerraformAsset;
@@ -121,7 +123,11 @@ export class Routers extends Construct {
 
   private check(key: string, machine: MesosHost): NullResource {
     return new NullResource(this, `Check-${key}`, {
-      triggers: { instance_id: machine.instanceId as string },
+      triggers: {
+        instance_id: machine.instanceId as string,
+        // A program may take a port while there are no routes.
+        serves: Lazy.stringValue({ produce: () => String(this.hasRoutes) }),
+      },
       dependsOn: [this.props.join.ready],
       provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp("check")]),
     });
