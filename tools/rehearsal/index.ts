@@ -113,16 +113,14 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     ...{ privateKeyFile, publicKey },
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
-    routers: () =>
-      cloud.instances().flatMap(({ servesRoutes, machine }) => (servesRoutes ? machine.name : [])),
+    routers: () => withRouters(cloud.instances()),
     imageAdvice: () => images.advice,
     existingMachines: () => existing.machines(),
     machine: (id) => instance(id)?.machine,
     dial: (id, port, address) => dialTasks(instance(id), port, address),
     plan: (planned) => {
       faults = planned;
-      for (const { machine } of [...cloud.instances(), ...existing.instances()])
-        planFaults(machine.root, faults);
+      for (const one of [...cloud.instances(), ...existing.instances()]) planFaults(one.machine.root, faults);
     },
     hang: (hangs) => cloud.hang(hangs),
     connections: (id) => cloud.connections(id),
@@ -157,6 +155,11 @@ function lackedForImages(mode: NamespaceMode): string | undefined {
   if (mode.unshare.includes("--user")) return "root; use sudo";
   if (process.arch !== "x64") return "an x86 processor, as agents have";
   return isOnPath("python3") ? undefined : "the program python3";
+}
+
+/** Ids of the instances that serve routes. */
+function withRouters(instances: readonly Instance[]): string[] {
+  return instances.filter(({ servesRoutes }) => servesRoutes).map(({ machine }) => machine.name);
 }
 
 /** Connects to a port of the tasks on an agent. */

@@ -25,7 +25,7 @@ const CHANGES: Readonly<Record<string, (rule: Rule) => Rule | undefined>> = {
 /** Every rule of a template dropped, and widened in each way that changes it. */
 export function mutationsOf(template: Template): Mutation[] {
   return RULE_TYPES.flatMap((type) =>
-    Object.entries(template.resource?.[type] ?? {}).flatMap(([id, rule]) =>
+    rulesOf(template, type).flatMap(([id, rule]) =>
       Object.entries(CHANGES)
         .map(([name, change]) => ({ name: `${type}.${id} ${name}`, changed: change(rule) }))
         .filter(({ changed }) => JSON.stringify(changed) !== JSON.stringify(rule))
@@ -35,8 +35,13 @@ export function mutationsOf(template: Template): Mutation[] {
 }
 
 /** How many rules a template has. */
-export function countRules({ resource }: Template): number {
-  return RULE_TYPES.flatMap((type) => Object.keys(resource?.[type] ?? {})).length;
+export function countRules(template: Template): number {
+  return RULE_TYPES.flatMap((type) => rulesOf(template, type)).length;
+}
+
+/** The rules of a type by their ids, except those for no network, of which Terraform creates nothing. */
+function rulesOf({ resource }: Template, type: string) {
+  return Object.entries(resource?.[type] ?? {}).filter(([, rule]) => rule.for_each !== "${toset([])}");
 }
 
 function withRule(template: Template, type: string, id: string, changed: Rule | undefined): Template {
