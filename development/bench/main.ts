@@ -6,30 +6,36 @@ import { type Findings, verdictTable } from "./goal";
 import { measureBoot } from "./boot/boot";
 import { measureLaunch } from "./launch";
 import { withResults } from "../results/results-page";
+import { measureRoutes } from "./routes/routes";
 import { measureSynth } from "./synth";
 import { measureUpdate } from "./update/update";
 
 const PAGE = join(__dirname, "../../docs/contributing/benchmarks.md");
-const PARTS: Readonly<Record<string, () => Promise<Findings>>> = {
+const MESOS_OPTION = "--mesos-master=";
+
+type Part = (mesosMaster?: string) => Promise<Findings>;
+const PARTS: Readonly<Record<string, Part>> = {
   synth: measureSynth,
   launch: measureLaunch,
   update: measureUpdate,
   boot: measureBoot,
+  routes: measureRoutes,
 };
 
 /** Parts that run if none is named. The others need root, or a long time. */
 const USUAL = ["synth", "launch", "update"];
 
 async function main(args: readonly string[]): Promise<void> {
-  const known = [...Object.keys(PARTS), "--write"];
-  const unknown = args.find((arg) => !known.includes(arg));
+  const known = [...Object.keys(PARTS), "--write", `${MESOS_OPTION}PATH`];
+  const unknown = args.find((arg) => !known.includes(arg) && !arg.startsWith(MESOS_OPTION));
   if (unknown !== undefined) {
     throw new Error(`arguments must be of ${known.join(", ")}, got ${JSON.stringify(unknown)}`);
   }
   forgetSettings();
-  const named = args.filter((arg) => arg !== "--write");
+  const named = args.filter((arg) => !arg.startsWith("--"));
+  const mesosMaster = args.find((arg) => arg.startsWith(MESOS_OPTION))?.slice(MESOS_OPTION.length);
   for (const part of named.length > 0 ? named : USUAL) {
-    await play(part, args.includes("--write"));
+    await play(part, args.includes("--write"), mesosMaster);
   }
 }
 
@@ -39,8 +45,8 @@ function forgetSettings(): void {
   for (const name of names) Reflect.deleteProperty(process.env, name);
 }
 
-async function play(part: string, write: boolean): Promise<void> {
-  const { text, verdicts, pictures = {} } = await (PARTS[part] as () => Promise<Findings>)();
+async function play(part: string, write: boolean, mesosMaster?: string): Promise<void> {
+  const { text, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
   const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].join("\n\n");
   process.stdout.write(`${results}\n\n`);
   if (write) {

@@ -1,0 +1,107 @@
+import {
+  type Agent,
+  emptyCluster,
+  type Framework,
+  type Status,
+} from "../../../tools/simulated-mesos/cluster-state";
+import { stateJson } from "../../../tools/simulated-mesos/http/state-json";
+import { parseResources } from "../../../tools/simulated-mesos/resources";
+import type { TaskInfo } from "../../../tools/simulated-mesos/task-info";
+
+/** The number of agents, of tasks and of routes. */
+export const SIZE = 1000;
+
+export const LEADER = "127.0.0.2";
+export const GENERATION = "20260101000000";
+
+const LEADER_ID = "5f1c7a52-6d0e-4b7b-9a53-0c6f2f6b1d44";
+const BEGIN = 1_767_225_600;
+const PORT = 3000;
+const NUMBERS = Array.from({ length: SIZE }, (_, number) => number);
+
+const address = (prefix: string, number: number) => `${prefix}.${number >> 8}.${number & 255}`;
+
+/** `/state` of a cluster with one task on each agent, at first and after each change. In a change, one task gets another address. */
+export function largeStates(hasRoutes: boolean, changes: number): string[] {
+  const states = [largeState(hasRoutes)];
+  for (const number of NUMBERS.slice(0, changes)) {
+    const last = states[number] as string;
+    states.push(last.replaceAll(`"${address("10.32", number)}"`, `"${address("10.33", number)}"`));
+  }
+  return states;
+}
+
+function largeState(hasRoutes: boolean): string {
+  const leader = { address: LEADER, id: LEADER_ID, startedAt: BEGIN, electedAt: BEGIN };
+  // One agent at a time, because the simulation looks through all tasks for each agent.
+  const parts = NUMBERS.map(agent).map((one, number) => {
+    const frameworks = [framework(one, number, hasRoutes)];
+    return stateJson({ ...emptyCluster(1), agents: [one], frameworks }, leader, "bench");
+  });
+  const [slaves, frameworks] = ["slaves", "frameworks"].map((key) => parts.flatMap((part) => part[key]));
+  return JSON.stringify({ ...parts[0], activated_slaves: SIZE, slaves, frameworks });
+}
+
+/** The routes of its tasks, as `accept-routes` prints them: a name with an ordered certificate for each. */
+export function routeLines(): string {
+  const lines = NUMBERS.map((number) => {
+    const route = { host: hostOf(number), path: "", port: PORT, certificate: "automatic", isPublic: true };
+    return `app${number} ${JSON.stringify({ copies: 1, routes: [route] })}\n`;
+  });
+  return lines.join("");
+}
+
+export function hostOf(number: number): string {
+  return `app${number}.example.com`;
+}
+
+function agent(number: number): Agent {
+  return {
+    id: `${LEADER_ID}-S${number}`,
+    machine: `agent-${number}`,
+    address: address("10.0", number),
+    total: parseResources("cpus:2;mem:6144;disk:20000;ports:[31000-32000]"),
+    registeredAt: BEGIN,
+  };
+}
+
+function framework({ id: agent, machine }: Agent, number: number, hasRoutes: boolean): Framework {
+  const id = `${LEADER_ID}-${String(number).padStart(4, "0")}`;
+  const container = { address: address("10.32", number), network: "weave", pid: 1 };
+  const source = "SOURCE_EXECUTOR";
+  const statuses: Status[] = [
+    { state: "TASK_STARTING", source, container, at: BEGIN + 0.123456 },
+    { state: "TASK_RUNNING", source, container, at: BEGIN + 2.123456, healthy: true },
+  ];
+  const info = taskInfo(`app${number}`, agent, hasRoutes);
+  const resources = parseResources("cpus:0.2;mem:256");
+  const task = { info, framework: id, agent, machine, resources, container: LEADER_ID, statuses };
+  return {
+    ...{ id, process: number, active: true, recovered: false, suppressed: true, refused: {} },
+    ...{ registeredAt: BEGIN, unregisteredAt: 0, unreachable: [], completed: [] },
+    info: { user: "root", role: "*", principal: "launcher", checkpoint: true, partitionAware: true },
+    tasks: [{ ...task, state: "TASK_RUNNING" }],
+  };
+}
+
+function taskInfo(name: string, agent: string, hasRoutes: boolean): TaskInfo {
+  const labels = {
+    update: "START_FIRST",
+    definition: "0123456789abcdef",
+    ...(hasRoutes && { routes: `5 ${PORT}` }),
+  };
+  return {
+    name,
+    task_id: { value: `${name}-1-${GENERATION}` },
+    agent_id: { value: agent },
+    container: {
+      type: "MESOS",
+      hostname: name,
+      mesos: { image: { type: "DOCKER", docker: { name: `example/${name}:1.0.0` } } },
+      network_infos: [{ name: "weave" }],
+    },
+    health_check: { type: "HTTP", http: { scheme: "http", port: PORT, path: "/health" } },
+    labels: { labels: Object.entries(labels).map(([key, value]) => ({ key: `cdktf-mesos:${key}`, value })) },
+    discovery: { name, ports: { ports: [{ number: PORT }] } },
+  };
+}

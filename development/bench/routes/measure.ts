@@ -1,0 +1,188 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { GENERATION, hostOf, largeStates, LEADER, routeLines, SIZE } from "./large-cluster";
+import { getShared, PollingAgents } from "./polling-agents";
+import type { AgentFigures, MasterFigures } from "./routes-report";
+import { AS_SERVICE, processorSec, ScriptedMachine } from "./scripted-machine";
+
+// Prints the figures of the routes as JSON. routes.ts runs it in namespaces of its own: measure.ts FOLDER [MESOS_MASTER]
+const [folder = "", mesosMaster] = process.argv.slice(2);
+
+const CHANGES = 6;
+const CHANGE_SEC = 10;
+const OTHER_MASTERS = ["127.0.0.3", "127.0.0.4"];
+const PLAIN_LEADER = "127.0.0.5";
+
+/** All units of a master together ask for a new view as soon as the last one is too old. */
+const UNITS = 'exec {never}<> <(:); while :; do view_refresh; read -r -t 1 -u "$never" || true; done';
+
+/** The same cluster with routes and without. */
+const [routed, unrouted] = [largeStates(true, CHANGES), largeStates(false, CHANGES)];
+let changes = 0;
+
+/** Serves `/state`, and an empty file for all else that masters ask each other. */
+function serveState(address: string, versions: readonly string[]): void {
+  const bodies = versions.map((state) => Buffer.from(state.replaceAll(LEADER, address)));
+  createServer(({ url }, response) => response.end(url === "/state" ? bodies[changes] : "")).listen(
+    5050,
+    address,
+  );
+}
+
+function serveAssets(master: ScriptedMachine, port: number): ChildProcess {
+  const webUi = join(folder, `webui-${port}`);
+  mkdirSync(join(webUi, "assets"), { recursive: true });
+  symlinkSync(master.path("run/mesos-routes/public"), join(webUi, "assets/cdktf-mesos"));
+  if (mesosMaster === undefined) {
+    return spawn(
+      process.execPath,
+      [...process.execArgv, join(__dirname, "asset-server.ts"), webUi, `${port}`],
+      AS_SERVICE,
+    );
+  }
+  const credentials = join(folder, `credentials-${port}.json`);
+  writeFileSync(credentials, '{"credentials":[{"principal":"operator","secret":"bench"}]}', { mode: 0o600 });
+  const flags = [
+    ...[
+      "--ip=127.0.0.1",
+      "--hostname=127.0.0.1",
+      "--registry=in_memory",
+      `--work_dir=${folder}/mesos-${port}`,
+      `--port=${port}`,
+    ],
+    ...[`--webui_dir=${webUi}`, `--credentials=file://${credentials}`, "--logging_level=ERROR"],
+    ...["--authenticate_http_readonly", "--authenticate_http_readwrite"],
+  ];
+  return spawn(mesosMaster, flags, AS_SERVICE);
+}
+
+async function awaitIndex(): Promise<void> {
+  for (let tries = 120; ; await sleep(1000)) {
+    try {
+      await getShared("index");
+      return;
+    } catch (error) {
+      if (--tries === 0) throw error;
+    }
+  }
+}
+
+/** Returns the published copies, once they have all changes. */
+async function awaitChanges(master: ScriptedMachine): Promise<string> {
+  for (let tries = 30; tries > 0; tries--, await sleep(1000)) {
+    const copies = await master.run("router_fetch copies 127.0.0.1");
+    if (copies.match(/ 10\.33\./g)?.length === CHANGES) return copies;
+  }
+  throw new Error(`the master has not published all ${CHANGES} changes; this machine may be too busy`);
+}
+
+function startMaster(name: string, masters: readonly string[], hasRoutes: boolean) {
+  const machine = new ScriptedMachine(join(folder, name), masters);
+  const processes = [machine.start(UNITS)];
+  if (hasRoutes) {
+    machine.write("opt/cdktf-mesos/launcher/tasks/all.routes", routeLines());
+    processes.push(machine.start('exec "$LAUNCHER_ROOT/bin/publish-routes"'));
+  }
+  return { machine, processes };
+}
+
+/** The share of one processor that each group of processes uses while something happens. */
+async function sharesOf(
+  groups: readonly ChildProcess[][],
+  during: () => Promise<unknown>,
+): Promise<number[]> {
+  const used = () => groups.map((group) => group.reduce((sum, one) => sum + processorSec(one), 0));
+  const [before, begin] = [used(), performance.now()];
+  await during();
+  const seconds = (performance.now() - begin) / 1000;
+  return used().map((after, index) => (after - (before[index] ?? 0)) / seconds);
+}
+
+/** What the server needs to send a file as large as `/state`. */
+async function stateSec(master: ScriptedMachine, server: ChildProcess): Promise<number> {
+  const [before, times] = [processorSec(server), 100];
+  master.write("run/mesos-routes/public/state", routed[0] as string);
+  for (let count = 0; count < times; count++) await getShared("state");
+  return (processorSec(server) - before) / times;
+}
+
+/** What one unit needs to decide by the view. */
+async function lookSec(master: ScriptedMachine): Promise<number> {
+  const [task, times] = [`app0-1-${GENERATION}`, 20];
+  const facts = `task=${task} wanted=${task} hash=h wanted_hash=h wanted_since=0 strategy=START_FIRST framework=F address=A alone= now=0`;
+  return (await master.cost(`for _ in {1..${times}}; do decide _ ${facts} <"$VIEW"; done`)) / times;
+}
+
+async function measureMasters(): Promise<[MasterFigures, string]> {
+  for (const address of [LEADER, ...OTHER_MASTERS]) serveState(address, routed);
+  serveState(PLAIN_LEADER, unrouted);
+  const plain = startMaster("plain", [PLAIN_LEADER], false);
+  const alone = startMaster("alone", [LEADER], true);
+  const ofThree = startMaster("of-three", [LEADER, ...OTHER_MASTERS], true);
+  const server = serveAssets(alone.machine, 5050);
+  const unasked = serveAssets(alone.machine, 5051);
+  await awaitIndex();
+
+  const agents = new PollingAgents();
+  await agents.start(SIZE);
+  const groups = [plain.processes, alone.processes, ofThree.processes, [server], [unasked]];
+  const [units = 0, oneMaster = 0, threeMasters = 0, busy = 0, idle = 0] = await sharesOf(
+    groups,
+    async () => {
+      while (changes < CHANGES) await sleep(CHANGE_SEC * 1000, changes++);
+    },
+  );
+  const requestsPerSec = agents.requests / (CHANGES * CHANGE_SEC);
+  agents.stop();
+  const copies = await awaitChanges(alone.machine);
+  for (const one of [...groups.slice(0, 3).flat(), unasked]) one.kill();
+
+  const figures = {
+    ...{ units, oneMaster, threeMasters, serving: busy - idle, requestsPerSec, periodSec: agents.periodSec },
+    isRealMesos: mesosMaster !== undefined,
+    stateBytes: routed[0]?.length ?? 0,
+    stateSec: await stateSec(alone.machine, server),
+    lookSec: { plain: await lookSec(plain.machine), routed: await lookSec(alone.machine) },
+  };
+  return [figures, copies];
+}
+
+/** Gives all names the same certificate, which HAProxy loads once for each of them. */
+async function giveCertificates(agent: ScriptedMachine): Promise<void> {
+  const line = await agent.run(`certificates_load
+    openssl req -x509 -config /dev/null -key <(certificates_key routes) -subj /CN=any | certificates_line any`);
+  const lines = Array.from({ length: SIZE }, (_, number) => line.replace("any", hostOf(number)));
+  agent.write("var/lib/cdktf-mesos/router/certificates", lines.join(""));
+}
+
+async function measureAgent(copies: string): Promise<AgentFigures> {
+  const agent = new ScriptedMachine(join(folder, "agent"), [LEADER]);
+  agent.write("run/mesos-router/private/routes", routeLines());
+  agent.write("run/mesos-router/copies", copies);
+  agent.write("run/mesos-router/state", "1 first\n");
+  await giveCertificates(agent);
+  const firstSec = await agent.cost("configuration_write none");
+  const laterSec = await agent.cost("configuration_write none");
+  // Only root can become the user haproxy, and this may be a user namespace.
+  const haproxy = agent.start(
+    `sed -i -E '/^  (user|group) /d' "$CONFIGURATION"; exec haproxy -q -db -f "$CONFIGURATION"`,
+  );
+  await agent.run("for _ in {1..120}; do router_ask 127.0.0.1 && exit; sleep 1; done; exit 1");
+  const [idle = 0] = await sharesOf([[haproxy]], () => sleep(10_000));
+  const kiB = /^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${haproxy.pid}/status`, "utf8"))?.[1];
+  const statusSec = await agent.cost('"$ROUTER_ROOT/bin/router-status" metrics agent');
+  return { firstSec, laterSec, idle, statusSec, memoryMiB: Number(kiB) / 1024 };
+}
+
+async function main(): Promise<void> {
+  const [master, copies] = await measureMasters();
+  // All other processes of the namespace end with this one.
+  process.stdout.write(JSON.stringify({ master, agent: await measureAgent(copies) }), () => process.exit());
+}
+
+// The first process of a namespace ignores signals for which it has no handler.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+void main();

@@ -1,0 +1,53 @@
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** Gets a file that the master shares, on a new connection and without a password. */
+export async function getShared(name: string): Promise<Buffer> {
+  const request = get(`http://127.0.0.1:5050/assets/cdktf-mesos/${name}`, { agent: false });
+  const [response] = (await once(request, "response")) as [IncomingMessage];
+  const body = Buffer.concat(await response.toArray());
+  if (response.statusCode !== 200) throw new Error(`the master answers ${response.statusCode} for ${name}`);
+  return body;
+}
+
+/** Agents that ask a master as `follow-routes` does. They have the routes and certificates already. */
+export class PollingAgents {
+  requests = 0;
+  periodSec = 0;
+  private isStopped = false;
+
+  /** Starts them evenly over one period. A request that fails ends the process. */
+  async start(count: number): Promise<void> {
+    const known = await this.index();
+    for (let number = 0; number < count; number++) void this.follow(number / count, known);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Keeps to the period also if answers are slow, so that a busy machine does not lessen the load. */
+  private async follow(phase: number, first: string): Promise<void> {
+    let known = first;
+    for (let next = Date.now() + phase * this.periodSec * 1000; ; next += this.periodSec * 1000) {
+      await sleep(Math.max(0, next - Date.now()));
+      if (this.isStopped) return;
+      const copies = await this.index();
+      if (copies !== known) await this.get("copies");
+      known = copies;
+    }
+  }
+
+  /** Returns the id of the copies. */
+  private async index(): Promise<string> {
+    const [, period, copies = ""] = String(await this.get("index")).split(" ");
+    this.periodSec = Number(period);
+    return copies;
+  }
+
+  private get(name: string): Promise<Buffer> {
+    this.requests++;
+    return getShared(name);
+  }
+}

@@ -1,0 +1,78 @@
+import { markdownTable } from "../../results/markdown-table";
+import { atMost, type Findings } from "../goal";
+import { SIZE } from "./large-cluster";
+
+/** What was measured on masters. Numbers without a unit in their name are shares of one processor. */
+export interface MasterFigures {
+  /** Keeping the view of a cluster without routes. */
+  readonly units: number;
+  /** Keeping the view with routes and publishing them, as the only master and as one of three. */
+  readonly oneMaster: number;
+  readonly threeMasters: number;
+  /** Answering all agents, beyond what a server needs that nobody asks. */
+  readonly serving: number;
+  readonly isRealMesos: boolean;
+  readonly requestsPerSec: number;
+  readonly periodSec: number;
+  readonly stateBytes: number;
+  /** Processor time to send that many bytes once. */
+  readonly stateSec: number;
+  /** Processor time of one decision of a unit. */
+  readonly lookSec: { readonly plain: number; readonly routed: number };
+}
+
+/** What was measured on an agent. Seconds are processor time. */
+export interface AgentFigures {
+  readonly firstSec: number;
+  readonly laterSec: number;
+  readonly statusSec: number;
+  /** HAProxy's share of one processor without requests, while it checks each copy every second. */
+  readonly idle: number;
+  readonly memoryMiB: number;
+}
+
+/** All figures of the routes. */
+export interface RouteFigures {
+  readonly master: MasterFigures;
+  readonly agent: AgentFigures;
+}
+
+const percent = (share: number) => `${(share * 100).toFixed(share < 1 ? 1 : 0)} %`;
+const seconds = (value: number) => `${value.toFixed(1)} s`;
+const milliseconds = (value: number) => `${(value * 1000).toFixed(0)} ms`;
+
+/** The tables and goals of the routes. */
+export function routesReport({ master, agent }: RouteFigures): Findings {
+  const { units, serving, lookSec } = master;
+  const ways = [
+    { way: "1 master", publishing: master.oneMaster - units, serving },
+    { way: "each of 3 masters", publishing: master.threeMasters - units, serving: serving / 3 },
+    { way: "every agent asks for `/state` each second", publishing: 0, serving: SIZE * master.stateSec },
+  ].map((way) => ({ ...way, sum: way.publishing + way.serving }));
+  const rows = ways.map(({ way, publishing, serving: its, sum }) => [
+    ...[way, percent(publishing), percent(its), percent(sum)],
+    `${(sum / units).toFixed(1)} ×`,
+  ]);
+  const text = [
+    `${master.isRealMesos ? "A real" : "The simulated"} Mesos serves \`/assets\`. Each agent asks every ${master.periodSec} s, ` +
+      `which makes ${master.requestsPerSec.toFixed(0)} requests a second. \`/state\` has ${(master.stateBytes / 1e6).toFixed(1)} MB.`,
+    `Without routes, the view of the units takes ${percent(units)} of one processor. Routes add:`,
+    markdownTable(["way", "publishing", "serving", "together", "ratio to the view"], rows),
+    `One decision of one unit takes ${milliseconds(lookSec.plain)} without routes, and ${milliseconds(lookSec.routed)} with them.`,
+    markdownTable(
+      ["on each agent", "cost"],
+      [
+        ["first configuration", seconds(agent.firstSec)],
+        ["each later one", seconds(agent.laterSec)],
+        ["metrics of all routes", seconds(agent.statusSec)],
+        ["HAProxy while no copy answers", percent(agent.idle)],
+        ["memory of HAProxy", `${agent.memoryMiB.toFixed(0)} MiB`],
+      ],
+    ),
+  ].join("\n\n");
+  const goals = ways.slice(0, 2);
+  return {
+    text,
+    verdicts: goals.map(({ way, sum }) => atMost(10, `% of one processor on ${way}`, sum * 100)),
+  };
+}
