@@ -19,7 +19,7 @@ export class PollingAgents {
 
   /** Starts them evenly over one period. A request that fails ends the process. */
   async start(count: number): Promise<void> {
-    const known = await this.index();
+    const [known] = await this.index();
     for (let number = 0; number < count; number++) void this.follow(number / count, known);
   }
 
@@ -33,17 +33,18 @@ export class PollingAgents {
     for (let next = Date.now() + phase * this.periodSec * 1000; ; next += this.periodSec * 1000) {
       await sleep(Math.max(0, next - Date.now()));
       if (this.isStopped) return;
-      const copies = await this.index();
-      if (copies !== known) await this.get("copies");
+      const [copies, hasThem] = await this.index();
+      if (copies !== known && !hasThem) await this.get("copies");
       known = copies;
     }
   }
 
-  /** Returns the id of the copies. */
-  private async index(): Promise<string> {
-    const [, period, copies = ""] = String(await this.get("index")).split(" ");
+  /** Returns the id of the copies, and whether they came with it. */
+  private async index(): Promise<[string, boolean]> {
+    const [line = "", news = ""] = String(await this.get("index")).split("\n");
+    const [, period, copies = ""] = line.split(" ");
     this.periodSec = Number(period);
-    return copies;
+    return [copies, news !== ""];
   }
 
   private get(name: string): Promise<Buffer> {

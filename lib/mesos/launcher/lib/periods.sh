@@ -41,7 +41,7 @@ fi
 # How long each task on an agent that is removed has to end by itself, and how long all of them together may take.
 : "${GRACE_SEC:=30}" "${DRAIN_SEC:=90}"
 # How long a deploy waits for the routers, and for an order of a certificate.
-: "${ROUTERS_SEC:=90}" "${CERTIFICATE_SEC:=45}"
+: "${ROUTERS_SEC:=150}" "${CERTIFICATE_SEC:=45}"
 # How long the routers avoid a copy that was about to end, if it does not.
 : "${LEAVING_SEC:=900}"
 # Not a period: after this many quick failures in a row, which take a minute, a secret that AWS refuses fails a deploy.
