@@ -1,4 +1,4 @@
-import { type TerraformStack, TerraformVariable, Testing } from "cdktf";
+import { Fn, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import {
   HealthCheck,
@@ -199,6 +199,8 @@ describe("the routes of a task", () => {
     ["'routes.user' must be at most 64 printable ASCII characters", { user: "a:b", password: secret }],
     ["'routes.unavailablePage' must have 1 to 12000 bytes, got 12002", { unavailablePage: "é".repeat(6001) }],
     ["'routes.unavailablePage' must be text without NUL characters", { unavailablePage: "\0" }],
+    ["'routes.password' must be a string, got an object", { password: {} as never }],
+    ["'routes.unavailablePage' must be the page itself", { unavailablePage: "./503.html" }],
     ["'routes.certificate' must be made by RouteCertificate", { certificate: "none" as never }],
     ["'routes.certificate' must come with 'host'", { certificate: RouteCertificate.automatic() }],
     [
@@ -295,14 +297,40 @@ describe("the routers of a cluster", () => {
     expect([waitsFor("web").length, waitsFor("other").length]).toEqual([3, 0]);
   });
 
-  it("are installed on hosts only after the ports of all agents were checked", () => {
+  it("are installed on hosts, and their ports opened, only after the ports of all agents were checked", () => {
     const stack = testStack();
     hosts(stack, OFFICE);
     const installs = Object.entries(partsOf(stack, "Cluster_Routers_")).filter(([id]) =>
       /^(?:Master|Agent)/.test(id),
     );
 
-    expect(installs.map(([, block]) => block.depends_on.join().match(/_Check-/g).length)).toEqual([2, 2, 2]);
+    const firewalls = Object.entries(partsOf(stack, "Cluster_")).filter(([id]) =>
+      /^192.*_Firewall$/.test(id),
+    );
+
+    expect([...installs, ...firewalls].map(([, block]) => /_Checked_/.test(block.depends_on.join()))).toEqual(
+      Array(5).fill(true),
+    );
+    expect(partsOf(stack, "Cluster_Routers_").Checked.depends_on).toHaveLength(2);
+  });
+
+  it("refuse to share the address of a host", () => {
+    expect(() => hosts(testStack(), { ...OFFICE, sharedAddress: "192.168.1.12" })).toThrow(
+      `'router.sharedAddress' must be an address that no host has, got "192.168.1.12"`,
+    );
+  });
+
+  it.each([
+    ["a.lan", 1],
+    [undefined, 1],
+    ["a.com", 0],
+  ])("warn of a password for %s, unless it gets a certificate", (host, count) => {
+    const stack = testStack();
+    const cluster = hosts(stack, { cidrs: ["0.0.0.0/0"] });
+    addTask(cluster, { routes: [{ host, password: Fn.lower("token") }] });
+    Testing.synth(stack);
+
+    expect(cluster.node.metadata.filter(({ data }) => /clear text/.test(String(data)))).toHaveLength(count);
   });
 
   it.each<[RouterOptions | undefined, boolean, boolean]>([

@@ -91,7 +91,8 @@ export class LoadBalancer extends Construct {
     cluster._launcher.servedPorts.add(port);
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
-      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs] });
+      const isPlain = props.certificateArn === undefined;
+      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
     }
     const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
     this.allowFromNetworks(parts);

@@ -77,8 +77,11 @@ async function takePort(stack: RoutedStack, hosts: readonly PlainHost[]): Promis
   try {
     await stack.refusedDeploy({}, /systemd-socket-\S* \(process \d+\) listens on \S*:443/);
     for (const { host, machine } of hosts) {
-      const { code } = await bash(machine, "test -e /opt/cdktf-mesos/router || command -v haproxy");
-      if (code === 0) throw new Error(`no host may get the router, got it on ${host}`);
+      const { code } = await bash(
+        machine,
+        "test -e /opt/cdktf-mesos/router || command -v haproxy || grep -q RoutesHttp /etc/cdktf-mesos/firewall.nft",
+      );
+      if (code === 0) throw new Error(`no host may get the router or its open ports, got them on ${host}`);
     }
   } finally {
     await mustSucceed(stack.agent, "systemctl", "stop", "other");

@@ -191,7 +191,13 @@ export class HostCluster extends Construct implements IMesosCluster {
       environment: { GONE_HOSTS: gone.join(" ") },
       peers: agents.map(({ address }) => address),
     });
-    routers.install(new Map(agents.map(({ id, machine }) => [id, machine])));
+    const setups = agents.map((agent) => ({ ...agent, setup: this.node.findChild(agent.id) as HostSetup }));
+    // If another program has a port, no host gets a router, and no firewall opens the way to that program.
+    const checked = routers.checkPorts(
+      setups.map(({ setup, ...agent }) => ({ ...agent, node: setup.adopted })),
+    );
+    for (const { setup } of setups) setup.changeFirewallAfter(checked);
+    routers.install(new Map(agents.map(({ id, machine }) => [id, machine])), checked);
     const cidrs = router?.cidrs ?? [];
     if (cidrs.length > 0) this.open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
     return routers;

@@ -77,6 +77,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   const range = parseCidr(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   validateGone(scope, props);
+  validateSharedAddress(scope, props);
   const [tasks, nodes] = [0, 1].map((half) => subnetAt(range, range.prefix + 1, half)) as [Cidr, Cidr];
   const masters = props.masters.map((host, index) =>
     planned(host, `Master${index + 1}`, addressAt(nodes, cidrSize(nodes) - MASTER_PLACES + index)),
@@ -165,6 +166,19 @@ function validateGone(scope: Construct, { gone = [], masters, agents }: HostClus
         "If it does not come back, remove it there, or destroy the cluster; if it is back, remove it from 'gone'",
     );
   }
+}
+
+function validateSharedAddress(scope: Construct, { router, masters, agents }: HostClusterProps): void {
+  const shared = router?.sharedAddress;
+  if (
+    shared === undefined ||
+    ![...masters, ...agents].some(({ host, address }) => [host, address].includes(shared))
+  )
+    return;
+  throw new ValidationError(
+    scope,
+    `'router.sharedAddress' must be an address that no host has, got ${JSON.stringify(shared)}; choose a free one in the agents' network`,
+  );
 }
 
 /** Weave connects its peers by IPv4. The port of SSH is the same for all hosts. */

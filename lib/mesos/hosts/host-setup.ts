@@ -1,5 +1,11 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { type FileProvisioner, Fn, type ITerraformDependable, type RemoteExecProvisioner } from "cdktf";
+import {
+  dependable,
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  type RemoteExecProvisioner,
+} from "cdktf";
 import { Construct } from "constructs";
 import { UPLOADS } from "../launcher";
 import { onNode, REMOVE_OLD_SCRIPTS } from "../ssh/connection";
@@ -28,6 +34,9 @@ const UPLOAD = `${UPLOADS}/host`;
 export class HostSetup extends Construct {
   /** Resources that exist once the host is a closed node. */
   public readonly done: ITerraformDependable[];
+  /** Exists once the host is a node. */
+  public readonly adopted: NullResource;
+  private readonly firewall: NullResource;
 
   constructor(
     scope: Construct,
@@ -41,7 +50,14 @@ export class HostSetup extends Construct {
       dependsOn: [removal],
       provisioners: onNode(this, ssh, host.machine, this.adoption()),
     });
-    this.done = [node, this.createFirewall(node)];
+    this.adopted = node;
+    this.firewall = this.createFirewall(node);
+    this.done = [node, this.firewall];
+  }
+
+  /** Has the firewall keep its rules until these resources exist. */
+  public changeFirewallAfter(resources: readonly ITerraformDependable[]): void {
+    this.firewall.dependsOn?.push(...resources.map((one) => dependable(one)));
   }
 
   private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {

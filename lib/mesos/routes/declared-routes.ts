@@ -1,4 +1,4 @@
-import { type ITerraformDependable, Token } from "cdktf";
+import { Annotations, Aspects, type ITerraformDependable, Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
 import { ROUTER_PORTS } from "../node/ports";
@@ -31,6 +31,7 @@ export class DeclaredRoutes {
   ) {
     // A load balancer may be added after the tasks.
     cluster.node.addValidation({ validate: () => this.problems() });
+    Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warnOfPasswords(cluster) });
   }
 
   /**
@@ -75,12 +76,26 @@ export class DeclaredRoutes {
     if (host !== "" && certificateOf(first.route) !== certificateOf(declared.route)) {
       throw new ValidationError(
         scope,
-        `'routes.certificate' must be the same for all routes of ${host}, got another one than for ${titleOf(first.route)} ` +
-          `of the task "${first.taskName}"`,
+        `'routes.certificate' must be the same for all routes of ${host}, got another one for ${title} than for ` +
+          `${titleOf(first.route)} of the task "${first.taskName}"; give both routes the same`,
       );
     }
     this.routes.set(title, declared);
     this.hosts.set(host, first);
+  }
+
+  private warnOfPasswords(cluster: IConstruct): void {
+    const { options, balancer } = this.routers ?? {};
+    for (const [title, { route, path }] of this.routes) {
+      if (options === undefined || route.password === undefined) continue;
+      const hasHttps =
+        balancer?.proxies === undefined ? hasCertificate(route, options) : balancer.isPlain !== true;
+      if (hasHttps) continue;
+      Annotations.of(cluster).addWarning(
+        `the route ${title} of ${path} has a password but no certificate, so browsers send the password in clear text; ` +
+          `give ${balancer?.isPlain ? "the LoadBalancer a 'certificateArn'" : "it a public host name or a certificate of your own"}`,
+      );
+    }
   }
 
   private problems(): string[] {
@@ -103,14 +118,19 @@ function certificateOf({ certificate }: TaskRoute): string {
   return `${certificate?._kind ?? "automatic"} ${Token.isUnresolved(chain) ? "token" : chain}`;
 }
 
+function isOrdered(route: TaskRoute, { acmeServer }: RouterOptions): boolean {
+  const isAutomatic = (route.certificate?._kind ?? "automatic") === "automatic" && route.host !== undefined;
+  return isAutomatic && (acmeServer !== undefined || hasPublicName(route));
+}
+
+function hasCertificate(route: TaskRoute, options: RouterOptions): boolean {
+  return route.certificate?._kind === "own" || isOrdered(route, options);
+}
+
 /** The reason why HTTP-01 cannot prove the name of a route that needs it. */
-function whyNotOrdered(
-  route: TaskRoute,
-  { cidrs, acmeServer, dnsProvider }: RouterOptions,
-): string | undefined {
-  const isOrdered = (route.certificate?._kind ?? "automatic") === "automatic" && route.host !== undefined;
-  if (!isOrdered || dnsProvider !== undefined || (acmeServer === undefined && !hasPublicName(route)))
-    return undefined;
+function whyNotOrdered(route: TaskRoute, options: RouterOptions): string | undefined {
+  const { cidrs, acmeServer, dnsProvider } = options;
+  if (!isOrdered(route, options) || dnsProvider !== undefined) return undefined;
   if (route.host?.startsWith("*")) return "which is a wildcard";
   // Let's Encrypt does not publish its addresses.
   const mayBeOpen = cidrs.length === 0 || Token.isUnresolved(cidrs) || cidrs.some(mayBeEverybody);

@@ -13,7 +13,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { scriptDirectory } from "../../machine/script-directory";
 import { resolvedOnce } from "../../private/resolved-once";
-import type { TerraformData } from "../../private/terraform-data";
+import { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../cluster/join";
 import type { RouterOptions } from "../node/router-options";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
@@ -47,6 +47,8 @@ export interface RoutersProps {
 export interface RouterBalancer {
   /** Networks from which it connects, if it ends HTTP and HTTPS itself. The routers then have no certificates. */
   readonly proxies?: readonly string[];
+  /** Whether it ends HTTP, and has no HTTPS. */
+  readonly isPlain?: boolean;
 }
 
 /** Path at which every router answers health checks, the same as in `node/lib/router.sh`. */
@@ -109,31 +111,44 @@ export class Routers extends Construct {
    * Installs the router on the masters and these agents.
    *
    * @param agents by the end of their construct ids
+   * @param after the result of `checkPorts`
    */
-  public install(agents: ReadonlyMap<string, MesosHost>): void {
-    const { masters, peers } = this.props;
+  public install(agents: ReadonlyMap<string, MesosHost>, after: readonly ITerraformDependable[] = []): void {
     if (this.options === undefined) return;
-    // On hosts of your own, other programs may have the ports. Then no host gets anything.
-    const checks = peers === undefined ? [] : [...agents].map(([key, agent]) => this.check(key, agent));
-    for (const [index, master] of masters.entries()) {
-      if (!this.machines.has(`Master${index + 1}`)) this.installOn(`Master${index + 1}`, master, checks);
+    for (const [index, master] of this.props.masters.entries()) {
+      if (!this.machines.has(`Master${index + 1}`)) this.installOn(`Master${index + 1}`, master, after);
     }
-    for (const [key, agent] of agents) this.installOn(`Agent-${key}`, agent, checks);
+    for (const [key, agent] of agents) this.installOn(`Agent-${key}`, agent, after);
   }
 
-  private check(key: string, machine: MesosHost): NullResource {
-    return new NullResource(this, `Check-${key}`, {
-      triggers: {
-        instance_id: machine.instanceId as string,
-        // A program may take a port while there are no routes.
-        serves: Lazy.stringValue({ produce: () => String(this.hasRoutes) }),
-      },
-      dependsOn: [this.props.join.ready],
-      provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp("check")]),
-    });
+  /**
+   * Makes sure that no other program has the ports of the routers on hosts of your own.
+   *
+   * @param agents each with the end of its construct id, and the resource that makes it a node
+   * @returns what exists once all hosts have passed; nothing without routers
+   */
+  public checkPorts(
+    agents: readonly {
+      readonly id: string;
+      readonly machine: MesosHost;
+      readonly node: ITerraformDependable;
+    }[],
+  ): ITerraformDependable[] {
+    if (this.options === undefined) return [];
+    // A program may take a port while there are no routes.
+    const serves = Lazy.stringValue({ produce: () => String(this.hasRoutes) });
+    const checks = agents.map(
+      ({ id, machine, node }) =>
+        new NullResource(this, `Check-${id}`, {
+          triggers: { instance_id: machine.instanceId as string, serves },
+          dependsOn: [node],
+          provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp("check")]),
+        }),
+    );
+    return [new TerraformData(this, "Checked", { dependsOn: checks })];
   }
 
-  private installOn(id: string, machine: MesosHost, checks: readonly ITerraformDependable[]): void {
+  private installOn(id: string, machine: MesosHost, after: readonly ITerraformDependable[]): void {
     const { ssh, masters, join: nodes, clusterName } = this.props;
     const isMaster = masters.includes(machine);
     const settings = Lazy.stringValue({ produce: () => definitionText(this.settings(isMaster)) });
@@ -151,7 +166,7 @@ export class Routers extends Construct {
     const resource = new NullResource(this, id, {
       // A machine joins again when it gets new secrets.
       triggers: { joined: nodes.resourceOf(machine).id, files: this.scripts().assetHash, settings },
-      dependsOn: [this.removal, ...checks],
+      dependsOn: [this.removal, ...after],
       provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],
     });
     this.machines.set(id, machine);

@@ -92,6 +92,12 @@ function validateGuards(scope: Construct, { cidrs, password, user }: TaskRoute):
       "'routes.cidrs' must hold a network, got []; leave it out to accept all",
     );
   }
+  if (typeof password === "object") {
+    throw new ValidationError(
+      scope,
+      "'routes.password' must be a string, got an object; pass stringValue of a variable",
+    );
+  }
   validateSecret(scope, "routes.password", password);
   if (user !== undefined && password === undefined) {
     throw new ValidationError(
@@ -104,6 +110,12 @@ function validateGuards(scope: Construct, { cidrs, password, user }: TaskRoute):
 function validatePage(scope: Construct, page: string | undefined): void {
   validateKnownText(scope, "unavailablePage", page);
   if (page === undefined) return;
+  if (/^[\w./~-]{1,255}\.html?$/.test(page)) {
+    throw new ValidationError(
+      scope,
+      `'routes.unavailablePage' must be the page itself, got the file name ${JSON.stringify(page)}; read the file with fs.readFileSync`,
+    );
+  }
   const bytes = Buffer.byteLength(page);
   if (bytes < 1 || bytes > PAGE_BYTES) {
     throw new ValidationError(
@@ -148,7 +160,7 @@ function validateCertificate(scope: Construct, { certificate, host }: TaskRoute)
   if (kind === undefined) {
     throw new ValidationError(
       scope,
-      "'routes.certificate' must be made by RouteCertificate, got something else",
+      "'routes.certificate' must be made by RouteCertificate, got something else; use .automatic(), .own(…) or .none()",
     );
   }
   if (kind !== "none" && host === undefined) {
