@@ -13,8 +13,21 @@ import { refuseForeignGroups } from "./security-group";
 /** Zones of Route 53 in which AWS keeps the names of application and network load balancers of eu-west-1. */
 const [APPLICATION_ZONE, NETWORK_ZONE] = ["Z32O12XQLNTSW2", "Z2IFOLAFXWLO4F"];
 
+/** Arguments whose change the provider ignores for other types. The recorded rules are those of an application load balancer. */
+const APPLICATION_ONLY = [
+  "desync_mitigation_mode",
+  "drop_invalid_header_fields",
+  "enable_http2",
+  "idle_timeout",
+];
+
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb */
 export const LOAD_BALANCER: Rules = {
+  plan: ({ prior, planned }) => {
+    if (prior === null || planned.load_balancer_type === "application") return [];
+    for (const name of APPLICATION_ONLY) if (name in planned) planned[name] = prior[name] ?? null;
+    return [];
+  },
   create: createBalancer,
   remove: ({ enable_deletion_protection, id }) => {
     if (enable_deletion_protection !== true) return;
