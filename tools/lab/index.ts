@@ -99,12 +99,10 @@ async function openAccount(
       image: circumstancesOf(circumstances, place.address).image,
     });
   });
+  const disks = new LoopDisks(lab, path.join(directory, DISKS));
   return {
     ...key,
-    hooks: withDisks(
-      hooksOf(cloud, services, circumstances),
-      new LoopDisks(lab, path.join(directory, DISKS)),
-    ),
+    hooks: withDisks(hooksOf(cloud, services, circumstances), disks),
     sshPort: network.sshPort,
     sshPorts: new Set([22, network.sshPort]),
     sshServerAt: (address) => cloud.sshServerAt(address),

@@ -19,7 +19,7 @@ export interface RouteEvent {
    */
   readonly masters?: number;
   /** Returns the time until which requests that were sent may fail; by default none may. */
-  readonly play: (stack: RoutedStack) => Promise<{ readonly mayFailUntil: number } | void>;
+  readonly play: (stack: RoutedStack) => Promise<{ readonly mayFailUntil: number }> | Promise<void>;
 }
 
 const NOTES = `https://${NAMES.notes}/`;
