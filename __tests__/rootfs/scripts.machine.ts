@@ -32,6 +32,7 @@ describe("scripts", () => {
         return ["lib/machine/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
       }),
       "lib/mesos/launcher",
+      "lib/mesos/routes/node",
       "lib/mesos/ssh/local-scripts",
       "lib/mesos/volumes/agent",
     ]);
