@@ -19,7 +19,7 @@ export interface RouteState {
   readonly longestMs: number;
 }
 
-/** What `router-status` prints on an agent or on a master. */
+/** The output of `router-status` on an agent or on a master. */
 export interface RouterReport {
   readonly host: string;
   readonly running?: boolean;

@@ -101,7 +101,7 @@ async function sharesOf(
   return used().map((after, index) => (after - (before[index] ?? 0)) / seconds);
 }
 
-/** What the server needs to send a file as large as `/state`. */
+/** Processor seconds that the server needs to send a file as large as `/state`. */
 async function stateSec(master: ScriptedMachine, server: ChildProcess): Promise<number> {
   const [before, times] = [processorSec(server), 100];
   master.write("run/mesos-routes/public/state", routed[0] as string);
@@ -109,7 +109,7 @@ async function stateSec(master: ScriptedMachine, server: ChildProcess): Promise<
   return (processorSec(server) - before) / times;
 }
 
-/** What one unit needs to decide by the view. */
+/** Processor seconds of one decision of a unit. */
 async function lookSec(master: ScriptedMachine): Promise<number> {
   const [task, times] = [`app0-1-${GENERATION}`, 20];
   const facts = `task=${task} wanted=${task} hash=h wanted_hash=h wanted_since=0 strategy=START_FIRST framework=F address=A alone= now=0`;

@@ -2,7 +2,7 @@ import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings } from "../goal";
 import { SIZE } from "./large-cluster";
 
-/** What was measured on masters. Numbers without a unit in their name are shares of one processor. */
+/** Measurements of masters. Numbers without a unit in their name are shares of one processor. */
 export interface MasterFigures {
   /** Keeping the view of a cluster without routes. */
   readonly units: number;
@@ -21,7 +21,7 @@ export interface MasterFigures {
   readonly lookSec: { readonly plain: number; readonly routed: number };
 }
 
-/** What was measured on an agent. Seconds are processor time. */
+/** Measurements of an agent. Seconds are processor time. */
 export interface AgentFigures {
   readonly firstSec: number;
   readonly laterSec: number;

@@ -20,7 +20,7 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
 }
 
-/** What came back. */
+/** The answer to a request. */
 export interface Reply {
   readonly status: number;
   readonly body: string;

@@ -191,7 +191,7 @@ export class Routers extends Construct {
     return this.files;
   }
 
-  /** What a role needs of the options. A change installs the router again on its machines, which goes on serving. */
+  /** The options that masters or agents need. A change installs the router there again, while it goes on serving. */
   private settings(isMaster: boolean): object {
     const options = this.options as RouterOptions;
     const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;

@@ -22,7 +22,7 @@ const STATUS_CLASSES = [1, 2, 3, 4, 5];
 /** Opens a connection from the agent to a copy; undefined if tasks are not connected. */
 export type Dial = (...target: Target) => Socket | undefined;
 
-/** What one configuration of HAProxy serves. */
+/** The routes of one configuration of HAProxy. */
 interface Configuration {
   readonly id: string;
   readonly routes: readonly Route[];

@@ -8,7 +8,7 @@ LAUNCHER_RUN=/run/cdktf-mesos
 # shellcheck disable=SC2034 # used by the scripts and libraries beside this one
 LAUNCHER_SECRETS=/etc/cdktf-mesos/secrets
 LAUNCHER_FACTS=/etc/cdktf-mesos/facts.env
-# What this master shares with the routers, see routes.sh. The file "lag" there has the seconds until all of them know of a change.
+# The files that this master shares with the routers, see routes.sh. The file "lag" there has the seconds until all of them know of a change.
 LAUNCHER_ROUTES=/run/mesos-routes
 # In the definition of a task with routes, this is followed by the seconds that its open requests get, and its ports.
 # shellcheck disable=SC2034 # used by the scripts and libraries beside this one

@@ -22,7 +22,7 @@ certificates_load() {
   certificates_key_id=$(router_id "$certificates_public")
 }
 
-# What follows the token in the answer to a challenge: https://www.rfc-editor.org/rfc/rfc8555#section-8.1
+# Prints the thumbprint of the account, which follows the token in the answer to a challenge: https://www.rfc-editor.org/rfc/rfc8555#section-8.1
 certificates_thumbprint() {
   local point half parts=()
   point=$(certificates_key account | openssl ec -pubout -outform DER 2>/dev/null | tail --bytes=64 | basenc --base16 --wrap=0)

@@ -8,7 +8,7 @@
 #   certificate          "automatic", "own" with "pem" and "pemId", or "none"
 #   isPublic             whether Let's Encrypt would accept the host name
 
-# What a route gets with the settings of the cluster.
+# The kind of certificate that a route gets with the settings of the cluster.
 def certificate($router):
   if $router.behindHttps or .host == null then "none"
   elif .certificate == "automatic" and (.isPublic or $router.acmeServer != null | not) then "none"
