@@ -38,7 +38,8 @@ export class MesosTask extends Construct {
     const launcher = props.cluster._launcher;
     const infos = copyNames(spec).map((copy) => taskInfo(spec, copy));
     const definitions = renderDefinitions(this, infos);
-    const routes = routeUpload(spec);
+    const upload = routeUpload(spec);
+    const routes = upload && renderDefinitions(this, [upload]);
     this.taskName = props.taskName;
     this._image = props.image;
 
@@ -46,7 +47,7 @@ export class MesosTask extends Construct {
       triggers: {
         ...triggers(launcher, definitions, definitionTokens(infos[0])),
         ...volumeTriggers(spec),
-        ...(routes && routeTriggers(this, routes)),
+        ...(routes !== undefined && routeTriggers(routes, definitionTokens(upload))),
       },
       // The generation is the time of the plan. It always differs, so only the other triggers may replace the resource.
       lifecycle: { ignoreChanges: ['triggers["generation"]'] },
@@ -58,7 +59,7 @@ export class MesosTask extends Construct {
       ],
       provisioners: provisioners(this, launcher, spec, {
         secrets: secretsText({ ...spec.secrets, ...routeSecrets(spec) }),
-        routes: routes && renderDefinitions(this, [routes]),
+        routes,
         json: definitions,
       }),
     });
@@ -137,9 +138,9 @@ function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, stri
 }
 
 /** Other routes are installed again with the same definitions, which restarts nothing. */
-function routeTriggers(scope: Construct, routes: object): Record<string, string> {
-  const values = definitionTokens(routes).map((token, index) => [`route_value_${index + 1}`, token] as const);
-  return { routes: definitionHash(renderDefinitions(scope, [routes])), ...Object.fromEntries(values) };
+function routeTriggers(routes: string, tokens: string[]): Record<string, string> {
+  const values = tokens.map((token, index) => [`route_value_${index + 1}`, token] as const);
+  return { routes: definitionHash(routes), ...Object.fromEntries(values) };
 }
 
 /** The definitions of all copies, one a line. */

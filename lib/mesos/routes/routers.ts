@@ -16,7 +16,7 @@ import { resolvedOnce } from "../../private/resolved-once";
 import { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../cluster/join";
 import type { RouterOptions } from "../node/router-options";
-import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
+import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
 import { machineList, sshEnvironment } from "../ssh/host-keys";
 import { localScript } from "../ssh/local-scripts";
 import type { MesosHost } from "../ssh/mesos-host";
@@ -174,16 +174,7 @@ export class Routers extends Construct {
   }
 
   private upload(): (FileProvisioner | RemoteExecProvisioner)[] {
-    const prepare = [
-      "set -eu",
-      REMOVE_OLD_SCRIPTS,
-      `rm -rf ${UPLOAD}`,
-      `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`,
-    ];
-    return [
-      { type: "remote-exec", inline: prepare },
-      { type: "file", source: `${this.scripts().path}/`, destination: UPLOAD },
-    ];
+    return uploadDirectory(this.scripts().path, UPLOAD);
   }
 
   private scripts(): TerraformAsset {

@@ -20,6 +20,15 @@ export const UPLOADS = ".cdktf-mesos";
  */
 export const REMOVE_OLD_SCRIPTS = "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete";
 
+/** Provisioners that upload a local directory to a folder below `UPLOADS`, in place of an earlier upload. */
+export function uploadDirectory(source: string, folder: string): (FileProvisioner | RemoteExecProvisioner)[] {
+  const prepare = ["set -eu", REMOVE_OLD_SCRIPTS, `rm -rf ${folder}`, `mkdir -p -m 700 ${UPLOADS} ${folder}`];
+  return [
+    { type: "remote-exec", inline: prepare },
+    { type: "file", source: `${source}/`, destination: folder },
+  ];
+}
+
 /**
  * SSH connection of a provisioner to a node. `checkHostKeys` must run before it.
  *

@@ -3,7 +3,7 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Lazy, type RemoteExecProvisioner, type TerraformAsset } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
-import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
+import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import type { IVolume } from "./volume";
@@ -49,8 +49,7 @@ export class VolumeHost extends Construct {
       triggers: instance,
       dependsOn: [...ready],
       provisioners: onNode(this, ssh, machine, [
-        remote(REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`),
-        { type: "file", source: `${files.path}/`, destination: UPLOAD },
+        ...uploadDirectory(files.path, UPLOAD),
         remote(`sudo bash ${UPLOAD}/bin/volumes install`, `rm -r ${UPLOAD}`),
       ]),
     });
