@@ -61,6 +61,12 @@ export type ClusterEvent =
       readonly framework: string;
       readonly task: string;
       readonly update: StatusUpdate;
+      /**
+       * When the agent got it. That is the time of the status, however late the leader hears of it.
+       *
+       * @default - the time of this event
+       */
+      readonly madeAt?: number;
     }
   /** An agent repeats an update on a task that nobody has acknowledged, after this time. */
   | { readonly kind: "repeat"; readonly framework: string; readonly task: string; readonly afterSec: number }

@@ -143,7 +143,8 @@ export function status(state: ClusterState, event: Of<"status">): Step {
   return { state: replaceFramework(state, heard), effects: tellUpdate(framework, event.task, event.update) };
 }
 
-function noted(framework: Framework, { task: id, update, at }: Of<"status">, after = updated): Framework {
+function noted(framework: Framework, event: Of<"status">, after = updated): Framework {
+  const { task: id, update, madeAt: at = event.at } = event;
   const tasks = framework.tasks.map((task) =>
     task.info.task_id.value === id ? after(task, update, at) : task,
   );

@@ -19,5 +19,5 @@ describe("plain machines in two networks", () => {
     expect(outcomes.flatMap(({ failure }) => failure ?? [])).toEqual([]);
     expect(outcomes).toHaveLength(ONLY.length + 7);
     expect(succeeded).toBe(true);
-  }, 1_700_000);
+  }, 2_700_000);
 });

@@ -2,6 +2,7 @@ import type { ClusterState } from "../../../tools/simulated-mesos/cluster-state"
 import { liveTasks, runningAnywhere } from "../../../tools/simulated-mesos/cluster-state";
 import { agentFrameworksJson } from "../../../tools/simulated-mesos/http/executor-json";
 import { stateJson } from "../../../tools/simulated-mesos/http/state-json";
+import { healthUpdate } from "../../../tools/simulated-mesos/status-update";
 import { ModelCluster, taskOf } from "../rehearsal/mesos/model";
 
 const FAIL_OVER = { electionSec: 10, reregisterSec: 3, reregisterTimeoutSec: 600 };
@@ -182,6 +183,17 @@ describe("a change of the leader", () => {
 
     expect(cluster.state.agents).toMatchObject([{ id: "L2-S0", downSince: undefined }]);
     expect(seen(cluster.state)).toEqual({ slaves: 1, recovered: [], frameworks: [[false, "TASK_RUNNING"]] });
+  });
+
+  it("keeps the time of an update that has waited for the new leader, so that the agent's later one still counts", () => {
+    const { cluster } = threeMasters();
+    killLeader(cluster);
+    cluster.pass(13);
+
+    const update = healthUpdate(false);
+    cluster.happen({ kind: "status", framework: "L1-0000", task: "web", update, madeAt: 5 });
+
+    expect(liveTasks(cluster.state)[0]?.statuses.at(-1)).toMatchObject({ healthy: false, at: 5 });
   });
 
   it("has the leader learn late of an orphan's later updates, as nobody acknowledges the first", () => {

@@ -43,6 +43,8 @@ export interface AgentUpdate {
   readonly framework: string;
   readonly task: string;
   readonly update: StatusUpdate;
+  /** When the agent got it, in seconds since 1970. */
+  readonly madeAt?: number;
 }
 
 /** A message from the leader to an agent. */

@@ -259,7 +259,8 @@ export class Agent {
       isOver: last,
     };
     this.keep(after);
-    this.link?.update({ framework: running.framework, task: running.task.task_id.value, update });
+    const { framework, task } = running;
+    this.link?.update({ framework, task: task.task_id.value, update, madeAt: status.at });
     if (!last) return;
     this.ended = [...this.ended, after];
     void this.destroy(running.container);

@@ -104,10 +104,10 @@ export class Leader extends RunningCluster {
   }
 
   /** Handles an agent's update on a task. */
-  public update({ agent, framework, task, update }: AgentUpdate): void {
+  public update({ agent, framework, task, update, madeAt }: AgentUpdate): void {
     const machine = this.state.agents.find(({ id }) => id === agent)?.machine;
     if (machine !== undefined && isTerminal(update.state)) this.ended.set(framework, machine);
-    this.happen({ kind: "status", framework, task, update });
+    this.happen({ kind: "status", framework, task, update, madeAt });
   }
 
   /** Also sends agents the description of a framework that has subscribed again. */
