@@ -35,6 +35,10 @@ const PERIODS = {
   MOVE_SEC: 30,
   BACKOFF_SEC: 1,
   BACKOFF_MOST_SEC: 4,
+  JOBS_TICK_SEC: 0.5,
+  GAP_SEC: 1,
+  ELECTED_SEC: 1,
+  AGAIN_SEC: 2,
 };
 const RESTART_DROP_IN = "/etc/systemd/system/mesos-task@.service.d/restart.conf";
 const FAIL_OVER = { electionSec: 1, reregisterSec: 2, reregisterTimeoutSec: 15 };

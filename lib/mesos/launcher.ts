@@ -158,6 +158,17 @@ export class Launcher extends Construct {
   }
 
   /**
+   * Registers a job, in the same way.
+   *
+   * @throws ValidationError when its name is taken
+   */
+  public addJob(scope: Construct, spec: TaskSpec, runsOnDeploy: boolean): ITerraformDependable[] {
+    this.tasks.addJob(scope, spec, runsOnDeploy);
+    this.teardown.add(spec.taskName);
+    return [this.teardown.services, ...this.upload()];
+  }
+
+  /**
    * Lets the agents that may run a task pull its image from Amazon ECR.
    *
    * @returns the dependencies of the service's resource
@@ -188,6 +199,11 @@ export class Launcher extends Construct {
 
   /** Names of the services declared so far. */
   public get services(): readonly string[] {
+    return this.tasks.specs.map(({ taskName }) => taskName);
+  }
+
+  /** Names of the services and jobs declared so far. */
+  public get taskNames(): readonly string[] {
     return this.teardown.names;
   }
 

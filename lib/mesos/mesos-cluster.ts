@@ -200,7 +200,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addAgentGroup(groupName: string, props: AgentGroupProps): void {
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
-    refuseLateGroup(this, groupName, this._launcher.services);
+    refuseLateGroup(this, groupName, this._launcher.taskNames);
     const hosts = this.nodes.addAgents(groupName, {
       instanceType: agentType,
       count,
@@ -231,7 +231,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
-    refuseLateGroup(this, groupName, this._launcher.services);
+    refuseLateGroup(this, groupName, this._launcher.taskNames);
     const name = this.nodes.addScalingGroup(groupName, {
       instanceType: agentType,
       minCount: count,

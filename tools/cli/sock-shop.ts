@@ -5,6 +5,7 @@ import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster
 import type { DeployedProject } from "../sock-shop/deployed-project";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
+import { runJob } from "../sock-shop/jobs/run-job";
 import { loadTestCommand } from "../sock-shop/load-test";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
@@ -30,7 +31,7 @@ const HELP = `${PLACE}
 
 Exit codes:
   0  all services run as declared, or the command succeeded
-  1  a service does not run as declared, or stop could not reach a master
+  1  a service does not run as declared, a job has failed or is late, or stop could not reach a master
   2  the command failed: no cluster found, no answer, or a wrong argument`;
 
 const SSH_HELP = `${PLACE}
@@ -53,9 +54,10 @@ program
 program
   .command("status")
   .description(
-    "Show the state, health, agent, address, restarts and image of each copy of each service, and the volumes.",
+    "Show the state, health, agent, address, restarts and image of each copy of each service, and the volumes, routes and jobs.",
   )
   .option("--json", "print JSON, for programs")
+  .option("--jobs", "show only the jobs; JSON has them only with this option")
   .option("--watch", "repeat it every 2 seconds until Ctrl-C")
   .action(async (options: StatusOptions) => status(await cluster(), options));
 
@@ -65,9 +67,10 @@ program
     "Print the last lines of a service's output, and of the logs of its units on the masters. " +
       "With --since or --until, print all that its copies wrote in that time, also those that have ended.",
   )
-  .argument("<service>")
+  .argument("<service>", "or a job, for the output of its last run")
   .option("-f, --follow", "keep printing the output of its tasks until Ctrl-C")
   .option("-n, --lines <number>", "number of lines from each log", wholeNumber, 10)
+  .option("--runs <number>", "number of a job's last runs to print (default: 1)", wholeNumber)
   .addOption(period("since", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time"))
   .addOption(period("until", "end (default: now)"))
   .action(async (service: string, options: LogsOptions) => logs(await cluster(), service, options));
@@ -92,6 +95,12 @@ program
   .description("Restart the copies of a service one by one, each once the previous one is healthy.")
   .argument("<service>")
   .action(async (service: string) => restart(await cluster(), service));
+
+program
+  .command("run")
+  .description("Run a job now, print its output, and wait for its end.")
+  .argument("<job>")
+  .action(async (job: string) => runJob(await cluster(), job));
 
 program
   .command("renew")
@@ -184,7 +193,9 @@ function wholeNumber(text: string): number {
 
 /** An option for a time in the past, which excludes the options for the last lines. */
 function period(name: string, description: string): Option {
-  return new Option(`--${name} <time>`, description).argParser(pastTime).conflicts(["follow", "lines"]);
+  return new Option(`--${name} <time>`, description)
+    .argParser(pastTime)
+    .conflicts(["follow", "lines", "runs"]);
 }
 
 function pastTime(text: string): number {

@@ -61,6 +61,7 @@ export interface TaskInfo {
   };
   readonly health_check?: HealthCheck;
   readonly kill_policy?: { readonly grace_period?: { readonly nanoseconds: number | string } };
+  readonly max_completion_time?: { readonly nanoseconds: number | string };
   readonly labels?: { readonly labels?: readonly { readonly key: string; readonly value?: string }[] };
   readonly discovery?: {
     readonly name?: string;
@@ -166,6 +167,7 @@ const TASK_INFO: Message = {
     },
   },
   kill_policy: { type: { grace_period: { type: { nanoseconds: REQUIRED_NUMBER } } } },
+  max_completion_time: { type: { nanoseconds: REQUIRED_NUMBER } },
   labels: { type: LABELS },
   discovery: { type: { visibility: { type: "enum", required: true }, name: { type: "string" } } },
 };

@@ -5,6 +5,7 @@ import { sshArgs } from "./connection/ssh-args";
 import { sshUntilInterrupted } from "./connection/ssh-until-interrupted";
 import { copiesOf } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
+import { askJobs } from "./jobs/job-states";
 import { keptLogs } from "./kept-logs";
 
 /** Options of the `logs` command. */
@@ -12,6 +13,8 @@ export interface LogsOptions {
   readonly follow?: boolean;
   /** Number of lines from each journal and file. */
   readonly lines: number;
+  /** Number of a job's last runs to print. */
+  readonly runs?: number;
   /** Prints what was written since this time instead, in seconds since 1970. */
   readonly since?: number;
   /** Prints what was written until this time instead. */
@@ -20,16 +23,21 @@ export interface LogsOptions {
 
 /**
  * Prints the journal of a service's units on all masters but those on standby, and the output of its tasks. With a time, prints all
- * that its tasks wrote then.
+ * that its tasks wrote then. Of a job, it prints the output of its last runs.
  */
 export async function logs(
   cluster: DeployedCluster,
   service: string,
-  { follow, lines, since, until }: LogsOptions,
+  { follow, lines, runs = 1, since, until }: LogsOptions,
 ): Promise<void> {
   if (since !== undefined || until !== undefined) {
     const now = Math.ceil(Date.now() / 1000);
     return keptLogs(cluster, service, { since: since ?? 0, until: until ?? now });
+  }
+  const { jobs, master = "" } = await askJobs(cluster);
+  if (jobs.some(({ job }) => job === service)) {
+    const command = launcherScript("job-log", service, String(lines), String(runs));
+    return print({ ...cluster, masters: [master] }, command, follow);
   }
   copiesOf(cluster, service);
   const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));
@@ -37,7 +45,10 @@ export async function logs(
     process.stdout.write(stdout);
     if (status !== 0) process.stderr.write(`sock-shop: ${host}: ${stderr}\n`);
   }
-  const command = launcherScript("task-log", service, String(lines));
+  return print(cluster, launcherScript("task-log", service, String(lines)), follow);
+}
+
+async function print(cluster: DeployedCluster, command: string, follow?: boolean): Promise<void> {
   if (follow !== true) return void process.stdout.write(onMaster(cluster, command).stdout);
   const { host } = onMaster(cluster, "true");
   process.exitCode = await sshUntilInterrupted([

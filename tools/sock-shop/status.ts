@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
+import { askJobs, isJobWell, jobRemarks, jobTable } from "./jobs/job-states";
 import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "./route-states";
 import { statusLines } from "./status-table";
 import { askVolumes, type SeenVolume, volumeRemarks, volumeTable } from "./volumes/volume-states";
@@ -9,34 +11,66 @@ import { askVolumes, type SeenVolume, volumeRemarks, volumeTable } from "./volum
 export interface StatusOptions {
   readonly json?: boolean;
   readonly watch?: boolean;
+  /** Prints only the jobs. */
+  readonly jobs?: boolean;
 }
 
 /** Interval between updates with `--watch`, in milliseconds. */
 const WATCH_MS = 2_000;
 
-/** Prints the status of all copies. The exit code is 0 if all are healthy, otherwise 1. */
-export async function status(cluster: DeployedCluster, { json, watch }: StatusOptions): Promise<void> {
-  const tell = async (copies: readonly CopyStatus[]) => {
-    const [volumes, routers] = await Promise.all([askVolumes(cluster), askRouters(cluster, copies)]);
-    const routes = routeStates(routers);
-    const remarks = [...volumeRemarks(volumes), ...routeRemarks(routers), ...outdatedLines(cluster)];
-    const lines =
-      json === true
-        ? [JSON.stringify(copies.map((copy) => withStates(copy, volumes, routes)))]
-        : statusLines(copies, remarks, volumeTable(volumes), routeTable(routes));
+/** Lines to print, and whether all in them is as it should be. */
+interface Report {
+  readonly lines: readonly string[];
+  readonly well: boolean;
+}
+
+/** Prints the status of all copies and jobs. The exit code is 0 if all copies are healthy and no job has failed or is late, otherwise 1. */
+export async function status(cluster: DeployedCluster, { json, watch, jobs }: StatusOptions): Promise<void> {
+  const tell = async () => {
+    const { lines, well } = await (jobs === true ? jobReport : fullReport)(cluster, json === true);
     process.stdout.write(`${lines.join("\n")}\n`);
-    process.exitCode = copies.length > 0 && copies.every(isWell) ? 0 : 1;
+    process.exitCode = well ? 0 : 1;
   };
-  await tell(askCopies(cluster));
+  await tell();
   while (watch === true) {
     await sleep(WATCH_MS);
     try {
-      await tell(askCopies(cluster));
+      await tell();
     } catch (error) {
       // a master that boots or is replaced will answer again
       process.stderr.write(`sock-shop: ${(error as Error).message}\n`);
     }
   }
+}
+
+async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const copies = askCopies(cluster);
+  const [volumes, routers, { jobs }] = await Promise.all([
+    askVolumes(cluster),
+    askRouters(cluster, copies),
+    askJobs(cluster),
+  ]);
+  const routes = routeStates(routers);
+  const remarks = [
+    ...volumeRemarks(volumes),
+    ...routeRemarks(routers),
+    ...jobRemarks(jobs),
+    ...outdatedLines(cluster),
+  ];
+  return {
+    lines: json
+      ? [JSON.stringify(copies.map((copy) => withStates(copy, volumes, routes)))]
+      : statusLines(copies, remarks, volumeTable(volumes), routeTable(routes), jobTable(jobs)),
+    well: copies.length + jobs.length > 0 && copies.every(isWell) && jobs.every(isJobWell),
+  };
+}
+
+async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const { jobs } = await askJobs(cluster);
+  // fails with the reason if no master answers
+  if (jobs.length === 0) onMaster(cluster, "true");
+  const lines = jobs.length === 0 ? ["the cluster has no jobs"] : [...jobTable(jobs), ...jobRemarks(jobs)];
+  return { lines: json ? [JSON.stringify(jobs)] : lines, well: jobs.every(isJobWell) };
 }
 
 function withStates(copy: CopyStatus, seen: readonly SeenVolume[], routes: readonly RouteState[]): object {

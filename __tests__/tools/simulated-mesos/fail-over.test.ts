@@ -190,8 +190,8 @@ describe("a change of the leader", () => {
     killLeader(cluster);
     cluster.pass(13);
 
-    const update = healthUpdate(false);
-    cluster.happen({ kind: "status", framework: "L1-0000", task: "web", update, madeAt: 5 });
+    const framework = cluster.state.frameworks[0]?.id ?? "";
+    cluster.happen({ kind: "status", framework, task: "web", update: healthUpdate(false), madeAt: 5 });
 
     expect(liveTasks(cluster.state)[0]?.statuses.at(-1)).toMatchObject({ healthy: false, at: 5 });
   });

@@ -48,7 +48,8 @@ function suitable(agents: AgentPool, { agentGroup }: Demand): readonly AgentKind
   return agentGroup === undefined ? kinds : kinds.filter(({ group }) => group === agentGroup);
 }
 
-function tooLarge(agents: AgentPool, demand: Demand): string[] {
+/** Error messages for a task that is too large for every agent. */
+export function tooLarge(agents: AgentPool, demand: Demand): string[] {
   const sizes = suitable(agents, demand).map(({ resources }) => resources);
   if (sizes.length === 0 || sizes.includes(undefined)) return [];
   return DIMENSIONS.flatMap(({ property }) => {

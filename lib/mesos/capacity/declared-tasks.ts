@@ -1,7 +1,14 @@
 import { Annotations, Aspects } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
-import { type AgentKind, type AgentPool, capacityProblems, type Demand, firstUnplaced } from "./capacity";
+import {
+  type AgentKind,
+  type AgentPool,
+  capacityProblems,
+  type Demand,
+  firstUnplaced,
+  tooLarge,
+} from "./capacity";
 import { linkProblems } from "../task-properties/task-link";
 import type { TaskSpec } from "../task-properties/task-spec";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -9,6 +16,11 @@ import { UpdateStrategy } from "../task-properties/update-strategy";
 /** The tasks of a cluster, and the checks that can be made only when all of them are known. */
 export class DeclaredTasks {
   private readonly tasks: { readonly path: string; readonly spec: TaskSpec }[] = [];
+  private readonly jobs: {
+    readonly path: string;
+    readonly spec: TaskSpec;
+    readonly runsOnDeploy: boolean;
+  }[] = [];
   private readonly names = new Set<string>();
   /** Name of the task that uses each volume, by the volume's name. */
   private readonly volumeUsers = new Map<string, string>();
@@ -23,19 +35,29 @@ export class DeclaredTasks {
 
   /** @throws ValidationError when the name or a volume is taken */
   public add(scope: IConstruct, spec: TaskSpec): void {
+    this.claim(scope, spec, "taskName");
+    this.tasks.push({ path: scope.node.path, spec });
+  }
+
+  /** @throws ValidationError when the name or a volume is taken */
+  public addJob(scope: IConstruct, spec: TaskSpec, runsOnDeploy: boolean): void {
+    this.claim(scope, spec, "jobName");
+    this.jobs.push({ path: scope.node.path, spec, runsOnDeploy });
+  }
+
+  private claim(scope: IConstruct, spec: TaskSpec, property: string): void {
     if (this.names.has(spec.taskName)) {
       throw new ValidationError(
         scope,
-        `'taskName' must be unique on the cluster, got ${JSON.stringify(spec.taskName)} again`,
+        `'${property}' must be unique on the cluster, got ${JSON.stringify(spec.taskName)} again`,
       );
     }
     this.requireGroup(scope, spec);
     this.takeVolumes(scope, spec);
     this.names.add(spec.taskName);
-    this.tasks.push({ path: scope.node.path, spec });
   }
 
-  /** The tasks declared so far. */
+  /** The services declared so far. */
   public get specs(): readonly TaskSpec[] {
     return this.tasks.map(({ spec }) => spec);
   }
@@ -68,14 +90,16 @@ export class DeclaredTasks {
   }
 
   private problems(): string[] {
-    const linked = this.tasks.map(({ path, spec }) => ({
+    const linked = [...this.tasks, ...this.jobs].map(({ spec, ...rest }) => ({
       ...spec,
-      path,
+      ...rest,
       listens: [...spec.ports, ...spec.hostPorts],
     }));
     return [
       ...linkProblems(linked),
       ...capacityProblems(this.cluster.node.path, this.agents, this.demands()),
+      // A job waits for room, so it only has to fit on an empty agent.
+      ...this.demands(this.jobs).flatMap((job) => tooLarge(this.agents, job)),
     ];
   }
 
@@ -91,8 +115,8 @@ export class DeclaredTasks {
     );
   }
 
-  private demands(): Demand[] {
-    return this.tasks.map(({ path, spec }) => ({
+  private demands(tasks = this.tasks): Demand[] {
+    return tasks.map(({ path, spec }) => ({
       ...spec,
       path,
       copies: spec.replicas,

@@ -10,9 +10,10 @@ export class StartOrder {
    * @param taskName name of a task
    * @param resource the resource that starts it
    * @param after names of the tasks that must run before
+   * @param awaited the resource for which others wait
    */
-  public add(taskName: string, resource: NullResource, after: readonly string[]): void {
-    this.declared.set(taskName, resource);
+  public add(taskName: string, resource: NullResource, after: readonly string[], awaited = resource): void {
+    this.declared.set(taskName, awaited);
     this.waiting.push(...after.map((name) => ({ resource, after: name })));
     for (const wait of [...this.waiting]) {
       const earlier = this.declared.get(wait.after);

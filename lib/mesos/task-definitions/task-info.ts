@@ -25,6 +25,7 @@ export interface TaskInfo {
   readonly container: object;
   readonly health_check?: object;
   readonly kill_policy?: object;
+  readonly max_completion_time?: { readonly nanoseconds: number };
   readonly labels: object;
   readonly discovery: object;
 }
@@ -53,7 +54,7 @@ interface CommandInfo {
 const UPDATE_LABEL = "cdktf-mesos:update";
 
 /** Label with the version of the secrets, so that the definition also changes when only secrets do. */
-const SECRETS_LABEL = "cdktf-mesos:secrets";
+export const SECRETS_LABEL = "cdktf-mesos:secrets";
 
 /** Label of a task with routes: the seconds that its open requests get, and its ports. The launchers read it by the same name. */
 const ROUTES_LABEL = "cdktf-mesos:routes";

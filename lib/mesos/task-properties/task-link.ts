@@ -27,6 +27,14 @@ export function startsAfter({ startAfter, restartAfter }: TaskLink): boolean {
   return startAfter === true || restartAfter === true;
 }
 
+/** Names of the tasks and jobs that a deploy must have started or run before this task. */
+export function awaitedBy({
+  links,
+  startAfterJobs = [],
+}: Pick<LinkedTask, "links" | "startAfterJobs">): string[] {
+  return [...links.filter(startsAfter).map(({ taskName }) => taskName), ...startAfterJobs];
+}
+
 /** @throws ValidationError if a link has a number that is no port */
 export function validateLinkedPorts(scope: Construct, property: string, links: readonly TaskLink[]): void {
   for (const { port } of links) validatePort(scope, `${property}.port`, port);
@@ -40,15 +48,27 @@ export interface LinkedTask {
   /** Every port it listens on. */
   readonly listens: readonly number[];
   readonly links: readonly TaskLink[];
+  readonly startAfterJobs?: readonly string[];
+  /** Whether it is a job that runs in a deploy. */
+  readonly runsOnDeploy?: boolean;
 }
 
-/** Error messages for links to a task or port that does not exist, and for tasks that wait for each other. */
+/** Error messages for links to a task, port or job that does not exist, and for tasks that wait for each other. */
 export function linkProblems(tasks: readonly LinkedTask[]): string[] {
   const byName = new Map(tasks.map((task) => [task.taskName, task]));
   const dead = tasks.flatMap((task) =>
     task.links.flatMap((link) => deadLink(task, link, byName.get(link.taskName)) ?? []),
   );
-  return [...dead, ...startCycles(tasks).map((cycle) => cycleMessage(cycle))];
+  const noJobs = tasks.flatMap(({ path, startAfterJobs = [] }) =>
+    startAfterJobs
+      .filter((name) => byName.get(name)?.runsOnDeploy !== true)
+      .map(
+        (name) =>
+          `${path}: 'startAfterJobs' must name jobs of the same cluster that run in a deploy, got ${JSON.stringify(name)}; ` +
+          "declare that job, with 'runOnDeploy' if it has a schedule",
+      ),
+  );
+  return [...dead, ...noJobs, ...startCycles(tasks).map((cycle) => cycleMessage(cycle))];
 }
 
 function deadLink(task: LinkedTask, link: TaskLink, target: LinkedTask | undefined): string | undefined {
@@ -69,9 +89,10 @@ function deadLink(task: LinkedTask, link: TaskLink, target: LinkedTask | undefin
 function cycleMessage(cycle: readonly LinkedTask[]): string {
   const [first] = cycle as [LinkedTask];
   const names = [...cycle, first].map(({ taskName }) => taskName).join(" → ");
+  const orJobs = cycle.some(({ runsOnDeploy }) => runsOnDeploy) ? ", or a name from 'startAfterJobs'" : "";
   return (
     `${first.path}: 'links' must not make tasks wait for each other, got ${names}; ` +
-    "remove 'startAfter' or 'restartAfter' from one of them"
+    `remove 'startAfter' or 'restartAfter' from one of them${orJobs}`
   );
 }
 
@@ -91,5 +112,5 @@ function startCycles(tasks: readonly LinkedTask[]): LinkedTask[][] {
 }
 
 function startTargets(task: LinkedTask, byName: ReadonlyMap<string, LinkedTask>): LinkedTask[] {
-  return task.links.filter(startsAfter).flatMap(({ taskName }) => byName.get(taskName) ?? []);
+  return awaitedBy(task).flatMap((name) => byName.get(name) ?? []);
 }

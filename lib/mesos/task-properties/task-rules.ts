@@ -91,6 +91,7 @@ export const TASK_RULES = {
     default: () => ({}),
   },
   links: { kind: "objects", check: validateLinkedPorts, default: () => [] },
+  startAfterJobs: { kind: "texts", check: validateTexts },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
   killGraceSec: {
     kind: "number",

@@ -12,12 +12,12 @@ import { DOCKER_IMAGE } from "../../private/docker-image";
 const LONGEST_TEXT_BYTES = 130_000;
 
 /** @throws ValidationError if tasks could not be found in DNS by this name */
-export function validateTaskName(scope: IConstruct, taskName: string): void {
+export function validateTaskName(scope: IConstruct, taskName: string, property = "taskName"): void {
   if (Token.isUnresolved(taskName) || !/^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(taskName)) {
     const got = Token.isUnresolved(taskName) ? "a token" : JSON.stringify(taskName);
     throw new ValidationError(
       scope,
-      "'taskName' must be a DNS label, at most 63 lower-case letters, digits and hyphens that begin with a letter " +
+      `'${property}' must be a DNS label, at most 63 lower-case letters, digits and hyphens that begin with a letter ` +
         `and do not end in a hyphen, got ${got}`,
     );
   }

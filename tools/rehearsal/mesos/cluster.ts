@@ -8,6 +8,7 @@ import { unknownToAgent } from "../../simulated-mesos/task-life";
 import type { Machine } from "../machine";
 import type { Router } from "../router/router";
 import { TaskNetwork } from "../task-network/task-network";
+import { AgentMemory } from "./agent-memory";
 import { Executor } from "./executor";
 import { faultOf } from "./faults";
 import { OwnImages } from "./own-images";
@@ -70,6 +71,7 @@ export class Cluster extends RunningCluster {
   public readonly nodes = new Map<string, { readonly machine: Machine; readonly router?: Router }>();
   private readonly agents = new Map<string, Machine>();
   private readonly executors = new Map<string, Executor>();
+  private readonly memories = new Map<string, AgentMemory>();
   private readonly runs = new Map<string, number>();
   private readonly launches = new Map<string, number>();
   private readonly images: OwnImages;
@@ -123,6 +125,13 @@ export class Cluster extends RunningCluster {
   /** The machine of the agent that answers at an address. */
   public agentAt(address: string): Machine | undefined {
     return [...this.agents.values()].find((machine) => machine.address === address);
+  }
+
+  /** What the agent on a machine knows of its tasks. */
+  public memoryOf({ name }: Machine): AgentMemory {
+    const memory = this.memories.get(name) ?? new AgentMemory();
+    this.memories.set(name, memory);
+    return memory;
   }
 
   /** Frameworks whose tasks with volumes still have processes on a machine, although the leader has forgotten them. */
@@ -184,6 +193,9 @@ export class Cluster extends RunningCluster {
     const agent = this.agents.get(machine);
     if (agent === undefined) return;
     const id = task.task_id.value;
+    const memory = this.memoryOf(agent);
+    for (const one of this.state.frameworks.find((other) => other.id === framework)?.tasks ?? [])
+      memory.launched(one);
     const executor = new Executor({
       machine: agent,
       task,
@@ -194,11 +206,19 @@ export class Cluster extends RunningCluster {
       startDelaySec: this.options.startDelaySec ?? 0,
       connected: this.network !== undefined,
       images: this.images,
-      update: (update) => this.happen({ kind: "status", framework, task: id, update }),
+      update: (update) => {
+        memory.updated(framework, update);
+        this.happen({ kind: "status", framework, task: id, update });
+      },
     });
     const key = `${machine}/${framework}`;
     this.executors.set(key, executor);
-    void executor.finished.catch(() => undefined).then(() => this.executors.delete(key));
+    void executor.finished
+      .catch(() => undefined)
+      .then(() => {
+        this.executors.delete(key);
+        memory.ended(framework);
+      });
   }
 }
 

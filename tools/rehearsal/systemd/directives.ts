@@ -82,7 +82,7 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     TimeoutSec: (context) =>
       [seconds("timeoutStartSec"), seconds("timeoutStopSec")].forEach((set) => set(context)),
     KillMode: ({ definition, value }) =>
-      void (definition.killMode = oneOf(value, ["control-group", "mixed"])),
+      void (definition.killMode = oneOf(value, ["control-group", "mixed", "process"])),
     KillSignal: ({ definition, value }) => void (definition.killSignal = signal(value)),
     StandardOutput: ({ value }) => void oneOf(value, ["journal", "inherit"]),
     StandardError: ({ value }) => void oneOf(value, ["journal", "inherit"]),

@@ -45,8 +45,8 @@ export interface ServiceDefinition {
   /** Seconds. */
   timeoutStopSec: number;
   remainAfterExit: boolean;
-  /** Processes that get the signal to stop: all, or only the main one, after whose end the others are killed. */
-  killMode: "control-group" | "mixed";
+  /** Processes that get the signal to stop: all, or only the main one. After its end the others are killed, or else left alone. */
+  killMode: "control-group" | "mixed" | "process";
   killSignal: NodeJS.Signals;
   /** Exit codes that count as success besides 0. */
   successExitStatus: number[];

@@ -218,7 +218,8 @@ export class Service {
 
   private async signal(signal: NodeJS.Signals): Promise<void> {
     const isMixed = this.definition.killMode === "mixed" && signal !== "SIGKILL";
-    if (isMixed) await this.main?.endItself(signal);
+    if (isMixed || this.definition.killMode === "process") await this.main?.endItself(signal);
+    if (this.definition.killMode === "process") this.commands = [];
     await Promise.all(this.commands.map((command) => command.signal(isMixed ? "SIGKILL" : signal)));
     if (this.ending) return;
     this.ending = true;

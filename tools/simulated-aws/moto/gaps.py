@@ -4,6 +4,7 @@ Each function takes the place of one method of moto, and gets that method as its
 """
 
 import copy
+import threading
 
 from flask import has_request_context, request
 from moto.ec2 import utils
@@ -22,6 +23,9 @@ from moto.ec2.exceptions import DependencyViolationError, EC2ClientError
 from moto.ec2.responses import instances as instance_calls
 from moto.ec2.utils import random_spot_request_id
 from moto.iam import access_control
+
+# moto has no locks, so a request fails now and then if another one changes what it reads. Terraform sends ten at a time.
+turn = threading.Lock()
 
 
 def instead_of(owner, name):

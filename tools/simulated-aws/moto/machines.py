@@ -12,7 +12,7 @@ from moto.ec2.models import elastic_ip_addresses, elastic_network_interfaces, in
 from moto.ec2.responses.elastic_block_store import ElasticBlockStore
 from moto.route53 import models as route53
 
-from gaps import instead_of
+from gaps import instead_of, turn
 
 URL = os.environ["MACHINES_URL"]
 HOST, PORT = URL.removeprefix("http://").split(":")
@@ -27,8 +27,12 @@ disks = set()
 def report(event, kind, before=None, **attributes):
     """Reports a change, and waits until the rehearsal has followed it. Returns what the rehearsal decides, such as an address."""
     change = json.dumps({"event": event, "type": kind, "object": attributes, "before": before}).encode()
-    with urllib.request.urlopen(urllib.request.Request(URL, change), timeout=120) as answer:
-        result = json.load(answer)
+    turn.release()  # a machine that boots may have requests of its own
+    try:
+        with urllib.request.urlopen(urllib.request.Request(URL, change), timeout=120) as answer:
+            result = json.load(answer)
+    finally:
+        turn.acquire()
     if "error" in result:
         raise RuntimeError(result["error"])
     return result

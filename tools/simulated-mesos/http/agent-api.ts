@@ -1,11 +1,13 @@
-import type { Agent } from "../cluster-state";
+import { type Agent, isLive, type Task } from "../cluster-state";
 import { Answer, ApiRequest, jsonAnswer, NOT_FOUND } from "./answer";
 import type { Resources } from "../resources";
 import type { JsonObject } from "./json";
 import { AGENT_PORT, MESOS_RELEASE } from "./mesos-release";
 import { agentMetrics } from "./metrics";
+import { jsonCall } from "./operator-api";
 import { amountsJson } from "./resources-json";
 import { downloadSandboxFile, LocateFile, readSandboxFile } from "./sandbox-file";
+import { taskV1Json } from "./task-json";
 
 /** Data about an agent that it returns over HTTP. */
 export interface AgentView extends Pick<Agent, "id" | "address" | "total" | "attributes"> {
@@ -17,6 +19,16 @@ export interface AgentView extends Pick<Agent, "id" | "address" | "total" | "att
   readonly completedFrameworks?: readonly JsonObject[];
   /** Resources of each running task, if known. */
   readonly running?: readonly Resources[];
+  /** Its tasks, if known. */
+  readonly tasks?: AgentTasks;
+}
+
+/** The tasks that an agent knows. */
+export interface AgentTasks {
+  /** Those that have an executor, whether they have ended or not. */
+  readonly current: readonly Task[];
+  /** The last ones whose executor is gone. One that was shut down keeps the state that it had before. */
+  readonly completed: readonly Task[];
 }
 
 /**
@@ -24,12 +36,8 @@ export interface AgentView extends Pick<Agent, "id" | "address" | "total" | "att
  *
  * @param locate finds files in the sandboxes of its tasks
  */
-export function answerAsAgent(
-  { url }: Pick<ApiRequest, "url">,
-  agent: AgentView,
-  locate: LocateFile,
-): Answer {
-  const { pathname, searchParams } = new URL(url, "http://agent");
+export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: LocateFile): Answer {
+  const { pathname, searchParams } = new URL(request.url, "http://agent");
   switch (pathname.replace(/^\/slave\(1\)(?=\/)/, "")) {
     case "/health":
       return { status: 200 };
@@ -47,6 +55,12 @@ export function answerAsAgent(
         frameworks: agent.frameworks,
         completed_frameworks: agent.completedFrameworks,
       });
+    case "/api/v1":
+      return jsonCall(request, (call) =>
+        (call as { type?: string }).type === "GET_TASKS"
+          ? jsonAnswer(tasksJson(agent.tasks))
+          : { status: 501 },
+      );
     case "/metrics/snapshot":
       return jsonAnswer(agentMetrics(agent.id !== "", agent.total, agent.running ?? []));
     case "/files/read":
@@ -56,4 +70,17 @@ export function answerAsAgent(
     default:
       return NOT_FOUND;
   }
+}
+
+/** @see https://github.com/apache/mesos/blob/1.11.0/src/slave/http.cpp `Http::jsonifyGetTasks` */
+function tasksJson({ current, completed }: AgentTasks = { current: [], completed: [] }): JsonObject {
+  const json = (tasks: readonly Task[]) => tasks.map((task) => taskV1Json(task, "*"));
+  return {
+    type: "GET_TASKS",
+    get_tasks: {
+      launched_tasks: json(current.filter(isLive)),
+      terminated_tasks: json(current.filter((task) => !isLive(task))),
+      completed_tasks: json(completed),
+    },
+  };
 }

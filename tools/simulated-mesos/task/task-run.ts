@@ -46,7 +46,11 @@ export class TaskRun {
     this.tell({ state: "TASK_RUNNING" });
     const { health_check: check } = this.options.task;
     if (check !== undefined) void this.watchHealth(check);
+    const { max_completion_time: limit } = this.options.task;
+    const timer =
+      limit && setTimeout(() => void (this.killed ??= this.runOut()), Number(limit.nanoseconds) / 1e6);
     const outcome = await this.process.ended;
+    clearTimeout(timer);
     this.over.abort();
     if (this.killed !== undefined) return this.killed;
     this.tell(terminalUpdate(outcome, false));
@@ -80,6 +84,17 @@ export class TaskRun {
     this.tell({ state: "TASK_KILLING" });
     await this.process.stop(killGraceSec(this.options.task));
     this.tell({ ...terminalUpdate(await this.process.ended, true), ...health });
+  }
+
+  /**
+   * Kills the task at its time limit, without a grace period.
+   *
+   * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `taskCompletionTimeout`
+   */
+  private async runOut(): Promise<void> {
+    await this.process.stop(0);
+    const { message } = terminalUpdate(await this.process.ended, true);
+    this.tell({ state: "TASK_FAILED", message, reason: "REASON_MAX_COMPLETION_TIME_REACHED" });
   }
 
   private async watchHealth(check: HealthCheck): Promise<void> {

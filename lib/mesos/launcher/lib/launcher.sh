@@ -4,6 +4,8 @@
 LAUNCHER_ROOT=$(cd "${BASH_SOURCE[0]%/*}/.." && pwd)
 # shellcheck disable=SC2034 # used by the scripts that source this file
 LAUNCHER_TASKS=$LAUNCHER_ROOT/tasks
+# shellcheck disable=SC2034 # as above
+LAUNCHER_JOBS=$LAUNCHER_ROOT/jobs
 LAUNCHER_RUN=/run/cdktf-mesos
 # shellcheck disable=SC2034 # used by the scripts and libraries beside this one
 LAUNCHER_SECRETS=/etc/cdktf-mesos/secrets
@@ -41,6 +43,13 @@ launcher_now() {
 # The units of tasks, one a line.
 launcher_unit() {
   printf 'mesos-task@%s.service\n' "$@"
+}
+
+# Installs a unit that lies beside this file, unless it is there: launcher_install_unit UNIT
+launcher_install_unit() {
+  if [[ -e /etc/systemd/system/$1 ]]; then return; fi
+  sed "s|@LAUNCHER_ROOT@|$LAUNCHER_ROOT|g" "$LAUNCHER_ROOT/lib/$1" >"/etc/systemd/system/$1"
+  systemctl daemon-reload
 }
 
 # Task names are also unit names, file names and DNS labels.

@@ -44,6 +44,18 @@ fi
 : "${ROUTERS_SEC:=150}" "${CERTIFICATE_SEC:=45}"
 # How long the routers avoid a copy that was about to end, if it does not.
 : "${LEAVING_SEC:=900}"
+# How often the unit of the jobs looks whether one is due, and the least time between two runs of a job.
+: "${JOBS_TICK_SEC:=1}" "${GAP_SEC:=2}"
+# How long after an election no run starts: a leader that has lost its registry does not know which agents it lacks.
+: "${ELECTED_SEC:=5}"
+# How long a run waits after it could not be started, as services look for room too, and after how long it counts as late.
+: "${AGAIN_SEC:=30}" "${LATE_SEC:=300}"
+# How long a run may be due while another master leads. Then this one takes it for done, because agents remember only 50 tasks.
+: "${PASSED_SEC:=3600}"
+# How long an agent may take to pull an image: its --executor_registration_timeout.
+: "${PULL_SEC:=600}"
+# Not a period: how many more tries a run gets if its command has not begun.
+: "${LAUNCH_TRIES:=5}"
 # Not a period: after this many quick failures in a row, which take a minute, a secret that AWS refuses fails a deploy.
 : "${SECRET_TRIES:=4}"
 # The wait after the first quick failure, which doubles with each further one, and the longest wait. The unit itself waits for the

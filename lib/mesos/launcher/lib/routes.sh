@@ -30,21 +30,16 @@ routes_prepare() {
 
 # Gives a service the routes in a directory; none if there are none: routes_install NAME [DIRECTORY]
 routes_install() {
-  local own=$LAUNCHER_TASKS/$1.routes new=${2:+$2/$1.routes} unit=/etc/systemd/system/mesos-routes.service
+  local own=$LAUNCHER_TASKS/$1.routes new=${2:+$2/$1.routes}
   if [[ ! -e $own && ! -e $new ]]; then return; fi
   {
     flock 5
     if [[ -e $new ]]; then install -m 0600 "$new" "$own"; else rm "$own"; fi
     if [[ -z ${ROUTER_ROOT:-} ]]; then return; fi
     routes_share
-    if [[ ! -e $unit ]]; then routes_install_unit; fi
+    launcher_install_unit mesos-routes.service
     systemctl --quiet --no-reload enable --now mesos-routes.service
   } 5>"$LAUNCHER_RUN/routes.lock"
-}
-
-routes_install_unit() {
-  sed "s|@LAUNCHER_ROOT@|$LAUNCHER_ROOT|g" "$LAUNCHER_ROOT/lib/mesos-routes.service" >/etc/systemd/system/mesos-routes.service
-  systemctl daemon-reload
 }
 
 # Offers the routes to the routers, and lists the names that need a certificate.

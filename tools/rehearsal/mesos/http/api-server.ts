@@ -113,7 +113,8 @@ export class ApiServer {
       ...agentFrameworksJson(this.cluster.state, agent.id),
       ...this.cluster.endingOn(machine),
     ];
-    const view = { ...agent, frameworks, running: running.map(({ resources }) => resources) };
+    const tasks = this.cluster.memoryOf(machine);
+    const view = { ...agent, frameworks, tasks, running: running.map(({ resources }) => resources) };
     return answerAsAgent(request, view, (inside) =>
       hostPath(machine.root, path.posix.join(WORK_DIRECTORY, inside)),
     );

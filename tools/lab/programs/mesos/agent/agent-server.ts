@@ -45,13 +45,18 @@ async function answer(
   }
   const may = allowed(agent.flags.acls, principal);
   if (!mayGet(agent, asked, url.searchParams, may)) return void response.writeHead(403).end();
-  if (asked === "/state" && agent.link === undefined) {
+  if (["/state", "/api/v1"].includes(asked) && agent.link === undefined) {
     return void response.writeHead(503).end("Agent has not finished recovery");
   }
   if (asked === "/flags") return json(response, { flags: shownFlags(agent.flags) });
   const seen = { ...agent.view, ...agent.frameworks(may) };
   const locate = (inside: string) => path.join(agent.sandboxes, inside);
-  sendAnswer(response, answerAsAgent({ url: request.url ?? "/" }, seen, locate));
+  const call = {
+    method: request.method ?? "GET",
+    url: request.url ?? "/",
+    contentType: request.headers["content-type"],
+  };
+  sendAnswer(response, answerAsAgent({ ...call, body: await textOf(request) }, seen, locate));
 }
 
 /**

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { isTerminal, Status } from "../../../../simulated-mesos/cluster-state";
+import { isTerminal, Status, type Task } from "../../../../simulated-mesos/cluster-state";
 import type { AgentView } from "../../../../simulated-mesos/http/agent-api";
 import { executorJson } from "../../../../simulated-mesos/http/executor-json";
 import type { JsonObject } from "../../../../simulated-mesos/http/json";
@@ -31,8 +31,8 @@ import { Networks } from "./network/container-network";
 /** Interval at which it checks that its executors still run, in milliseconds. */
 const WATCH_MS = 1000;
 
-/** How many tasks that have ended it remembers. */
-const REMEMBERED = 20;
+/** How many tasks that have ended it remembers: `MAX_COMPLETED_FRAMEWORKS` of Mesos. */
+const REMEMBERED = 50;
 
 /** Interval at which it checks whether its last tasks have ended, in milliseconds. */
 const LEAVING_MS = 200;
@@ -167,12 +167,21 @@ export class Agent {
   }
 
   /** Its frameworks and their executors, limited to those that a principal may see. An executor is listed until its last process has ended. */
-  public frameworks(may: May): Pick<AgentView, "frameworks" | "completedFrameworks"> {
+  public frameworks(may: May): Pick<AgentView, "frameworks" | "completedFrameworks" | "tasks"> {
     const destroyed = (tasks: readonly KeptTask[]) =>
       tasks.filter(({ container }) => !this.tasks.has(container));
+    const [current, completed] = [
+      [...this.tasks.values(), ...destroyed(this.ended)],
+      destroyed(this.completed),
+    ];
+    const visible = (tasks: readonly KeptTask[]) =>
+      tasks
+        .filter(({ task, info }) => may("view_tasks", userOf(task, info)))
+        .map((task) => this.placed(task));
     return {
-      frameworks: this.frameworksOf([...this.tasks.values(), ...destroyed(this.ended)], "executors", may),
-      completedFrameworks: this.frameworksOf(destroyed(this.completed), "completed_executors", may),
+      frameworks: this.frameworksOf(current, "executors", may),
+      completedFrameworks: this.frameworksOf(completed, "completed_executors", may),
+      tasks: { current: visible(current), completed: visible(completed) },
     };
   }
 
@@ -181,13 +190,13 @@ export class Agent {
     return [...new Set(all.map(({ framework }) => framework))].map((id) => {
       const own = all.filter(({ framework }) => framework === id);
       const executors = own.filter(({ task, info }) => may("view_executors", userOf(task, info)));
-      return { id, [key]: executors.map((running) => this.executor(running)) };
+      return { id, [key]: executors.map((one) => executorJson(this.placed(one), one.info.role)) };
     });
   }
 
-  private executor({ framework, info, task, container, state, statuses }: KeptTask): JsonObject {
+  private placed({ framework, task, container, state, statuses }: KeptTask): Task {
     const place = { agent: this.id ?? "", machine: this.address.hostname, resources: resourcesOf(task) };
-    return executorJson({ info: task, framework, container, state, statuses, ...place }, info.role);
+    return { info: task, framework, container, state, statuses, ...place };
   }
 
   /** The user of a framework; undefined once the framework has ended. */
@@ -285,7 +294,8 @@ export class Agent {
 
   private shutdown(framework: string): void {
     const isOwn = (task: KeptTask) => task.framework === framework;
-    this.completed = [...this.completed, ...this.ended.filter(isOwn)].slice(-REMEMBERED);
+    const cut = this.running.filter(isOwn);
+    this.completed = [...this.completed, ...this.ended.filter(isOwn), ...cut].slice(-REMEMBERED);
     this.ended = this.ended.filter((task) => !isOwn(task));
     for (const running of this.tasks.values()) {
       if (running.framework !== framework) continue;

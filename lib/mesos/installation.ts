@@ -1,0 +1,110 @@
+import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import { terraformLiteral } from "../private/terraform-literal";
+import { type Launcher, UPLOADS } from "./launcher";
+import { sshConnection } from "./ssh/connection";
+import { checkHostKeys, sshEnvironment } from "./ssh/host-keys";
+import { localScript } from "./ssh/local-scripts";
+import type { MesosHost } from "./ssh/mesos-host";
+import { SecretRights } from "./task-definitions/secret-rights";
+import { definitionHash, definitionText } from "./task-definitions/task-definition";
+import type { TaskSecret } from "./task-properties/task-secret";
+import type { CompleteTask } from "./task-properties/task-spec";
+
+/** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
+export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
+
+/** Trigger with the time of the plan, by which launchers tell a newer definition from an older one. */
+export function generationTrigger(): Record<string, string> {
+  return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
+}
+
+/** Values that change with a definition. None is a secret, an address or a path. */
+export function definitionTriggers(definitions: string, tokens: string[]): Record<string, string> {
+  return {
+    definition: definitionHash(definitions),
+    ...Object.fromEntries(tokens.map((token, index) => [`value_${index + 1}`, token])),
+  };
+}
+
+/** Values whose change makes a deploy install the same definition again. */
+export function launcherTriggers({ hosts, repair }: Launcher): Record<string, string> {
+  const instances = hosts.flatMap(({ instanceId }) => instanceId ?? []);
+  return {
+    ...Object.fromEntries(instances.map((instanceId, index) => [`master_${index + 1}`, instanceId])),
+    repair: terraformLiteral(repair),
+  };
+}
+
+/** What must exist before a task can start: the rights to its image and secrets, and its volumes. */
+export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
+  return [
+    ...launcher.allowImage(spec),
+    ...secretRights(scope, launcher, spec),
+    ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
+  ];
+}
+
+/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
+function secretRights(
+  scope: Construct,
+  { masterRoleArn: roleArn }: Launcher,
+  spec: CompleteTask,
+): ITerraformDependable[] {
+  const secrets = Object.values(spec.secrets).flatMap(({ _stored }) => _stored ?? []);
+  if (roleArn === undefined || secrets.length === 0) return [];
+  return [new SecretRights(scope, "SecretRights", { roleArn, secrets }).policy];
+}
+
+/**
+ * Uploads files to every launcher. That comes before any of them installs them: if one cannot be reached, nothing changes.
+ *
+ * @param uploads the texts to upload, by the extension of their file
+ */
+export function uploadToLaunchers(
+  scope: Construct,
+  { ssh, hosts }: Launcher,
+  name: string,
+  uploads: Readonly<Record<string, string | undefined>>,
+): (FileProvisioner | LocalExecProvisioner)[] {
+  const files = Object.entries(uploads).flatMap(([extension, content]) =>
+    content === undefined ? [] : [{ content, destination: `${UPLOADS}/${name}.${extension}` }],
+  );
+  const upload = (machine: MesosHost): FileProvisioner[] => {
+    const connection = sshConnection(ssh, machine);
+    return files.map((file) => ({ type: "file", connection, ...file }));
+  };
+  return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
+}
+
+/** Runs one of our scripts that log in to the launchers, where Terraform runs. */
+export function withLaunchers(
+  scope: Construct,
+  { ssh, hosts, root }: Launcher,
+  script: string,
+  args: string,
+): LocalExecProvisioner {
+  return {
+    type: "local-exec",
+    command: `${localScript(scope, script)} ${args}`,
+    environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
+  };
+}
+
+/** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
+export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
+  const members = Object.entries(secrets).flatMap(([name, { _value }]) =>
+    _value === undefined ? [] : `"${name}":"${Fn.sensitive(Fn.base64encode(_value))}"`,
+  );
+  return members.length === 0 ? undefined : `{${members.join(",")}}`;
+}
+
+/** The definitions of all copies, one a line. */
+export function renderDefinitions(scope: Construct, infos: readonly object[]): string {
+  try {
+    return infos.map(definitionText).join("\n");
+  } catch (error) {
+    throw new ValidationError(scope, (error as Error).message);
+  }
+}

@@ -1,0 +1,62 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import type { ITerraformDependable } from "cdktf";
+import type { Construct } from "constructs";
+import {
+  definitionTriggers,
+  generationTrigger,
+  KEEP_GENERATION,
+  launcherTriggers,
+  needsOf,
+  renderDefinitions,
+  secretsText,
+  uploadToLaunchers,
+  withLaunchers,
+} from "../installation";
+import { definitionTokens } from "../task-definitions/task-definition";
+import type { TaskInfo } from "../task-definitions/task-info";
+import { awaitedBy } from "../task-properties/task-link";
+import type { JobSpec } from "./job-spec";
+
+/**
+ * Creates the resources of a job. `Version` is replaced only when the definition changes, and `Run` with it. So a new master or a repair
+ * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
+ *
+ * @param needs more resources that must exist before it can run
+ */
+export function installJob(
+  scope: Construct,
+  job: JobSpec,
+  info: TaskInfo,
+  needs: readonly ITerraformDependable[] = [],
+): void {
+  const { task, runOnDeploy } = job;
+  const {
+    taskName: name,
+    cluster: { _launcher: launcher },
+  } = task;
+  const definition = renderDefinitions(scope, [info]);
+  const version = new NullResource(scope, "Version", {
+    triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },
+    lifecycle: KEEP_GENERATION,
+  });
+  const installed = new NullResource(scope, "Resource", {
+    triggers: {
+      version: version.id,
+      generation: version.getStringAttribute("triggers.generation"),
+      ...launcherTriggers(launcher),
+    },
+    dependsOn: [...launcher.addJob(scope, task, runOnDeploy), ...needsOf(scope, launcher, task), ...needs],
+    provisioners: [
+      ...uploadToLaunchers(scope, launcher, name, { secrets: secretsText(task.secrets), json: definition }),
+      withLaunchers(scope, launcher, "deploy-job", `install ${name} \${self.triggers.generation}`),
+    ],
+  });
+  const run = runOnDeploy
+    ? new NullResource(scope, "Run", {
+        triggers: { version: version.id },
+        dependsOn: [installed],
+        provisioners: [withLaunchers(scope, launcher, "deploy-job", `run ${name}`)],
+      })
+    : installed;
+  launcher.startOrder.add(name, installed, awaitedBy(task), run);
+}

@@ -1,0 +1,63 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
+
+const DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*";
+
+/**
+ * The forms of systemd's calendar events: days of the week, a date and a time, or a word. The masters check the numbers in them.
+ *
+ * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events
+ */
+const PARTS = new RegExp(
+  `^(?:${DAY}(?:(?:,|\\.\\.)${DAY})* )?(?:[\\d*,./]+(?:[-~][\\d*,./]+){1,2} )?(?:[\\d*,./]+(?::[\\d*,./]+){1,2} )?$`,
+  "i",
+);
+const WORDS = ["minutely", "hourly", "daily", "weekly", "monthly", "quarterly", "semiannually", "yearly"];
+const LONGEST_SCHEDULE = 200;
+
+/** @throws ValidationError when the schedule or its time zone cannot work, or only one of them is given */
+export function validateSchedule(scope: Construct, schedule?: string, timeZone?: string): void {
+  const refuse = (property: string, rule: string, value: string | undefined, fix: string) => {
+    const got = Token.isUnresolved(value)
+      ? "a token"
+      : (JSON.stringify(value?.slice(0, LONGEST_SCHEDULE)) ?? "nothing");
+    return new ValidationError(scope, `'${property}' must ${rule}, got ${got}; ${fix}`);
+  };
+  if (schedule === undefined) {
+    if (timeZone === undefined) return;
+    throw refuse("timeZone", "come with a 'schedule'", timeZone, "add one, or remove the time zone");
+  }
+  if (schedule.length > LONGEST_SCHEDULE || !(WORDS.includes(schedule) || PARTS.test(`${schedule} `))) {
+    throw refuse(
+      "schedule",
+      "be a calendar event of systemd without a time zone",
+      schedule,
+      scheduleFix(schedule),
+    );
+  }
+  const known = timeZone === undefined ? undefined : knownZone(timeZone);
+  if (timeZone === undefined || known !== timeZone) {
+    const fix = known === undefined ? 'give a name like "Europe/Berlin", or "UTC"' : `write "${known}"`;
+    throw refuse("timeZone", "be the time zone of the schedule", timeZone, fix);
+  }
+}
+
+function scheduleFix(schedule: string): string {
+  const examples = 'write "03:00" for every night, "Mon..Fri 03:00", or "*:0/15" for every 15 minutes';
+  return /^(?:@|\S+(?: \S+){4,5}$)/.test(schedule)
+    ? `the format of cron does not work: ${examples}`
+    : examples;
+}
+
+/** The name with the capitals that it has in the time zone database; undefined if that does not have it. */
+function knownZone(timeZone: string): string | undefined {
+  if (!/^[A-Za-z][\w+/-]{0,63}$/.test(timeZone)) return undefined;
+  try {
+    // For some names, this is an older one of the same zone.
+    const found = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+    return found.toLowerCase() === timeZone.toLowerCase() ? found : timeZone;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,96 @@
+# shellcheck shell=bash
+# Runs scripts of the launcher on the masters, also while some of them reboot. Sourced; holds functions, constants and three variables.
+
+# shellcheck source=private-key.sh
+source "${BASH_SOURCE[0]%/*}/private-key.sh"
+# shellcheck source=host-keys.sh
+source "${BASH_SOURCE[0]%/*}/host-keys.sh"
+# shellcheck source=ssh.sh
+source "${BASH_SOURCE[0]%/*}/ssh.sh"
+
+: "${SSH_HOSTS:?}" "${LAUNCHER_ROOT:?}"
+
+# Exit code of a master that has installed them and does not lead.
+readonly FOLLOWS=3
+
+# Exit code if a master shows another host key. Another try would not help.
+readonly HOST_KEY_REFUSED=4
+
+# How often masters that went away are asked, and the pause in between: long enough for a reboot.
+readonly TRIES=20 PAUSE_SEC=10
+
+# Runs a command on a master; says why it could not.
+ask() { # HOST NAME COMMAND
+  local status=0 said reason
+  said=$(mktemp "$scratch/said.XXXXXX")
+  ssh_again "$@" || status=$?
+  if host_key_refused "$said"; then
+    host_key_explain "$said" >&2
+    status=$HOST_KEY_REFUSED
+  elif ((status == SSH_COULD_NOT_CONNECT)); then
+    reason=$(tail -n 1 "$said" | tr -d '\r')
+    echo "$2 could not be reached at $1: ${reason:-the connection broke}" >&2
+  elif ((status == LOGIN_SHELL_RAN_NOTHING)); then
+    cat "$said" >&2
+  fi
+  return "$status"
+}
+
+# Has a master do something, by HOST/NAME.
+ask_machine() { # MACHINE COMMAND
+  ask "${1%%/*}" "${1#*/}" "$2"
+}
+
+# Whether an exit code means that the master or the connection went away, as at a reboot.
+was_lost() { # STATUS
+  (($1 > 128 && $1 != LOGIN_SHELL_RAN_NOTHING))
+}
+
+# Runs a command on the first of some masters that stays long enough. It tries them in turn, as they may be rebooting.
+ask_any() { # COMMAND MACHINE…
+  local command=$1 machines=("${@:2}") try status
+  for ((try = 0; try < TRIES; try++)); do
+    if ((try > 0)); then
+      echo "trying again in $PAUSE_SEC s, as a master may be rebooting" >&2
+      sleep "$PAUSE_SEC"
+    fi
+    status=0
+    ask_machine "${machines[try % ${#machines[@]}]}" "$command" || status=$?
+    if ! was_lost "$status"; then break; fi
+  done
+  return "$status"
+}
+
+# Has all masters install the definitions, and puts the one that leads first in $masters.
+install_everywhere() { # COMMAND
+  local machine installing=() status failed=0 order=()
+  for machine in "${masters[@]}"; do
+    ask_machine "$machine" "$1; sudo $root/is-leading || exit $FOLLOWS" &
+    installing+=($!)
+  done
+  for machine in "${masters[@]}"; do
+    status=0
+    wait "${installing[0]}" || status=$?
+    installing=("${installing[@]:1}")
+    case $status in
+      0) order=("$machine" ${order[@]+"${order[@]}"}) ;;
+      "$FOLLOWS") order+=("$machine") ;;
+      *) failed=1 ;;
+    esac
+  done
+  if ((failed)); then return 1; fi
+  masters=("${order[@]}")
+}
+
+# The launcher's scripts as a word of sh, the masters as HOST/NAME, and a folder for temporary files.
+root='' masters=() scratch=''
+
+# Sets these, and loads the private key. That starts the script again, so it needs the script's arguments.
+masters_begin() {
+  trap 'rm -rf "$scratch"; private_key_release' EXIT
+  root=$(shell_word "$LAUNCHER_ROOT/bin")
+  read -r -a masters <<<"$SSH_HOSTS"
+  private_key_require "$SSH_KEY_FILE"
+  private_key_hold "$SSH_KEY_FILE" "$@"
+  scratch=$(mktemp -d)
+}

@@ -1,0 +1,35 @@
+import type { Task } from "../../simulated-mesos/cluster-state";
+import type { AgentTasks } from "../../simulated-mesos/http/agent-api";
+import type { StatusUpdate } from "../../simulated-mesos/status-update";
+import { updated } from "../../simulated-mesos/task-life";
+
+/** How many tasks that have ended an agent remembers: `MAX_COMPLETED_FRAMEWORKS` of Mesos. */
+const REMEMBERED = 50;
+
+/** What an agent knows of its tasks, whatever the leader has forgotten. */
+export class AgentMemory implements AgentTasks {
+  public completed: readonly Task[] = [];
+  private readonly byFramework = new Map<string, Task>();
+
+  public get current(): readonly Task[] {
+    return [...this.byFramework.values()];
+  }
+
+  /** Notes a task that the leader has sent. */
+  public launched(task: Task): void {
+    this.byFramework.set(task.framework, task);
+  }
+
+  /** Notes an update from the executor of a framework's task. */
+  public updated(framework: string, update: StatusUpdate): void {
+    const task = this.byFramework.get(framework);
+    if (task !== undefined) this.byFramework.set(framework, updated(task, update, Date.now() / 1000));
+  }
+
+  /** Notes that the last process of a framework's task has ended. */
+  public ended(framework: string): void {
+    const task = this.byFramework.get(framework);
+    this.byFramework.delete(framework);
+    if (task !== undefined) this.completed = [...this.completed, task].slice(-REMEMBERED);
+  }
+}

@@ -1,0 +1,103 @@
+import { launcherScript } from "../../project/launcher-directory";
+import { textTable } from "../../terminal/text-table";
+import { onEach } from "../connection/run";
+import type { DeployedCluster } from "../deployed-cluster";
+import { localTime } from "../past-time";
+
+/** A job as a master reports it. Times are in seconds since 1970. */
+export interface JobState {
+  readonly job: string;
+  readonly schedule: string | null;
+  readonly timeZone: string | null;
+  /** When its next run is due, or was if it has not begun. */
+  readonly next: number | null;
+  /** Whether its last run has failed, and has no try left. */
+  readonly failed: boolean;
+  /** Whether a run has been due for five minutes. */
+  readonly late: boolean;
+  /** Why that run does not start, if the master knows. */
+  readonly waits: string | null;
+  /** End of its last success. */
+  readonly succeeded: number | null;
+  readonly last: JobRun | null;
+}
+
+/** A run of a job. */
+export interface JobRun {
+  readonly task: string;
+  readonly state: string;
+  readonly began: number;
+  /** Null while it runs. */
+  readonly ended: number | null;
+  readonly seconds: number;
+  readonly exitCode: number | null;
+  readonly message: string | null;
+}
+
+/** The jobs of a cluster, and the master that has reported them. */
+export interface KnownJobs {
+  readonly jobs: readonly JobState[];
+  readonly master?: string;
+}
+
+/** Exit code of a master that does not lead. */
+const FOLLOWS = 3;
+
+/** Masters without jobs print nothing, also those of an earlier release. */
+const ASK =
+  `test -e /etc/systemd/system/mesos-jobs.service || exit 0; ${launcherScript("job-status")} || exit 1; ` +
+  `${launcherScript("is-leading")} || exit ${FOLLOWS}`;
+
+/** Asks all masters. The leading one knows best; if none leads, any that answers will do. */
+export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
+  const runs = await onEach(cluster, cluster.masters, ASK);
+  const [best] = runs
+    .filter(({ status, stdout }) => [0, FOLLOWS].includes(status) && stdout.startsWith("["))
+    .sort((one, other) => one.status - other.status);
+  return best === undefined
+    ? { jobs: [] }
+    : { jobs: JSON.parse(best.stdout) as JobState[], master: best.host };
+}
+
+/** Whether a job needs nobody's attention. */
+export function isJobWell({ failed, late }: JobState): boolean {
+  return !failed && !late;
+}
+
+/** Lines of a table with the last and the next run of each job, in local time; none without jobs. */
+export function jobTable(jobs: readonly JobState[]): string[] {
+  if (jobs.length === 0) return [];
+  const rows = jobs.map(({ job, last, next, late }) => [
+    job,
+    last === null ? "never" : minuteOf(last.began),
+    last === null ? "-" : resultOf(last),
+    last?.exitCode?.toString() ?? "-",
+    last === null ? "-" : `${last.seconds} s`,
+    next === null ? "-" : `${minuteOf(next)}${late ? " late" : ""}`,
+  ]);
+  return textTable(["job", "last run", "result", "exit", "took", "next run"], rows);
+}
+
+/** Why jobs have failed or wait, and what to do. */
+export function jobRemarks(jobs: readonly JobState[]): string[] {
+  return jobs.flatMap(({ job, failed, late, waits, last }) => [
+    ...(failed
+      ? [`${job} has failed: ${last?.message ?? last?.state}; for its output, run: npx sock-shop logs ${job}`]
+      : []),
+    ...(waits === null ? [] : [`${job} waits: ${waits}`]),
+    ...(late && waits === null
+      ? [`${job} is late; see, on the leading master: sudo journalctl -u mesos-jobs`]
+      : []),
+  ]);
+}
+
+function resultOf({ state, ended, message }: JobRun): string {
+  if (ended === null) return state === "TASK_RUNNING" ? "running" : "starting";
+  if (message?.includes("REASON_MAX_COMPLETION_TIME_REACHED")) return "timed out";
+  if (state.startsWith("TASK_UNREACHABLE")) return "lost";
+  return state === "TASK_FINISHED" ? "succeeded" : state.replace("TASK_", "").toLowerCase();
+}
+
+function minuteOf(time: number): string {
+  return localTime(time).slice(0, "2026-12-24T03:00".length);
+}
