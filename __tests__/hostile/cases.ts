@@ -17,6 +17,8 @@ import {
   Monitoring,
   type MonitoringProps,
   type MesosClusterProps,
+  MesosJob,
+  type MesosJobProps,
   MesosTask,
   type MesosTaskProps,
   Network,
@@ -68,6 +70,13 @@ const task = (stack: TerraformStack, props: Partial<MesosTaskProps>) =>
   void new MesosTask(stack, "Task", {
     cluster: importedCluster(stack, { agentCount: 1 }),
     taskName: "web",
+    image: "nginx",
+    ...props,
+  });
+const job = (stack: TerraformStack, props: Partial<MesosJobProps>) =>
+  void new MesosJob(stack, "Job", {
+    cluster: importedCluster(stack),
+    jobName: "job",
     image: "nginx",
     ...props,
   });
@@ -466,44 +475,64 @@ export const TEXTS: Places<string> = {
     put: (stack, id) => masters(stack, "198.51.100.1", id),
     named: "masters.instanceId",
   },
-  "MesosTaskProps.agentGroup": { like: ["Large7"], put: (stack, agentGroup) => task(stack, { agentGroup }) },
-  "MesosTaskProps.args": { like: ["an argument"], put: (stack, arg) => task(stack, { args: ["-x", arg] }) },
-  "MesosTaskProps.command": {
+  "ContainerOptions.agentGroup": {
+    like: ["Large7"],
+    put: (stack, agentGroup) => task(stack, { agentGroup }),
+  },
+  "ContainerOptions.args": { like: ["an argument"], put: (stack, arg) => task(stack, { args: ["-x", arg] }) },
+  "ContainerOptions.command": {
     like: ["a word"],
     put: (stack, word) => task(stack, { command: ["/run", word] }),
   },
-  "MesosTaskProps.environment": {
+  "ContainerOptions.environment": {
     like: ["a value"],
     put: (stack, value) => task(stack, { environment: { NAME: value } }),
   },
-  "MesosTaskProps.environment name": {
+  "ContainerOptions.environment name": {
     like: ["A_NAME"],
     put: (stack, name) => task(stack, { environment: { [name]: "1" } }),
     named: "environment",
   },
-  "MesosTaskProps.image": { like: ["org/image:7"], put: (stack, image) => task(stack, { image }) },
-  "MesosTaskProps.labels": {
+  "ContainerOptions.image": { like: ["org/image:7"], put: (stack, image) => task(stack, { image }) },
+  "ContainerOptions.labels": {
     like: ["a value"],
     put: (stack, value) => task(stack, { labels: { name: value } }),
   },
-  "MesosTaskProps.labels name": {
+  "ContainerOptions.labels name": {
     like: ["a name"],
     put: (stack, name) => task(stack, { labels: { [name]: "1" } }),
     named: "labels",
   },
-  "MesosTaskProps.secrets": {
+  "ContainerOptions.secrets": {
     like: ["A_SECRET"],
     put: (stack, name) => task(stack, { secrets: { [name]: someSecret(stack) } }),
   },
-  "MesosTaskProps.secretsVersion": {
+  "ContainerOptions.startAfterJobs": {
+    like: ["migrate7"],
+    put: (stack, name) => {
+      const cluster = importedCluster(stack);
+      new MesosJob(stack, "Job", { cluster, jobName: "migrate7", image: "nginx" });
+      new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterJobs: [name] });
+    },
+  },
+  "MesosJobProps.jobName": { like: ["job7"], put: (stack, jobName) => job(stack, { jobName }) },
+  "MesosJobProps.schedule": {
+    like: ["Mon..Fri 07:17"],
+    put: (stack, schedule) => job(stack, { schedule, timeZone: "UTC" }),
+  },
+  "MesosJobProps.timeZone": {
+    like: ["Europe/Berlin"],
+    put: (stack, timeZone) => job(stack, { schedule: "03:00", timeZone }),
+  },
+  "ContainerOptions.secretsVersion": {
     like: ["a version"],
     put: (stack, secretsVersion) => task(stack, { secretsVersion }),
   },
-  "MesosTaskProps.shellCommand": {
+  "ContainerOptions.shellCommand": {
     like: ["sleep 7"],
     put: (stack, shellCommand) => task(stack, { shellCommand }),
   },
-  "MesosTaskProps.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
+  "ContainerOptions.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MonitoredTask.taskName": {
     like: ["a-task"],
@@ -890,14 +919,20 @@ export const NUMBERS: Places<number> = {
     like: [3],
     put: (stack, masterCount) => cluster(stack, { masterCount }),
   },
-  "MesosTaskProps.cpus": { like: [0.7], put: (stack, cpus) => task(stack, { cpus }) },
+  "ContainerOptions.cpus": { like: [0.7], put: (stack, cpus) => task(stack, { cpus }) },
+  "MesosJobProps.startTimeoutSec": {
+    like: [77],
+    put: (stack, startTimeoutSec) => job(stack, { startTimeoutSec }),
+  },
+  "MesosJobProps.timeLimitSec": { like: [77], put: (stack, timeLimitSec) => job(stack, { timeLimitSec }) },
+  "MesosJobProps.tries": { like: [7], put: (stack, tries) => job(stack, { tries }) },
   "MesosTaskProps.drainSec": {
     like: [7],
     put: (stack, drainSec) => task(stack, { drainSec, routes: [{ port: 80 }] }),
   },
   "MesosTaskProps.hostPorts": { like: [31007], put: (stack, port) => task(stack, { hostPorts: [port] }) },
-  "MesosTaskProps.killGraceSec": { like: [7], put: (stack, killGraceSec) => task(stack, { killGraceSec }) },
-  "MesosTaskProps.memoryMiB": { like: [77], put: (stack, memoryMiB) => task(stack, { memoryMiB }) },
+  "ContainerOptions.killGraceSec": { like: [7], put: (stack, killGraceSec) => task(stack, { killGraceSec }) },
+  "ContainerOptions.memoryMiB": { like: [77], put: (stack, memoryMiB) => task(stack, { memoryMiB }) },
   "MesosTaskProps.ports": { like: [81], put: (stack, port) => task(stack, { ports: [port] }) },
   "MesosTaskProps.replicas": { like: [7], put: (stack, replicas) => task(stack, { replicas }) },
   "MesosTaskProps.startTimeoutSec": {

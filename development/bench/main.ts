@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { type Findings, verdictTable } from "./goal";
 import { measureBoot } from "./boot/boot";
+import { measureJobs } from "./jobs/jobs";
 import { measureLaunch } from "./launch";
 import { withResults } from "../results/results-page";
 import { measureRoutes } from "./routes/routes";
@@ -20,6 +21,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   update: measureUpdate,
   boot: measureBoot,
   routes: measureRoutes,
+  jobs: measureJobs,
 };
 
 /** Parts that run if none is named. The others need root, or a long time. */

@@ -3,10 +3,10 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { GENERATION, hostOf, largeStates, LEADER, routeLines, SIZE } from "./large-cluster";
+import { GENERATION, hostOf, largeStates, LEADER, routeLines, SIZE } from "../large-cluster";
 import { getShared, PollingAgents } from "./polling-agents";
 import type { AgentFigures, MasterFigures } from "./routes-report";
-import { AS_SERVICE, processorSec, ScriptedMachine } from "./scripted-machine";
+import { AS_SERVICE, processorSec, ScriptedMachine, UNITS } from "../scripted-machine";
 
 // Prints the figures of the routes as JSON. routes.ts runs it in namespaces of its own: measure.ts FOLDER [MESOS_MASTER]
 const [folder = "", mesosMaster] = process.argv.slice(2);
@@ -15,9 +15,6 @@ const CHANGES = 6;
 const CHANGE_SEC = 10;
 const OTHER_MASTERS = ["127.0.0.3", "127.0.0.4"];
 const PLAIN_LEADER = "127.0.0.5";
-
-/** All units of a master together ask for a new view as soon as the last one is too old. */
-const UNITS = 'exec {never}<> <(:); while :; do view_refresh; read -r -t 1 -u "$never" || true; done';
 
 /** The same cluster with routes and without. */
 const [routed, unrouted] = [largeStates(true, CHANGES), largeStates(false, CHANGES)];

@@ -1,6 +1,6 @@
 import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings } from "../goal";
-import { SIZE } from "./large-cluster";
+import { SIZE } from "../large-cluster";
 
 /** Measurements of masters. Numbers without a unit in their name are shares of one processor. */
 export interface MasterFigures {

@@ -12,6 +12,7 @@ import {
   uploadToLaunchers,
   withLaunchers,
 } from "../installation";
+import { checkHostKeys } from "../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
 import type { TaskInfo } from "../task-definitions/task-info";
 import { awaitedBy } from "../task-properties/task-link";
@@ -55,7 +56,7 @@ export function installJob(
     ? new NullResource(scope, "Run", {
         triggers: { version: version.id },
         dependsOn: [installed],
-        provisioners: [withLaunchers(scope, launcher, "deploy-job", `run ${name}`)],
+        provisioners: [checkHostKeys(scope, launcher.ssh, launcher.hosts), withLaunchers(scope, launcher, "deploy-job", `run ${name}`)],
       })
     : installed;
   launcher.startOrder.add(name, installed, awaitedBy(task), run);

@@ -216,8 +216,8 @@ describe("interpretUnit", () => {
       'f:3: Type: must be one of simple, exec, notify, oneshot in the rehearsal, got "forking"',
     ],
     [
-      "KillMode=process",
-      'f:3: KillMode: must be one of control-group, mixed in the rehearsal, got "process"',
+      "KillMode=none",
+      'f:3: KillMode: must be one of control-group, mixed, process in the rehearsal, got "none"',
     ],
     ["User=mesos", 'f:3: User: must be one of root in the rehearsal, got "mesos"'],
     ["RestartSec=soon", 'f:3: RestartSec: "soon" is not a time span'],

@@ -3,11 +3,14 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const LIB = join(__dirname, "../../../lib");
+const LIB = join(__dirname, "../../lib");
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
 
 /** A measured process has a session of its own, like a service of a real machine. */
 export const AS_SERVICE: SpawnOptions = { detached: true, stdio: ["ignore", "ignore", "inherit"] };
+
+/** All units of a master together ask for a new view as soon as the last one is too old. */
+export const UNITS = 'exec {never}<> <(:); while :; do view_refresh; read -r -t 1 -u "$never" || true; done';
 
 /** Linux counts processor time in hundredths of a second, on every architecture that Mesos has. */
 const TICKS_PER_SEC = 100;

@@ -3,10 +3,10 @@ import {
   emptyCluster,
   type Framework,
   type Status,
-} from "../../../tools/simulated-mesos/cluster-state";
-import { stateJson } from "../../../tools/simulated-mesos/http/state-json";
-import { parseResources } from "../../../tools/simulated-mesos/resources";
-import type { TaskInfo } from "../../../tools/simulated-mesos/task-info";
+} from "../../tools/simulated-mesos/cluster-state";
+import { stateJson } from "../../tools/simulated-mesos/http/state-json";
+import { parseResources } from "../../tools/simulated-mesos/resources";
+import type { TaskInfo } from "../../tools/simulated-mesos/task-info";
 
 /** The number of agents, of tasks and of routes. */
 export const SIZE = 1000;
@@ -14,7 +14,7 @@ export const SIZE = 1000;
 export const LEADER = "127.0.0.2";
 export const GENERATION = "20260101000000";
 
-const LEADER_ID = "5f1c7a52-6d0e-4b7b-9a53-0c6f2f6b1d44";
+export const LEADER_ID = "5f1c7a52-6d0e-4b7b-9a53-0c6f2f6b1d44";
 const BEGIN = 1_767_225_600;
 const PORT = 3000;
 const NUMBERS = Array.from({ length: SIZE }, (_, number) => number);
@@ -40,6 +40,11 @@ function largeState(hasRoutes: boolean): string {
   });
   const [slaves, frameworks] = ["slaves", "frameworks"].map((key) => parts.flatMap((part) => part[key]));
   return JSON.stringify({ ...parts[0], activated_slaves: SIZE, slaves, frameworks });
+}
+
+/** Its agents, each with the framework of its task. */
+export function largeCluster(): { readonly agent: Agent; readonly framework: Framework }[] {
+  return NUMBERS.map(agent).map((one, number) => ({ agent: one, framework: framework(one, number, false) }));
 }
 
 /** The routes of its tasks, as `accept-routes` prints them: a name with an ordered certificate for each. */

@@ -1,0 +1,68 @@
+import { Testing } from "cdktf";
+
+import { MesosJob, type MesosJobProps, MesosTask, type MesosTaskProps } from "../../lib";
+import { importedCluster, testStack } from "../support/stacks";
+import type { Block } from "../support/template";
+import { readTemplate } from "../support/terraform-template";
+
+/** The null resources of a job and a task, by their ids without the hash. */
+function declare(job: Partial<MesosJobProps>, task: Partial<MesosTaskProps> = {}): Record<string, Block> {
+  const stack = testStack();
+  const cluster = importedCluster(stack, { agentCount: 1, agentResources: { cpus: 2, memoryMiB: 4096 } });
+  new MesosTask(stack, "Web", { cluster, taskName: "web", image: "app:2", ports: [80], ...task });
+  new MesosJob(stack, "Job", { cluster, jobName: "migrate", image: "app:2", ...job });
+  const { resource } = JSON.parse(Testing.synth(stack, true)) as Block;
+  const all = Object.entries<Block>(resource.null_resource as Block);
+  return Object.fromEntries(all.map(([id, block]) => [id.replace(/_[0-9A-F]{8}$/, ""), block]));
+}
+
+const NIGHTLY = { schedule: "03:00", timeZone: "Europe/Berlin" };
+
+describe("MesosJob", () => {
+  it("gives the launchers its schedule, and the agent its time limit", () => {
+    const { Job, Job_Run } = declare({ ...NIGHTLY, tries: 2, timeLimitSec: 90 });
+
+    expect(JSON.parse(readTemplate(Job.provisioner[1].file.content))).toMatchObject({
+      task_id: { value: "migrate" },
+      labels: { labels: [{ key: "cdktf-mesos:job", value: "2 90 600 Europe/Berlin 03:00" }] },
+      max_completion_time: { nanoseconds: 90e9 },
+    });
+    expect(Job_Run).toBeUndefined();
+  });
+
+  it("runs before a task that names it, and again only if its definition changes", () => {
+    const { Web, Job_Run, Job_Version } = declare({}, { startAfterJobs: ["migrate"] });
+
+    expect(Web.depends_on).toContainEqual(expect.stringContaining("Job_Run"));
+    expect(Web.triggers).toEqual(declare({}).Web.triggers);
+    expect(Job_Run.triggers).toEqual({ version: expect.stringContaining("Job_Version") as string });
+    expect(Object.keys(Job_Version.triggers as object)).toEqual(["definition", "generation"]);
+  });
+
+  it.each(["daily", "*:0/15", "Sat,Sun 10:00:30", "*-*~01 03:00", "2027-01-01 00:00", "Mon"])(
+    "accepts the schedule %s",
+    (schedule) => {
+      expect(declare({ schedule, timeZone: "Asia/Kolkata" }).Job).toBeDefined();
+    },
+  );
+
+  it.each<[string, Partial<MesosJobProps>, Partial<MesosTaskProps>?]>([
+    ["the format of cron does not work", { ...NIGHTLY, schedule: "0 3 * * *" }],
+    [`without a time zone, got "03:00 UTC"`, { ...NIGHTLY, schedule: "03:00 UTC" }],
+    ["'timeZone' must be the time zone of the schedule, got nothing", { schedule: "03:00" }],
+    ['got "europe/berlin"; write "Europe/Berlin"', { ...NIGHTLY, timeZone: "europe/berlin" }],
+    ["'timeZone' must come with a 'schedule'", { timeZone: "UTC" }],
+    [`'jobName' must be unique on the cluster, got "web" again`, { jobName: "web" }],
+    ["'memoryMiB' must be at most 4064", { memoryMiB: 5000 }],
+    ['got "replicas"', { replicas: 2 } as Partial<MesosJobProps>],
+    ["'links.restartAfter' must be false", { links: [{ taskName: "web", port: 80, restartAfter: true }] }],
+    ["with 'runOnDeploy' if it has a schedule", NIGHTLY, { startAfterJobs: ["migrate"] }],
+    [
+      "got web → migrate → web",
+      { links: [{ taskName: "web", port: 80, startAfter: true }] },
+      { startAfterJobs: ["migrate"] },
+    ],
+  ])("refuses with: %s", (...[message, job, task]) => {
+    expect(() => declare(job, task)).toThrow(message);
+  });
+});

@@ -1,0 +1,91 @@
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isLive, type Task } from "../../../tools/simulated-mesos/cluster-state";
+import { answerAsAgent } from "../../../tools/simulated-mesos/http/agent-api";
+import { sendAnswer } from "../../../tools/simulated-mesos/http/answer";
+import { taskJson, taskV1Json } from "../../../tools/simulated-mesos/http/task-json";
+import { MESSAGES } from "../../../tools/simulated-mesos/messages";
+import { resourcesOf } from "../../../tools/simulated-mesos/resources";
+import { terminalUpdate } from "../../../tools/simulated-mesos/status-update";
+import type { TaskInfo } from "../../../tools/simulated-mesos/task-info";
+import { updated } from "../../../tools/simulated-mesos/task-life";
+import { largeCluster, largeStates, LEADER_ID, SIZE } from "../large-cluster";
+
+/** Time until a new framework has an offer, and how long a run takes, in milliseconds. */
+export const [OFFER_MS, RUN_MS] = [250, 5_000];
+
+/** How many frameworks that have ended a master remembers. */
+const REMEMBERED = 50;
+
+/** Answers for the masters and agents of a large cluster. The parts about its services are made in advance. */
+export class BusyCluster {
+  /** All runs that its agents have had. */
+  readonly runs: Task[] = [];
+  agentRequests = 0;
+  private readonly members = largeCluster();
+  private readonly state = largeStates(false, 0)[0] as string;
+  private readonly services = this.members
+    .flatMap(({ framework }) => framework.tasks.map((task) => JSON.stringify(taskV1Json(task, "*"))))
+    .join();
+
+  constructor() {
+    createServer((request, response) => void this.asMaster(request, response)).listen(5050);
+    createServer((request, response) => void this.asAgent(request, response)).listen(5051);
+  }
+
+  private async asMaster(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const body = await text(request);
+    if (request.url === "/execute") return this.execute(JSON.parse(body) as TaskInfo, response);
+    const live = this.runs.filter(isLive);
+    if (request.url === "/state") {
+      const more = live.map(
+        (run) => `${JSON.stringify({ id: run.framework, connected: true, tasks: [taskJson(run, "*")] })},`,
+      );
+      return void response.end(this.state.replace('"frameworks":[', `$&${more.join("")}`));
+    }
+    const json = (runs: readonly Task[]) => runs.map((run) => JSON.stringify(taskV1Json(run, "*")));
+    const completed = json(this.runs.filter((run) => !isLive(run)).slice(-REMEMBERED));
+    response.end(
+      `{"get_tasks":{"tasks":[${[this.services, ...json(live)].join()}],"completed_tasks":[${completed.join()}]}}`,
+    );
+  }
+
+  private async asAgent(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    this.agentRequests++;
+    const member = this.members.find(({ agent }) => request.headers.host === `${agent.address}:5051`);
+    if (member === undefined) return void response.writeHead(404).end();
+    const own = this.runs.filter(({ agent }) => agent === member.agent.id);
+    const tasks = {
+      current: [...member.framework.tasks, ...own.filter(isLive)],
+      completed: own.filter((run) => !isLive(run)),
+    };
+    const call = {
+      method: "POST",
+      url: request.url ?? "",
+      contentType: "application/json",
+      body: await text(request),
+    };
+    sendAnswer(
+      response,
+      answerAsAgent(call, { ...member.agent, tasks }, (file) => file),
+    );
+  }
+
+  private async execute(info: TaskInfo, response: ServerResponse): Promise<void> {
+    const number = this.runs.length;
+    const [framework, agent] = [`${LEADER_ID}-${SIZE + number}`, `${LEADER_ID}-S${(number * 7) % SIZE}`];
+    response.write(`${MESSAGES.subscribed(framework)}\n`);
+    await sleep(OFFER_MS);
+    const staging: Task = {
+      ...{ info, framework, agent, machine: agent, container: framework },
+      ...{ resources: resourcesOf(info), state: "TASK_STAGING", statuses: [] },
+    };
+    const running = updated(staging, { state: "TASK_RUNNING", source: "SOURCE_EXECUTOR" }, Date.now() / 1000);
+    const index = this.runs.push(running) - 1;
+    response.write(`${MESSAGES.submitted(info.task_id.value, agent)}\n`);
+    await sleep(RUN_MS);
+    this.runs[index] = updated(running, terminalUpdate({ code: 0 }, false), Date.now() / 1000);
+    response.end();
+  }
+}
