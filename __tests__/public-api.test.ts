@@ -126,6 +126,8 @@ describe("the public API", () => {
       "TaskVolume",
       "UpdateStrategy",
       "Volume",
+      "VolumeBackup",
+      "VolumeBackupProps",
       "HostVolumeProps",
       "IVolume",
       "VolumeOptions",
@@ -176,6 +178,7 @@ describe("the public API", () => {
       "TaskSecret",
       "UpdateStrategy",
       "Volume",
+      "VolumeBackup",
       "WeaveNetwork",
     ]);
   });

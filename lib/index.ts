@@ -34,6 +34,8 @@ export { TaskSecret } from "./mesos/task-properties/task-secret";
 export { TaskVolume } from "./mesos/task-properties/task-volume";
 export { UpdateStrategy } from "./mesos/task-properties/update-strategy";
 export { Volume } from "./mesos/imported-volume";
+export { VolumeBackup } from "./mesos/jobs/volume-backup";
+export { VolumeBackupProps } from "./mesos/jobs/volume-backup-props";
 export { HostVolumeProps, IVolume, VolumeOptions, VolumeProps } from "./mesos/volumes/volume";
 export { MonitoredTask } from "./monitoring/monitored-task";
 export { Monitoring, MonitoringProps } from "./monitoring/monitoring";

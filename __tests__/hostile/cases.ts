@@ -36,6 +36,8 @@ import {
   type TaskRoute,
   TaskSecret,
   Volume,
+  VolumeBackup,
+  type VolumeBackupProps,
   type VolumeProps,
   WeaveNetwork,
 } from "../../lib";
@@ -197,6 +199,11 @@ const hosts = (stack: TerraformStack, props: Partial<HostClusterProps> = {}) =>
     agents: [{ host: "192.168.1.12" }],
     ssh: { privateKeyFile: "~/.ssh/home" },
     ...props,
+  });
+const backup = (stack: TerraformStack, props: Partial<VolumeBackupProps>) =>
+  void new VolumeBackup(stack, "Backup", {
+    ...{ volume: hosts(stack).addVolume("data"), schedule: "03:00", timeZone: "UTC", keep: 3 },
+    ...{ repository: "/backups", password: TaskSecret.fromParameter("/backups/password"), ...props },
   });
 
 /** Every way of a text. */
@@ -381,6 +388,28 @@ export const TEXTS: Places<string> = {
     put: (stack, host) => void hosts(stack).addVolume("data", { host }),
   },
   "MesosCluster.addVolume.volumeName": { like: ["a-volume"], put: (stack, name) => volume(stack, {}, name) },
+  "VolumeBackupProps.environment": {
+    like: ["a value"],
+    put: (stack, value) => backup(stack, { environment: { NAME: value } }),
+  },
+  "VolumeBackupProps.jobName": { like: ["a-job"], put: (stack, jobName) => backup(stack, { jobName }) },
+  "VolumeBackupProps.repository": {
+    like: ["sftp:me@nas:/seven"],
+    put: (stack, repository) => backup(stack, { repository }),
+  },
+  "VolumeBackupProps.schedule": { like: ["07:17"], put: (stack, schedule) => backup(stack, { schedule }) },
+  "VolumeBackupProps.secrets": {
+    like: ["A_SECRET"],
+    put: (stack, name) => backup(stack, { secrets: { [name]: someSecret(stack) } }),
+  },
+  "VolumeBackupProps.secretsVersion": {
+    like: ["a version"],
+    put: (stack, secretsVersion) => backup(stack, { secretsVersion }),
+  },
+  "VolumeBackupProps.timeZone": {
+    like: ["Europe/Berlin"],
+    put: (stack, timeZone) => backup(stack, { timeZone }),
+  },
   "VolumeProps.agentGroup": { like: ["Large7"], put: (stack, agentGroup) => volume(stack, { agentGroup }) },
   "VolumeProps.deviceName": {
     like: ["/dev/xvdcq"],
@@ -904,6 +933,14 @@ export const NUMBERS: Places<number> = {
     like: [7],
     put: (stack, agentCount) => void importedCluster(stack, { agentCount }),
   },
+  "VolumeBackupProps.cpus": { like: [0.7], put: (stack, cpus) => backup(stack, { cpus }) },
+  "VolumeBackupProps.keep": { like: [77], put: (stack, keep) => backup(stack, { keep }) },
+  "VolumeBackupProps.memoryMiB": { like: [77], put: (stack, memoryMiB) => backup(stack, { memoryMiB }) },
+  "VolumeBackupProps.timeLimitSec": {
+    like: [77],
+    put: (stack, timeLimitSec) => backup(stack, { timeLimitSec }),
+  },
+  "VolumeBackupProps.tries": { like: [7], put: (stack, tries) => backup(stack, { tries }) },
   "VolumeProps.agent": { like: [2], put: (stack, agent) => volume(stack, { agent }) },
   "VolumeProps.sizeGiB": { like: [77], put: (stack, sizeGiB) => volume(stack, { sizeGiB }) },
   "AgentGroupProps.agentCount": {

@@ -35,6 +35,7 @@ describe("scripts", () => {
       "lib/mesos/routes/node",
       "lib/mesos/ssh/local-scripts",
       "lib/mesos/volumes/agent",
+      "lib/mesos/volumes/backups",
     ]);
   });
 

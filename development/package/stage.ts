@@ -42,7 +42,8 @@ export function compileLibrary(stage: string): void {
 export function stageTools(repository: string, stage: string): void {
   stageDocuments(repository, stage);
   const filter = (source: string) => basename(source) !== "node_modules";
-  cpSync(join(repository, "tools"), stage, { recursive: true, filter });
+  // npm packs no links, and one script is a link to that of the library.
+  cpSync(join(repository, "tools"), stage, { recursive: true, dereference: true, filter });
 }
 
 /** Returns the published package.json: that of the repository, without the keys that are only for the repository. */

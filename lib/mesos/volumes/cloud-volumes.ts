@@ -53,7 +53,7 @@ export class CloudVolumes extends Volumes {
     plans.set(name, plan);
     const { machine, host, group: agentGroup } = plan.agent;
     const agent = this.agent(machine.declared.part, host);
-    const place = { cluster, host: machine.declared.part, agentGroup, offered: agent.offered };
+    const place = { cluster, host: machine.declared.part, agentGroup, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
     declareSources(TerraformStack.of(this));
     const { disk } = plan;

@@ -31,7 +31,7 @@ export class HostVolumes extends Volumes {
     const machine = this.machineOf(name, props.host);
     const { host, instanceId = host } = machine;
     const agent = this.agent(host, machine);
-    const place = { cluster: this.cluster, host, instanceId, offered: agent.offered };
+    const place = { cluster: this.cluster, host, instanceId, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
     const { folder } = volume._place;
 

@@ -1,6 +1,12 @@
 import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { type ITerraformDependable, Lazy, type RemoteExecProvisioner, type TerraformAsset } from "cdktf";
+import {
+  dependable,
+  type ITerraformDependable,
+  Lazy,
+  type RemoteExecProvisioner,
+  type TerraformAsset,
+} from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
 import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
@@ -20,6 +26,14 @@ export interface VolumeHostProps {
   readonly removal: ITerraformDependable;
 }
 
+/** What the job of a scheduled backup must know of its agent. */
+export interface BackupAgent {
+  /** Name of a resource of Mesos that only this agent offers, and that no task takes whole. */
+  readonly resource: string;
+  /** Number of the cluster's agents whose first backup was declared earlier. */
+  readonly rank: number;
+}
+
 /** Where the files arrive, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/volumes`;
 
@@ -33,6 +47,7 @@ export class VolumeHost extends Construct {
   public readonly offered: NullResource;
   /** Each volume as an argument of the script. */
   private readonly volumes: string[] = [];
+  private backups?: BackupAgent;
 
   constructor(
     scope: Construct,
@@ -41,7 +56,7 @@ export class VolumeHost extends Construct {
   ) {
     super(scope, id);
     const { machine, ssh, ready, removal, isOnAws } = props;
-    const files = sharedFiles(scope);
+    const files = sharedFiles(scope, "Files", "agent");
     const instance = { instance_id: machine.instanceId ?? machine.host, files: files.assetHash };
     const volumes = Lazy.stringValue({ produce: () => [...this.volumes].sort().join(" ") });
 
@@ -69,6 +84,32 @@ export class VolumeHost extends Construct {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
+  /** Has the agent of a volume run the jobs of scheduled backups, once `offered` exists. */
+  public allowBackups({ _place: { host } }: IVolume): BackupAgent {
+    if (this.backups !== undefined) return this.backups;
+    const { machine, ssh } = this.props;
+    const scope = this.node.scope as Construct;
+    const files = sharedFiles(scope, "BackupFiles", "backups");
+    // for packages.sh, which installs a package so that it goes with the node
+    const libraries = sharedFiles(scope, "PackageFiles", "../routes/node/lib");
+    const upload = `${UPLOADS}/backups`;
+    const installed = new NullResource(this, "Backups", {
+      triggers: { instance_id: machine.instanceId ?? machine.host, files: files.assetHash },
+      dependsOn: [this.scripts],
+      provisioners: onNode(this, ssh, machine, [
+        ...uploadDirectory(files.path, upload),
+        { type: "file", source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` },
+        remote(`sudo bash ${upload}/bin/install-backups`, `rm -r ${upload}`),
+      ]),
+    });
+    // On a new machine, a run that is due starts as soon as the resource is offered.
+    this.offered.dependsOn = [...(this.offered.dependsOn ?? []), dependable(installed)];
+    const earlier = scope.node.children.filter((one) => one instanceof VolumeHost && one.backups);
+    this.backups = { resource: `backups@${host}`, rank: earlier.length };
+    this.volumes.push(this.backups.resource);
+    return this.backups;
+  }
+
   /** Provisioners that run the script with these arguments. */
   public run(args: string): ReturnType<typeof onNode> {
     const { ssh, machine } = this.props;
@@ -81,7 +122,7 @@ function remote(...commands: string[]): RemoteExecProvisioner {
 }
 
 /** The one copy of the files that all hosts of a cluster get. */
-function sharedFiles(scope: Construct): TerraformAsset {
-  const found = scope.node.tryFindChild("Files") as TerraformAsset | undefined;
-  return found ?? scriptDirectory(scope, "Files", join(__dirname, "agent"));
+function sharedFiles(scope: Construct, id: string, folder: string): TerraformAsset {
+  const found = scope.node.tryFindChild(id) as TerraformAsset | undefined;
+  return found ?? scriptDirectory(scope, id, join(__dirname, folder));
 }

@@ -1,5 +1,6 @@
 import type { ITerraformDependable } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
+import type { VolumeHost } from "./volume-host";
 
 /** Storage whose data outlives the task that uses it. `addVolume` of a cluster creates one. */
 export interface IVolume extends IConstruct {
@@ -92,6 +93,8 @@ export interface VolumePlace {
   readonly instanceId?: string;
   /** Exists once the agent offers it; `undefined` for a volume of another stack. */
   readonly offered?: ITerraformDependable;
+  /** The construct of its agent; `undefined` for a volume of another stack. */
+  readonly agent?: VolumeHost;
 }
 
 /** Folder of all volumes on an agent. On a host of your own, it is not among those that go with the node. */

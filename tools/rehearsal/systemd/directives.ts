@@ -51,6 +51,7 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     Documentation: accepted,
     After: accepted,
     Before: accepted,
+    PartOf: accepted,
     Wants: list("wants"),
     Requires: list("requires"),
     StartLimitIntervalSec: seconds("startLimitIntervalSec"),

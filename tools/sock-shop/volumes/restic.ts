@@ -6,6 +6,9 @@ import { progress } from "./volume-data";
 
 const PASSWORDS = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"];
 
+/** A restore must also work if an agent was lost while its scheduled backup had locked the repository. */
+const NO_LOCK = "--no-lock";
+
 /** A backup as `restic snapshots --json` prints it; the parts that we read. */
 export interface Backup {
   readonly short_id: string;
@@ -62,7 +65,7 @@ export class Restic {
     // for restic, that is the newest of any volume
     const id = named === "latest" ? undefined : named;
     const which = id === undefined ? ["--host", cluster, "--path", `/${name}.tar`] : ["--", id];
-    const found = (JSON.parse(await this.read("snapshots", "--json", ...which)) ?? []) as Backup[];
+    const found = (JSON.parse(await this.read("snapshots", NO_LOCK, "--json", ...which)) ?? []) as Backup[];
     const [newest] = found.sort((one, other) => Date.parse(other.time) - Date.parse(one.time));
     if (newest?.paths.length === 1 && newest.paths[0]?.endsWith(".tar")) return newest;
     const wanted =
@@ -76,7 +79,7 @@ export class Restic {
 
   /** The archive in a backup. */
   public load({ short_id: id, paths }: Backup): AsyncIterable<Buffer> {
-    return outputOf(this.start("dump", id, ...paths));
+    return outputOf(this.start("dump", NO_LOCK, id, ...paths));
   }
 
   private read(...args: string[]): Promise<string> {

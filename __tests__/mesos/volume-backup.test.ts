@@ -1,0 +1,102 @@
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { TerraformStack, TerraformVariable, Testing } from "cdktf";
+
+import { HostCluster, TaskSecret, Volume, VolumeBackup, type VolumeBackupProps } from "../../lib";
+import type { TaskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { importedCluster, testApp } from "../support/stacks";
+
+interface Resource {
+  readonly depends_on: string[];
+  readonly triggers: Record<string, string>;
+  readonly provisioner: { readonly file?: { readonly content?: string } }[];
+}
+
+function declared() {
+  const stack = new TerraformStack(testApp(), "home");
+  new NullProvider(stack, "Null");
+  const cluster = new HostCluster(stack, "Mesos", {
+    clusterName: "home",
+    masters: [{ host: "192.168.1.11" }],
+    agents: [{ host: "one" }, { host: "two" }],
+    ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
+  });
+  const password = TaskSecret.fromTerraform(new TerraformVariable(stack, "password", {}).stringValue);
+  const backUp = (name: string, host: string, props: Partial<VolumeBackupProps> = {}) =>
+    new VolumeBackup(stack, name, {
+      ...{ volume: cluster.addVolume(name, { host }), schedule: "03:00", timeZone: "UTC", keep: 7 },
+      ...{ repository: "sftp:me@nas:/backups", password, ...props },
+    });
+  const resources = () =>
+    (JSON.parse(Testing.synth(stack).replace(/_[0-9A-F]{8}\b/g, "")) as { resource: Record<string, unknown> })
+      .resource.null_resource as Record<string, Resource>;
+  return { stack, cluster, password, backUp, resources };
+}
+
+describe("VolumeBackup", () => {
+  it("is a job without an image on the volume's agent, which offers its resource once it has restic", () => {
+    const { backUp, resources } = declared();
+    backUp("a", "one");
+    backUp("b", "two");
+    expect(backUp("c", "two").jobName).toBe("backup-c");
+
+    const { c: job, "Mesos_Volumes_Host-two_Offer": offer } = resources();
+    const text = job?.provisioner.find(({ file }) => file?.content?.includes("task_id"))?.file?.content;
+    const { container, command, resources: needed } = JSON.parse(text ?? "") as TaskInfo;
+
+    expect(container).toEqual({ type: "MESOS" });
+    expect(command.arguments?.slice(1)).toEqual([
+      ...["/var/lib/cdktf-mesos-volumes/home/c", "volume-c@two"],
+      ...["backup-c", "7", "30"],
+    ]);
+    expect(needed.map(({ name }) => name)).toEqual(["cpus", "mem", "backups@two"]);
+    expect(job?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Offer");
+    expect(offer?.triggers.volumes).toMatch(/^backups@two volume-b@two:\S+ volume-c@two:\S+$/);
+    expect(offer?.depends_on).toContain("null_resource.Mesos_Volumes_Host-two_Backups");
+  });
+
+  it("gives other agents nothing", () => {
+    const { cluster, backUp, resources } = declared();
+    cluster.addVolume("plain", { host: "one" });
+    backUp("b", "two");
+
+    const others = Object.entries(resources()).filter(([id]) => id.includes("Host-one"));
+
+    expect(others).toHaveLength(2);
+    expect(JSON.stringify(others)).not.toMatch(/backup/i);
+  });
+
+  it("takes an address with a password as a secret", () => {
+    const { backUp, password } = declared();
+    expect(() =>
+      backUp("a", "one", { repository: undefined, secrets: { RESTIC_REPOSITORY: password } }),
+    ).not.toThrow();
+  });
+
+  it.each<[Partial<VolumeBackupProps>, string | RegExp]>([
+    [{ keep: 0 }, "home/a: 'keep' must be"],
+    [{ schedule: undefined }, "'schedule' must be a string, got nothing"],
+    [
+      { repository: "backups" },
+      `'repository' must be an address for restic or an absolute path, got "backups"`,
+    ],
+    [
+      { repository: "rest:https://me:hunter2@nas/" },
+      /^(?!.*hunter2).*'repository' must not contain a password/,
+    ],
+    [{ repository: undefined }, "'secrets.RESTIC_REPOSITORY' must be given, got neither"],
+    [{ environment: { RESTIC_REPOSITORY: "/a" } }, `'environment' must not have "RESTIC_REPOSITORY"`],
+    [{ environment: { RESTIC_PASSWORD_FILE: "/a" } }, `'environment' must not have "RESTIC_PASSWORD_FILE"`],
+    [{ password: TaskSecret.fromTerraform("hunter2") }, /^(?!.*hunter2).*'password' must be a TaskSecret/],
+    [{ volume: {} as never }, "'volume' must be a result of addVolume"],
+  ])("refuses %j", (props, message) => {
+    expect(() => declared().backUp("a", "one", props)).toThrow(message);
+  });
+
+  it("refuses an imported volume", () => {
+    const { stack, backUp } = declared();
+    const volume = Volume.fromId(importedCluster(stack), "db@agent-1");
+    expect(() => backUp("a", "one", { volume })).toThrow(
+      `'volume' must be added in this stack, got "db@agent-1" of another one; declare the backup in the stack of the cluster`,
+    );
+  });
+});

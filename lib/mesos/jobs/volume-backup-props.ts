@@ -1,0 +1,72 @@
+import type { TaskSecret } from "../task-properties/task-secret";
+import type { IVolume } from "../volumes/volume";
+
+/** Properties for `VolumeBackup`. */
+export interface VolumeBackupProps {
+  /** The volume, from `addVolume` of a cluster in the same stack. */
+  readonly volume: IVolume;
+  /** When it is backed up, as for a `MesosJob`: `03:00` for every night, or `hourly`. */
+  readonly schedule: string;
+  /** Time zone of the schedule, like `Europe/Berlin` or `UTC`. */
+  readonly timeZone: string;
+  /** Number of this job's backups to keep, from 1 to 100000. Each run deletes older ones, but none that you have made by hand. */
+  readonly keep: number;
+  /**
+   * Repository of restic, as the volume's agent reaches it, like `s3:s3.amazonaws.com/BUCKET` or `sftp:me@nas:/backups`. The first run
+   * creates it. Several volumes may share one.
+   *
+   * @default - `RESTIC_REPOSITORY` in `secrets`, which is the place for an address with a password in it
+   * @see https://restic.readthedocs.io/en/stable/030_preparing_a_new_repo.html
+   */
+  readonly repository?: string;
+  /** Password with which restic encrypts the repository. Keep it outside the cluster too: nobody can read a backup without it. */
+  readonly password: TaskSecret;
+  /**
+   * More environment variables of restic, like `AWS_DEFAULT_REGION`.
+   *
+   * @default - none
+   */
+  readonly environment?: Record<string, string>;
+  /**
+   * Those with secret values, like `AWS_SECRET_ACCESS_KEY`. Tasks cannot use the IAM role of their agent.
+   *
+   * @default - none
+   */
+  readonly secrets?: Record<string, TaskSecret>;
+  /**
+   * Version of the password and the secrets, any text. Change it to have a deploy upload their current values.
+   *
+   * @default - none
+   */
+  readonly secretsVersion?: string;
+  /**
+   * Name of the job. No other job or task may have it.
+   *
+   * @default - `backup-` and the name of the volume
+   */
+  readonly jobName?: string;
+  /**
+   * Time after which the agent kills a try, in seconds, from 1 to 604800. It includes the wait for other backups.
+   *
+   * @default 3600
+   */
+  readonly timeLimitSec?: number;
+  /**
+   * How often a run is tried before it has failed, from 1 to 100.
+   *
+   * @default 3
+   */
+  readonly tries?: number;
+  /**
+   * CPUs that the job needs free on the volume's agent.
+   *
+   * @default 0.1
+   */
+  readonly cpus?: number;
+  /**
+   * Hard memory limit of the job, in MiB, which must be free on that agent too. restic needs more as its repository grows.
+   *
+   * @default 512
+   */
+  readonly memoryMiB?: number;
+}
