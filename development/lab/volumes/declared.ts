@@ -5,7 +5,18 @@ export interface Declared {
   /** Another one updates both tasks. */
   readonly version: string;
   readonly useKeptData?: boolean;
+  /** Repository of restic, in which the database and the folder are backed up every minute. */
+  readonly repository?: string;
 }
+
+/** Number of scheduled backups that are kept of each volume. */
+export const KEEP = 3;
+
+/** Name of the variable of Terraform with the password of the repository. */
+export const PASSWORD_VARIABLE = "backup_password";
+
+/** That password. */
+export const PASSWORD = "password-of-the-lab";
 
 /** Name of the task with PostgreSQL, and of its volume. */
 export const DATABASE = "database";

@@ -3,6 +3,7 @@ import { killTask, RECOVERIES } from "../drills/recoveries";
 import { VOLUME_DRILLS, VOLUMES, withNewWriter } from "../hosts/volume-drills";
 import { mustSucceed } from "../lab-cluster";
 import { DATABASE, PORT } from "./declared";
+import { backUpEveryMinute } from "./scheduled-backups";
 import type { VolumeStack } from "./volume-stack";
 
 /** Something that the data of volumes must survive. */
@@ -57,6 +58,12 @@ export const EVENTS: readonly VolumeEvent[] = [
     name: "disks-restore",
     title: "`sock-shop restore` takes the database back to the backup",
     play: restore,
+  },
+  {
+    name: "disks-scheduled-backups",
+    title:
+      "the database is backed up every minute for ten minutes while its machine is renewed, and the last backup is restored",
+    play: (stack) => backUpEveryMinute(stack, () => renew(stack)),
   },
 ];
 

@@ -12,7 +12,7 @@ import { writtenLines } from "../hosts/volume-drills";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
-import { type Declared, DISKS, PORT } from "./declared";
+import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT } from "./declared";
 import { RowClient } from "./row-client";
 
 const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
@@ -54,7 +54,8 @@ export class VolumeStack {
       [settingEnvName("agentCount")]: String(options.agents),
       // without the volumes of Sock Shop
       [settingEnvName("defaultsVersion")]: "2",
-      RESTIC_PASSWORD: "lab",
+      RESTIC_PASSWORD: PASSWORD,
+      [`TF_VAR_${PASSWORD_VARIABLE}`]: PASSWORD,
     };
     this.useOwnProgram();
   }
@@ -92,7 +93,8 @@ export class VolumeStack {
 
   /** Declares another type for the agents, without a deploy. */
   public async outdateAgents(): Promise<void> {
-    this.env[settingEnvName("agentType")] = "m7i.large";
+    const name = settingEnvName("agentType");
+    this.env[name] = this.env[name] === "m7i.large" ? "m6i.large" : "m7i.large";
     await cdktf(this.project, ["synth"], this.env);
   }
 
@@ -102,8 +104,12 @@ export class VolumeStack {
    * @throws Error with the end of that output, if it fails
    */
   public sockShop(...args: string[]): Promise<void> {
-    const print = (line: string) => this.options.print(`        ${line}`);
-    return sockShop(this.project, args, { env: this.env, print });
+    return sockShop(this.project, args, { env: this.env, print: (line) => this.print(line) });
+  }
+
+  /** Prints a detail of an event. */
+  public print(line: string): void {
+    this.options.print(`        ${line}`);
   }
 
   /** Copies all volumes to a folder outside the project. */
@@ -127,9 +133,7 @@ export class VolumeStack {
     const lines = await writtenLines(this.agent, this.lines);
     if (lines.length === this.lines.length) throw new Error("the writer must go on, got no new line");
     this.lines = lines;
-    this.options.print(
-      `        all ${rows} acknowledged rows are there, and each of ${lines.length} lines once`,
-    );
+    this.print(`all ${rows} acknowledged rows are there, and each of ${lines.length} lines once`);
     return lines;
   }
 
