@@ -1,11 +1,12 @@
 import { InvalidArgumentError, Option, program } from "commander";
+import { connect } from "../sock-shop/connect";
 import { openConsole } from "../sock-shop/console";
 import { startKeyAgent } from "../sock-shop/connection/key-agent";
 import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster";
 import type { DeployedProject } from "../sock-shop/deployed-project";
+import { execCommand } from "../sock-shop/exec";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
-import { runJob } from "../sock-shop/jobs/run-job";
 import { loadTestCommand } from "../sock-shop/load-test";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
@@ -16,6 +17,7 @@ import { renew, type RenewOptions } from "../sock-shop/renew/renew";
 import { replace } from "../sock-shop/renew/replace";
 import { readTimeWindow, type TimeWindow } from "../sock-shop/renew/time-window";
 import { restart } from "../sock-shop/restart";
+import { runCommand } from "../sock-shop/run";
 import { defaultStack } from "../sock-shop/stack-name";
 import { start } from "../sock-shop/start";
 import { status, type StatusOptions } from "../sock-shop/status";
@@ -97,10 +99,14 @@ program
   .action(async (service: string) => restart(await cluster(), service));
 
 program
-  .command("run")
-  .description("Run a job now, print its output, and wait for its end.")
-  .argument("<job>")
-  .action(async (job: string) => runJob(await cluster(), job));
+  .command("connect")
+  .description("Forward a port of this computer to a service, such as a database, until Ctrl-C.")
+  .argument("<service>")
+  .argument("[port]", "port of the service (default: its only one)", port)
+  .option("--port <number>", "local port (default: the same, plus 8000 if it is below 1024)", port)
+  .action(async (service: string, remote: number | undefined, options: { port?: number }) =>
+    connect(await cluster(), service, { remote, local: options.port }),
+  );
 
 program
   .command("renew")
@@ -220,7 +226,13 @@ function timeWindow(text: string): TimeWindow {
 for (const command of program.commands)
   command.addHelpText("after", command.name() === "ssh" ? SSH_HELP : HELP);
 // the help of these describes their own exit codes too
-for (const command of [healthCommand(cluster), loadTestCommand(cluster), lostMachinesCommand(stackOf)]) {
+for (const command of [
+  runCommand(cluster),
+  execCommand(cluster),
+  healthCommand(cluster),
+  loadTestCommand(cluster),
+  lostMachinesCommand(stackOf),
+]) {
   program.addCommand(command.copyInheritedSettings(program));
 }
 

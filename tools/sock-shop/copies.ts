@@ -1,4 +1,5 @@
-import { launcherScript } from "../project/launcher-directory";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../project/launcher-directory";
+import { shellWord } from "../terminal/shell-word";
 import { onMaster } from "./connection/run";
 import type { DeployedCluster } from "./deployed-cluster";
 
@@ -90,11 +91,43 @@ function copiesBy(cluster: DeployedCluster, command: string): CopyStatus[] {
  * @throws Error that lists the deployed services, when this is none of them
  */
 export function copiesOf(cluster: DeployedCluster, service: string): CopyStatus[] {
-  const all = declaredCopies(cluster);
+  return copiesAmong(declaredCopies(cluster), service);
+}
+
+/**
+ * The same for copies that are known already.
+ *
+ * @throws Error that lists their services, when this is none of them
+ */
+export function copiesAmong(all: readonly CopyStatus[], service: string): CopyStatus[] {
   const copies = all.filter((copy) => copy.service === service);
   if (copies.length > 0) return copies;
   const known = [...new Set(all.map((copy) => copy.service))].sort();
   throw new Error(
     `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
   );
+}
+
+/**
+ * The first of some copies that runs, with its task. Healthy ones come first.
+ *
+ * @param name by which the user has asked for them
+ * @throws Error if none runs
+ */
+export function runningCopy(
+  copies: readonly CopyStatus[],
+  name: string,
+): { copy: CopyStatus; task: TaskStatus } {
+  const running = copies
+    .flatMap((copy) => copy.mesos.map((task) => ({ copy, task })))
+    .filter(({ task }) => task.state === "TASK_RUNNING" && task.reachable !== false);
+  const found = running.find(({ task }) => isTaskWell(task)) ?? running[0];
+  if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx sock-shop status`);
+  return found;
+}
+
+/** A part of a copy's definition, which a filter of jq selects. The definition has secrets, so the whole must stay on the master. */
+export function declaredOf(cluster: DeployedCluster, { task }: CopyStatus, filter: string): unknown {
+  const file = `${LAUNCHER_DIRECTORY}/tasks/${shellWord(task)}.json`;
+  return JSON.parse(onMaster(cluster, `sudo jq --compact-output ${shellWord(filter)} ${file}`).stdout);
 }

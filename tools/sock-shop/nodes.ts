@@ -15,17 +15,23 @@ export const PRIVATE_ADDRESS =
  * @throws Error that lists all nodes, when this is none of them
  */
 export async function hostOf(cluster: DeployedCluster, node: string): Promise<string> {
+  const host = await findHost(cluster, node);
+  if (host !== undefined) return host;
+  const names = nodeNames(cluster);
+  throw new Error(
+    `NODE must be one of ${[...names.values()].join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
+  );
+}
+
+/** The same, or undefined if no node has this name, and none that answers has this address. */
+export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
   const names = nodeNames(cluster);
   const hosts = [...names.keys()];
   const found = hosts.find((host) => [host, names.get(host)].includes(node));
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
   const told = await onEach(cluster, hosts, PRIVATE_ADDRESS);
-  const owner = told.find(({ stdout }) => stdout.trim() === node);
-  if (owner !== undefined) return owner.host;
-  throw new Error(
-    `NODE must be one of ${[...names.values()].join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
-  );
+  return told.find(({ stdout }) => stdout.trim() === node)?.host;
 }
 
 /** Names of the nodes by their hosts: masters, then agents. */

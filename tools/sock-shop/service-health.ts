@@ -20,8 +20,10 @@ export interface ServiceHealth {
   readonly trouble: string;
 }
 
-/** Domain of the tasks' names inside the cluster. */
-const DOMAIN = "mesos-executeinstance.weave.local";
+/** Name of a service inside the cluster. */
+export function serviceHost(service: string): string {
+  return `${service}.mesos-executeinstance.weave.local`;
+}
 
 /**
  * URLs of the health checks of all services that Mesos checks over HTTP, by their names inside the cluster.
@@ -33,7 +35,7 @@ export function healthAddresses(definitions: string): HealthAddress[] {
   for (const line of definitions.split("\n").filter((text) => text !== "")) {
     const { name, discovery, http } = JSON.parse(line) as Definition;
     const service = discovery?.name ?? name;
-    if (http !== null) found.set(service, `http://${service}.${DOMAIN}:${http.port}${http.path ?? "/"}`);
+    if (http !== null) found.set(service, `http://${serviceHost(service)}:${http.port}${http.path ?? "/"}`);
   }
   return [...found].map(([service, url]) => ({ service, url })).sort(byService);
 }

@@ -29,6 +29,11 @@ export function readableLine(command: string): string {
   return loginShellLine(`${begin}; ${begin} >&2; ${command}`);
 }
 
+/** The same for a command whose errors go straight to the user: `ownBytes` finds its output. */
+export function outputLine(command: string): string {
+  return loginShellLine(`echo '${BEGIN.trimEnd()}'; ${command}`);
+}
+
 /** Removes the output of the login shell from that of a `readableLine`. If the command did not run, the result is a failure. */
 export function ownOutput({ status, stdout, stderr }: Run): Run {
   const [own, errors] = [afterBegin(stdout), afterBegin(stderr)];

@@ -1,17 +1,9 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
-import * as fs from "node:fs";
-import * as path from "node:path";
-import { LAUNCHER_DIRECTORY } from "../../project/launcher-directory";
-import { shellWord } from "../../terminal/shell-word";
-import { loginShellLine } from "../connection/login-shell";
-import { firstToAnswer, scriptCommand } from "../connection/run";
-import { sshArgs } from "../connection/ssh-args";
+import { firstToAnswer } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
+import { startRunOnce } from "../run-once";
 import { type LoadTestTask, loadTestTask } from "./load-test-task";
 import { verdictOf } from "./locust-verdict";
-
-const RUN_ONCE = path.join(__dirname, "../bin/run-once");
 
 /** How long the pull of its image and the whole test may take, in seconds. */
 const TIMEOUT_SEC = 600;
@@ -32,13 +24,7 @@ export async function runOnCluster(
 ): Promise<number> {
   const master = firstToAnswer(cluster, cluster.masters);
   const task = JSON.stringify(loadTestTask(`load-test-${Date.now()}`, test));
-  const command = `sudo ${scriptCommand([])} ${LAUNCHER_DIRECTORY} ${shellWord(task)} ${TIMEOUT_SEC}`;
-  // detached, so that Ctrl-C does not reach ssh: `stop` closes the script's input, and the script then ends the task
-  const child = spawn("ssh", [...sshArgs(cluster, master), loginShellLine(command)], {
-    stdio: ["pipe", "pipe", "inherit"],
-    detached: true,
-  });
-  child.stdin.on("error", () => undefined).write(fs.readFileSync(RUN_ONCE));
+  const child = startRunOnce(cluster, master, [task, String(TIMEOUT_SEC)]);
   stop.addEventListener("abort", () => child.stdin.end());
   let output = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {

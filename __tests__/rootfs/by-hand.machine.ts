@@ -1,0 +1,146 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { temporaryDirectory } from "../tools/rehearsal/support";
+
+const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+const OUTPUTS = {
+  cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }] } },
+  agent_addresses: { value: ["192.0.2.7"] },
+  exports: { value: "export KEY=key SSH_PORT=22" },
+};
+
+const COPIES = ["web", "queue"].map((service) => ({
+  task: `${service}-1-20261224030000`,
+  service,
+  mesos: [{ state: "TASK_RUNNING", agent: "10.0.0.4" }],
+}));
+
+/** A launcher whose only sandbox is the project's folder. */
+const LAUNCHER = `LAUNCHER_ROOT=$HOME LAUNCHER_SECRETS=$HOME
+launcher_lock_offers() { :; }
+launcher_unlock_offers() { :; }
+mesos_end_frameworks() { :; }
+sandbox_url() { echo "$2"; }
+mesos_read() { if [[ $2 == .offset ]]; then wc -c <"\${1%%&*}"; else cat "\${1%%&*}"; fi; }`;
+
+const SUBSCRIBED = "Subscribed with ID F-1\n";
+
+function ended(state: string, details: string): string {
+  return `${SUBSCRIBED}Submitted task 't' to agent 'A-1'
+Received status update TASK_RUNNING for task 't'
+Received status update ${state} for task 't'\n  ${details}\n`;
+}
+
+/** Runs sock-shop in a folder that is also its master, where mesos-execute prints this log. */
+function sockShop(log: string, ...args: string[]) {
+  const folder = mkdtempSync(join(directory, "project-"));
+  for (const name of ["bin", "lib", "tasks"]) mkdirSync(join(folder, name));
+  const ports = (...numbers: number[]) =>
+    JSON.stringify({ discovery: { ports: { ports: numbers.map((number) => ({ number })) } } });
+  const files = {
+    terraform: `echo '${JSON.stringify(OUTPUTS)}'`,
+    sudo: 'exec "$@"',
+    ssh: `echo "$*" >>calls; [[ $1 == -N ]] || eval "$(sed "s#/opt/cdktf-mesos/launcher#$HOME#g" <<<"\${*: -1}")"`,
+    "mesos-execute": `cp "\${2#*file://}" task.json; cat log; grep -q Submitted log || exec sleep 30`,
+    "bin/status": `echo '${JSON.stringify(COPIES)}'`,
+    "bin/is-leading": "",
+  };
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(folder, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+  for (const [name, text] of Object.entries({
+    log,
+    stdout: "out\nno end",
+    stderr: "I1224 03:00:00.000000     7 executor.cpp:740] Forked command at 9\nerr\n",
+    "lib/launcher.sh": LAUNCHER,
+    "lib/mesos.sh": "",
+    "lib/sandbox.sh": "",
+    "tasks/web-1-20261224030000.json": ports(80),
+    "tasks/queue-1-20261224030000.json": ports(5672, 15672),
+  }))
+    writeFileSync(join(folder, name), text);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, ...args], {
+    cwd: folder,
+    encoding: "utf8",
+    env: {
+      ...process.env,
+      HOME: folder,
+      PATH: `${folder}:${process.env.PATH}`,
+      OFFER_SEC: "1",
+      TOKEN: "s3cret",
+    },
+  });
+  return { status, stdout, stderr, read: (name: string) => readFileSync(join(folder, name), "utf8") };
+}
+
+describe("sock-shop run IMAGE", () => {
+  it("prints both outputs, exits as the command does, and keeps values out of arguments", () => {
+    const log = ended("TASK_FAILED", "message: 'Command exited with status 7'");
+
+    const run = sockShop(
+      log,
+      "run",
+      "-e",
+      "TOKEN",
+      "--time-limit",
+      "5",
+      "alpine",
+      "--",
+      "echo",
+      "-n",
+      "$(id) '",
+    );
+
+    expect(run).toMatchObject({ status: 7, stdout: "out\nno end", stderr: "err\n" });
+    expect(run.read("calls")).not.toContain("s3cret");
+    expect(JSON.parse(run.read("task.json"))).toMatchObject({
+      command: {
+        arguments: ["echo", "-n", "$(id) '"],
+        environment: {
+          variables: [
+            { name: "TOKEN", value: "s3cret" },
+            { name: "CDKTF_MESOS_USER", value: "" },
+          ],
+        },
+      },
+      container: { mesos: { image: { cached: false } } },
+      max_completion_time: { nanoseconds: 5e9 },
+    });
+  });
+
+  it.each([
+    ["no room", SUBSCRIBED, 2, "no agent has room for 0.2 CPUs and 256 MiB"],
+    ["the time limit", ended("TASK_FAILED", "reason: REASON_MAX_COMPLETION_TIME_REACHED"), 124, "time limit"],
+    ["a lost agent", ended("TASK_LOST", "message: 'Agent removed'"), 2, "TASK_LOST"],
+  ])("reports %s", (_, log, status, words) => {
+    expect(sockShop(log, "run", "alpine:3")).toMatchObject({
+      status,
+      stderr: expect.stringContaining(words),
+    });
+  });
+
+  it("refuses its options for a job", () => {
+    expect(sockShop("", "run", "backup", "--cpus", "1")).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining("--cpus is for images"),
+    });
+  });
+});
+
+describe("sock-shop connect", () => {
+  it("forwards to the only port of a service, and asks if there are several", () => {
+    const web = sockShop("", "connect", "web", "--port", "39092");
+
+    expect(web).toMatchObject({ status: 0, stdout: "localhost:39092\nuntil Ctrl-C\n" });
+    expect(web.read("calls")).toContain("-L localhost:39092:web.mesos-executeinstance.weave.local:80 ");
+    expect(sockShop("", "connect", "queue")).toMatchObject({
+      status: 2,
+      stderr: "sock-shop: queue declares the ports 5672, 15672; name one: npx sock-shop connect queue PORT\n",
+    });
+  });
+});

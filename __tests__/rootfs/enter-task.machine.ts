@@ -1,0 +1,121 @@
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { temporaryDirectory } from "../tools/rehearsal/support";
+
+const SCRIPT = readFileSync(join(__dirname, "../../tools/sock-shop/bin/enter-task"), "utf8");
+
+/** Like Mesos' executor, it stays in the sandbox. The task gets a root with this host's programs, and fewer rights. */
+const EXECUTOR = `
+mount -t tmpfs -o mode=755 tmpfs root
+mkdir root/usr root/dev root/proc root/etc root/work
+mount --rbind /usr root/usr
+touch root/dev/null && mount --bind /dev/null root/dev/null
+mount -t proc proc root/proc
+ln -s usr/bin usr/lib usr/lib64 root/
+echo app:x:1234:99::/home/app: >root/etc/passwd
+env -i PATH=/usr/bin MESOS_EXECUTOR_ID=web GREETING='a b' unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
+  --groups 7,8 --bounding-set -all,+chown,+net_bind_service --inh-caps +net_bind_service --ambient-caps +net_bind_service \\
+  --no-new-privs perl -e "$TASK" &
+wait`;
+
+const { directory, remove } = temporaryDirectory();
+const executors: ChildProcess[] = [];
+afterAll(async () => {
+  await Promise.all(executors.map((child) => child.kill("SIGKILL") && once(child, "close")));
+  remove();
+});
+
+/** Starts a task that runs some Perl and then waits. Returns its framework. */
+async function start(code: string, ...flags: string[]): Promise<string> {
+  const framework = `test-${process.pid}-${executors.length}`;
+  const cwd = join(directory, "frameworks", framework, "executors/web/runs/1");
+  mkdirSync(join(cwd, "root"), { recursive: true });
+  const unshare = [
+    "--mount",
+    "--pid",
+    "--fork",
+    "--kill-child",
+    "bash",
+    "-ec",
+    EXECUTOR,
+    "executor",
+    ...flags,
+  ];
+  const child = spawn("unshare", unshare, {
+    cwd,
+    env: { PATH: process.env.PATH, DECLARED: "own", TASK: `${code}; syswrite STDOUT, 1; sleep 100` },
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  executors.push(child);
+  await once(child.stdout, "data");
+  return framework;
+}
+
+function argumentsFor(framework: string, command: readonly string[]): string[] {
+  return ["-e", SCRIPT, "--", framework, "DECLARED", "", ...command];
+}
+
+function enter(framework: string, ...command: string[]) {
+  const { status, stdout, stderr } = spawnSync("perl", argumentsFor(framework, command), {
+    encoding: "utf8",
+    env: { PATH: process.env.PATH, OF_THE_HOST: "yes" },
+    input: "input\n",
+  });
+  return { status, stdout, stderr };
+}
+
+const itAsRoot = process.getuid?.() === 0 ? it : it.skip;
+
+describe("enter-task", () => {
+  it("says so if the agent has no such container", () => {
+    expect(enter("absent", "true")).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/^sock-shop: the agent has no container of this task: .* rehearsal/),
+    });
+  });
+
+  itAsRoot(
+    "gives a command the rights, variables and folder of the task, and takes its exit code",
+    async () => {
+      const framework = await start("");
+
+      const rights = enter(framework, "grep", "-E", "^(Uid|Gid|Groups|Cap|NoNew)", "/proc/self/status");
+
+      expect(rights.stdout.split("\n").map((line) => line.replace(/\s+0*/g, " ").trim())).toEqual([
+        ...["Uid: 1234 1234 1234 1234", "Gid: 99 99 99 99", "Groups: 7 8"],
+        ...["CapInh: 400", "CapPrm: 400", "CapEff: 400", "CapBnd: 401", "CapAmb: 400", "NoNewPrivs: 1", ""],
+      ]);
+      expect(enter(framework, "env").stdout.trimEnd().split("\n").sort()).toEqual([
+        ...["GREETING=a b", "HOME=/home/app", "MESOS_EXECUTOR_ID=web", "PATH=/usr/bin"],
+      ]);
+      expect(enter(framework, "sh", "-c", 'cat; pwd; echo "$1" >&2; exit 7', "sh", "$(id) '")).toEqual({
+        status: 7,
+        stdout: "input\n/work\n",
+        stderr: "$(id) '\n",
+      });
+      expect(enter(framework, "absent")).toMatchObject({ status: 127 });
+    },
+  );
+
+  itAsRoot("finds the variables of a task that has overwritten them with a title", async () => {
+    const variables = [
+      { name: "DECLARED", value: "of the image" },
+      { name: "SECRET", type: "VALUE", value: 'ä"\n\\' },
+    ];
+    const framework = await start('$0 = "x" x 999', `--task_environment=${JSON.stringify({ variables })}`);
+
+    expect(enter(framework, "printenv", "DECLARED", "SECRET").stdout).toBe('own\nä"\n\\\n');
+  });
+
+  itAsRoot("ends the command when nobody reads its output any more", async () => {
+    const command = ["sh", "-c", "echo; exec sleep 100"];
+    const child = spawn("perl", argumentsFor(await start(""), command));
+    await once(child.stdout, "data");
+    child.stdout.destroy();
+
+    expect(await once(child, "exit")).toEqual([129, null]);
+  });
+});

@@ -1,0 +1,39 @@
+import { createServer } from "node:net";
+import type { DeployedCluster } from "../deployed-cluster";
+import { firstToAnswer } from "./run";
+import { sshArgs } from "./ssh-args";
+import { sshUntilInterrupted } from "./ssh-until-interrupted";
+
+/** A port of this computer, and where its connections go. */
+export interface Forwarding {
+  readonly port: number;
+  /** Host and port inside the cluster. */
+  readonly target: string;
+  /** Line that shows the user where to connect. */
+  readonly address: string;
+}
+
+/** Forwards a port on loopback through an agent until Ctrl-C. */
+export async function forwardPort(
+  cluster: DeployedCluster,
+  { port, target, address }: Forwarding,
+): Promise<void> {
+  await requireFreePort(port);
+  const agent = firstToAnswer(cluster, cluster.agents);
+  process.stdout.write(`${address}\nuntil Ctrl-C\n`);
+  const options = ["-N", "-L", `localhost:${port}:${target}`, "-o", "ExitOnForwardFailure=yes"];
+  process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent)]);
+}
+
+/** ssh would say it less clearly, and after the URL. */
+async function requireFreePort(port: number): Promise<void> {
+  const server = createServer();
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
+    server.listen(port, "localhost", resolve);
+  }).catch(({ code, message }: NodeJS.ErrnoException) => {
+    const why = code === "EADDRINUSE" ? "is in use on this computer" : `cannot be opened (${message})`;
+    throw new Error(`port ${port} ${why}; choose another with --port`);
+  });
+  await new Promise((resolve) => server.close(resolve));
+}
