@@ -29,6 +29,7 @@ mesos_end_frameworks() { :; }
 sandbox_url() { echo "$2"; }
 mesos_read() { if [[ $2 == .offset ]]; then wc -c <"\${1%%&*}"; else cat "\${1%%&*}"; fi; }`;
 
+const LOG = "I1224 03:00:00.000000     7 executor.cpp:740]";
 const SUBSCRIBED = "Subscribed with ID F-1\n";
 
 function ended(state: string, details: string): string {
@@ -56,7 +57,7 @@ function sockShop(log: string, ...args: string[]) {
   for (const [name, text] of Object.entries({
     log,
     stdout: "out\nno end",
-    stderr: "I1224 03:00:00.000000     7 executor.cpp:740] Forked command at 9\nerr\n",
+    stderr: `Marked '/' as rslave\n${LOG} Forked command at 9\n${LOG} Killed the following process trees:\n[ \n--- 9 sh\n]\nerr\n`,
     "lib/launcher.sh": LAUNCHER,
     "lib/mesos.sh": "",
     "lib/sandbox.sh": "",
