@@ -26,7 +26,7 @@ const LAUNCHER = `LAUNCHER_ROOT=$HOME LAUNCHER_SECRETS=$HOME
 launcher_lock_offers() { :; }
 launcher_unlock_offers() { :; }
 mesos_end_frameworks() { :; }
-sandbox_url() { echo "$2"; }
+sandbox_url() { echo "./$2"; }
 mesos_read() { if [[ $2 == .offset ]]; then wc -c <"\${1%%&*}"; else cat "\${1%%&*}"; fi; }`;
 
 const LOG = "I1224 03:00:00.000000     7 executor.cpp:740]";
