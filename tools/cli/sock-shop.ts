@@ -33,7 +33,8 @@ const HELP = `${PLACE}
 
 Exit codes:
   0  all services run as declared, or the command succeeded
-  1  a service does not run as declared, a job has failed or is late, or stop could not reach a master
+  1  a service does not run as declared, a job has failed or is late, or stop
+     could not reach a master
   2  the command failed: no cluster found, no answer, or a wrong argument`;
 
 const SSH_HELP = `${PLACE}
