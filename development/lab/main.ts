@@ -12,6 +12,7 @@ import { DEPLOYED_CLUSTER, keepCluster } from "./drills/deployed-cluster";
 import { MISSED_FILES } from "./files/missed-files";
 import { outcomeLine } from "./outcome";
 import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
+import { COUNTED_RUNS } from "./jobs/counted-runs";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
 import { resultsTable } from "./results-table";
@@ -30,6 +31,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   images: APPLICATIONS,
   volumes: KEPT_DATA,
   routes: SERVED_ROUTES,
+  jobs: COUNTED_RUNS,
 };
 
 /** Drills that had other names, which still work. */
@@ -50,6 +52,7 @@ Parts, each in a lab of its own:
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
+  jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

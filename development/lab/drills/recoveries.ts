@@ -29,8 +29,8 @@ const KILL_TASK = `
 grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d / -f 3 | sort -n | tail -n 1 | xargs kill -KILL`;
 
 /** Cuts a machine off from all others, and connects it again. */
-const CUT = "iptables -I INPUT -i eth0 -j DROP && iptables -I OUTPUT -o eth0 -j DROP";
-const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o eth0 -j DROP";
+export const CUT = "iptables -I INPUT -i eth0 -j DROP && iptables -I OUTPUT -o eth0 -j DROP";
+export const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o eth0 -j DROP";
 
 /** Faults from which a cluster of any size recovers. */
 const OF_ANY: readonly Drill[] = [
