@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Reads the output of tasks from their sandboxes on the agents. Sourced after launcher.sh and mesos.sh; holds functions,
-# limits and a pattern only.
+# limits and patterns only.
 
 # The most that Mesos returns at once, in bytes.
 SANDBOX_MOST=65536
@@ -10,6 +10,16 @@ SANDBOX_FAR=$((256 * SANDBOX_MOST))
 # Lines that Mesos' executor writes to a task's standard error at each health check; no setting stops it.
 # https://github.com/apache/mesos/blob/master/src/checks/checker_process.cpp
 SANDBOX_CHECK='[IW][0-9]{4,8} [0-9:.]+ +[0-9]+ (health_checker|checker_process)\.cpp:[0-9]+\] .*'
+
+# Lines that the executor writes there when it starts and ends a task. They would be most of the output of a short job.
+SANDBOX_EXECUTOR='[IW][0-9]{4,8} [0-9:.]+ +[0-9]+ (exec|executor|logging|openssl|process)\.cpp:[0-9]+\] .*'
+SANDBOX_START="(Overwriting environment variable '.*'|Preparing rootfs at '.*'|Marked '.' as rslave|Changing root to .*.rootfses..*)"
+SANDBOX_HIDDEN=''
+
+# From now on, those are left out too, with the trees of processes that it kills.
+sandbox_hide_executor() {
+  SANDBOX_HIDDEN="/^$SANDBOX_EXECUTOR following process trees:$/,/^\]$/d; /^$SANDBOX_START$/d; /^$SANDBOX_EXECUTOR/d; s/$SANDBOX_EXECUTOR//"
+}
 
 # The URL of a file in the sandbox of a run: sandbox_url RUN FILE, where a run is its task, framework and agent, with tabs between.
 sandbox_url() {
@@ -61,7 +71,7 @@ sandbox_parts() {
 
 # Removes the output of health checks. A service's own text can be before it on the same line.
 sandbox_own() {
-  sed -E "/^$SANDBOX_CHECK/d; s/$SANDBOX_CHECK//"
+  sed -E "/^$SANDBOX_CHECK/d; s/$SANDBOX_CHECK//; $SANDBOX_HIDDEN"
 }
 
 # Why a health check failed last, if the last part of a file contains it: sandbox_failed_check URL SIZE
