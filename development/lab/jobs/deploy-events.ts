@@ -1,11 +1,15 @@
 import type { ChildProcess } from "node:child_process";
 import { within } from "../../../tools/lab/within";
+import type { CommandRun, RunOptions } from "../../../tools/project/simulated-project";
+import { eventually } from "../../../tools/simulated-aws/account/eventually";
 import type { JobEvent } from "./job-event";
 import { expectOutput, type JobStack, LAUNCHER, now, STEP_SEC } from "./job-stack";
 import { endRun, type SeenRun } from "./runs";
 
 /** How long a deploy may take to reach a job on a busy machine, in seconds. */
 const DEPLOY_SEC = 420;
+
+const APPLY = ["apply", "-auto-approve", "-no-color"];
 
 /** Events with deploys, which are played one after another. */
 export const DEPLOY_EVENTS: readonly JobEvent[] = [
@@ -50,13 +54,14 @@ async function migrate(stack: JobStack): Promise<void> {
   expectOutput(await failing, 1, /version 2 exits with 3/, /migrate has failed/);
   await stack.goesOn("app", old);
 
-  const interrupted = await untilMigrating(stack);
+  // Ctrl-C in cdktf would lose the state, see docs/operations.md.
+  const interrupted = await untilMigrating((options) => stack.project.terraform("mesos", APPLY, options));
   interrupted.child?.kill("SIGINT");
-  await interrupted.result;
+  expectOutput(await interrupted.result, 1, /Interrupt received/);
   const run = await stack.begun("migrate", 3);
   await stack.goesOn("migrate", run);
 
-  const last = await untilMigrating(stack);
+  const last = await untilMigrating((options) => stack.deploy(undefined, options));
   await stack.goesOn("app", old);
   endRun(run);
   expectOutput(await last.result, 0, /version 2 exits with 0/);
@@ -64,18 +69,14 @@ async function migrate(stack: JobStack): Promise<void> {
   await within(STEP_SEC, "the services", () => stack.cluster.remember());
 }
 
-/** Starts a deploy without changes, and returns once it shows the first line of the migration. */
-async function untilMigrating(stack: JobStack) {
+/** Starts a deploy, and returns once it shows the first line of the migration. */
+async function untilMigrating(deploy: (options: RunOptions) => Promise<CommandRun>) {
   const lines: string[] = [];
   let child: ChildProcess | undefined;
-  const result = stack.deploy(undefined, {
-    onStart: (started) => (child = started),
-    onLine: (line) => lines.push(line),
-  });
-  await within(DEPLOY_SEC, "the output of the migration", () => {
-    if (!lines.some((line) => line.includes("version 2 begins")))
-      throw new Error(lines.slice(-20).join("\n"));
-  });
+  const result = deploy({ onStart: (started) => (child = started), onLine: (line) => lines.push(line) });
+  const isShown = () => lines.some((line) => line.includes("version 2 begins"));
+  await eventually(() => isShown() || child?.exitCode !== null, DEPLOY_SEC * 1000);
+  if (!isShown()) throw new Error(`the deploy must show the migration, got:\n${lines.slice(-40).join("\n")}`);
   return { child, result };
 }
 
