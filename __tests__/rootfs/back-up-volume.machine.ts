@@ -8,8 +8,9 @@ const BIN = "opt/cdktf-mesos/backups/bin";
 let box: Sandbox;
 let env: Record<string, string>;
 
-const backUp = () =>
-  box.run(box.path(BIN, "back-up-volume"), [box.path("home/db"), "volume-db@a", "nightly", "1", "0"], env);
+const start = () =>
+  box.start(box.path(BIN, "back-up-volume"), [box.path("home/db"), "volume-db@a", "nightly", "1", "0"], env);
+const backUp = () => start().ended;
 const restic = (...args: string[]) =>
   String(execFileSync("restic", ["--no-cache", ...args], { env: { ...process.env, ...env }, input: "x" }));
 const notes = () => box.calls("volumes").flatMap(([command, , end]) => (command === "status" ? [] : end));
@@ -19,6 +20,7 @@ beforeEach(async () => {
   env = {
     RESTIC_REPOSITORY: box.path("repository"),
     RESTIC_PASSWORD: "x",
+    MESOS_SANDBOX: box.directory,
     RESTIC_CACHE_DIR: box.path("cache"),
   };
   cpSync(shipped("mesos/volumes/backups/bin"), box.path(BIN), { recursive: true });
@@ -72,6 +74,24 @@ describe("a scheduled backup", () => {
     expect(box.calls("restic").flat()).not.toContain("backup");
     expect(notes()).toEqual(["failed"]);
     expect(readdirSync(box.path("home"))).toEqual(["db"]);
+  });
+
+  it("removes the lock of its restic when Mesos ends all its processes", async () => {
+    box.command(
+      "restic",
+      `case $* in
+        backup*) echo "{\\"hostname\\": \\"$HOSTNAME\\", \\"pid\\": $$, \\"time\\": \\"$(date -Ins)\\"}" >~/lock; : >~/locked; exec sleep 60 ;;
+        *'list locks') echo 1 ;;
+        *'cat lock 1') cat ~/lock ;;
+      esac`,
+    );
+    const { pid, ended } = start();
+    await eventually(() => existsSync(box.path("locked")));
+
+    process.kill(-pid, "SIGTERM");
+
+    expect(await ended).toMatchObject({ code: 143 });
+    expect([box.calls("restic").at(-1), notes()]).toEqual([["--quiet", "unlock"], ["failed"]]);
   });
 
   it.each([

@@ -54,6 +54,8 @@ export class VolumeBackup extends Construct {
     const job = jobSpec(this, {
       ...{ ...shared, cluster: cluster as IMesosCluster, jobName: this.jobName, image: "none" },
       ...{ tries: props.tries ?? 3, cpus: props.cpus ?? 0.1, memoryMiB: props.memoryMiB ?? 512 },
+      // for the script to remove its lock from the repository
+      killGraceSec: 30,
       command: [SCRIPT, folder, resource, this.jobName, `${keep}`, `${backups.rank * CREATION_SEC}`],
       environment: {
         ...props.environment,
