@@ -114,12 +114,12 @@ export class Play {
     return this.services.every(isRunning);
   }
 
-  /** Whether a stack has a task. Each task has a resource that stops it. */
+  /** Whether a stack has a service. Its resource has both of these triggers; a job has them in two resources. */
   private declaresServices(): boolean {
     const resources = this.options.stacks.flatMap((stack) => this.project.state(stack).resources);
-    return resources.some(
-      ({ type, name }) => type === "terraform_data" && name.includes("Teardown_Services"),
-    );
+    return resources
+      .flatMap(({ instances }) => instances.map(({ attributes }) => Object.keys(attributes.triggers ?? {})))
+      .some((triggers) => triggers.includes("definition") && triggers.includes("repair"));
   }
 
   private async deployWith(fault: NamedFault): Promise<boolean> {
