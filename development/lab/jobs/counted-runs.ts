@@ -47,7 +47,6 @@ async function play(options: RunOptions): Promise<Run> {
 async function begin(stack: JobStack, hosts: readonly PlainHost[]): Promise<void> {
   await deployFirst(stack);
   await takeAddresses(hosts);
-  await stack.cluster.remember();
   await stack.onMasters(SHORTER_WAITS);
 }
 
@@ -62,7 +61,7 @@ async function playEvents(stack: JobStack, options: RunOptions, interrupt: Inter
     return outcomes;
   };
   const together = await Promise.all([...RUN_EVENTS.map((event) => inTurn([event])), inTurn(DEPLOY_EVENTS)]);
-  const alone = await inTurn(FAILURE_EVENTS, () => stack.cluster.untilWell());
+  const alone = await inTurn(FAILURE_EVENTS, () => stack.untilWell());
   const title = "no job has run again since its event";
   const again = await measured(
     { title, play: () => Promise.resolve(`${stack.countAgain()} runs in all`) },

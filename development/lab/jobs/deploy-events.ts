@@ -3,7 +3,7 @@ import { within } from "../../../tools/lab/within";
 import type { CommandRun, RunOptions } from "../../../tools/project/simulated-project";
 import { eventually } from "../../../tools/simulated-aws/account/eventually";
 import type { JobEvent } from "./job-event";
-import { expectOutput, type JobStack, LAUNCHER, now, STEP_SEC } from "./job-stack";
+import { expectOutput, type JobStack, LAUNCHER, now } from "./job-stack";
 import { endRun, type SeenRun } from "./runs";
 
 /** How long a deploy may take to reach a job on a busy machine, in seconds. */
@@ -66,7 +66,6 @@ async function migrate(stack: JobStack): Promise<void> {
   endRun(run);
   expectOutput(await last.result, 0, /version 2 exits with 0/);
   expectAfter(stack, stack.count("migrate", 3)[2] as SeenRun);
-  await within(STEP_SEC, "the services", () => stack.cluster.remember());
 }
 
 /** Starts a deploy, and returns once it shows the first line of the migration. */

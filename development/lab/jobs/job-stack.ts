@@ -136,6 +136,18 @@ export class JobStack {
     return (await within(STEP_SEC, "a leader", () => this.cluster.leading(except))).master;
   }
 
+  /** Waits until all machines are in the cluster, all masters follow the jobs, and the service runs. */
+  public async untilWell(): Promise<void> {
+    const { masters, agents } = this.cluster;
+    const status = `/opt/cdktf-mesos/bin/cluster-status --wait 30 ${agents.length} ${masters.length}`;
+    await within(STEP_SEC, "the cluster", async () => {
+      await mustSucceed(await this.leader(), "bash", "-c", status);
+      for (const master of masters) await mustSucceed(master, "systemctl", "is-active", "mesos-jobs");
+      if (!this.runs("app").some(({ seen }) => seen > now() - 10))
+        throw new Error("the service does not run");
+    });
+  }
+
   /** The runs of a job or service, as the agents have seen them. */
   public runs(name: string): SeenRun[] {
     return runsOn(this.cluster.agents, name);
