@@ -52,15 +52,12 @@ export async function backUpEveryMinute(stack: VolumeStack, renew: () => Promise
       await repository.next();
     } while (Date.now() < end);
     await restoreLast(stack, repository, before);
-    stack.print(
-      `backups of the database at ${[...repository.seen].map((time) => time.slice(11, 19)).join(" ")}`,
-    );
     await stack.cluster.whileTasksGoOn(() => stack.deploy({ repository: undefined }));
     // A run may have been ended before it has deleted the oldest one.
     const { length } = await repository.backups();
     if (length !== KEEP && length !== KEEP + 1)
       throw new Error(`${KEEP} backups must be kept, got ${length}`);
-    stack.print(`${length} of them are kept`);
+    stack.print(`${length} backups of the database are kept`);
   } finally {
     forwarder.close();
     await master.run(["systemctl", "stop", "restic-server"]);
@@ -86,7 +83,7 @@ async function restoreLast(stack: VolumeStack, { address }: Repository, before: 
 /** The backups of the database, as this computer sees them. */
 class Repository {
   /** Times of all that were seen, also of those that are deleted by now. */
-  public readonly seen = new Set<string>();
+  private readonly seen = new Set<string>();
 
   constructor(public readonly address: string) {}
 
