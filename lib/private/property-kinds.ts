@@ -1,5 +1,5 @@
 import { Token } from "cdktf";
-import type { IConstruct } from "constructs";
+import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 
 const KINDS = {
@@ -99,6 +99,8 @@ export function refuseUnknown(
 /** A text instead of an object is left out, as it may be a secret: `PASSWORD=…` for an object of variables. */
 function given(kind: PropertyKind, value: unknown): string {
   if (kind === "object" && typeof value === "string") return "a string";
+  if (Array.isArray(value) && value.some((entry) => Construct.isConstruct(entry)))
+    return "a list with a construct; give its name";
   return Array.isArray(value) || !isObject(value) ? JSON.stringify(value) : "an object";
 }
 

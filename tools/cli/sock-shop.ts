@@ -2,11 +2,13 @@ import { InvalidArgumentError, Option, program } from "commander";
 import { connect } from "../sock-shop/connect";
 import { openConsole } from "../sock-shop/console";
 import { startKeyAgent } from "../sock-shop/connection/key-agent";
+import { UnknownService } from "../sock-shop/copies";
 import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster";
 import type { DeployedProject } from "../sock-shop/deployed-project";
 import { execCommand } from "../sock-shop/exec";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
+import { jobNames, withJobs } from "../sock-shop/jobs/job-states";
 import { loadTestCommand } from "../sock-shop/load-test";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
@@ -243,7 +245,18 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   process.exit();
 });
 
-program.parseAsync().catch((error: unknown) => {
-  process.stderr.write(`sock-shop: ${error instanceof Error ? error.message : String(error)}\n`);
+async function messageOf(error: unknown): Promise<string> {
+  if (error instanceof UnknownService)
+    return withJobs(
+      error,
+      await cluster()
+        .then(jobNames)
+        .catch(() => []),
+    );
+  return error instanceof Error ? error.message : String(error);
+}
+
+program.parseAsync().catch(async (error: unknown) => {
+  process.stderr.write(`sock-shop: ${await messageOf(error)}\n`);
   process.exitCode = 2;
 });

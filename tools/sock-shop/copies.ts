@@ -102,10 +102,19 @@ export function copiesOf(cluster: DeployedCluster, service: string): CopyStatus[
 export function copiesAmong(all: readonly CopyStatus[], service: string): CopyStatus[] {
   const copies = all.filter((copy) => copy.service === service);
   if (copies.length > 0) return copies;
-  const known = [...new Set(all.map((copy) => copy.service))].sort();
-  throw new Error(
-    `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
-  );
+  throw new UnknownService(service, [...new Set(all.map((copy) => copy.service))].sort());
+}
+
+/** A command has got a name that no deployed service has. */
+export class UnknownService extends Error {
+  constructor(
+    public readonly service: string,
+    known: readonly string[],
+  ) {
+    super(
+      `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
+    );
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 import { onEach, type RemoteRun } from "./connection/run";
 import { copiesOf } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
-import { askJobs } from "./jobs/job-states";
+import { jobNames } from "./jobs/job-states";
 import { localTime } from "./past-time";
 
 /** A part of the past, in seconds since 1970. */
@@ -31,7 +31,7 @@ export async function keptLogs(
   const lines = mergeByTime(runs.map(({ stdout }) => stdout));
   if (lines.length > 0) return void process.stdout.write(`${lines.join("\n")}\n`);
   // a service that was removed has logs, a misspelt one has none
-  if (!(await askJobs(cluster)).jobs.some(({ job }) => job === service)) copiesOf(cluster, service);
+  if (!(await jobNames(cluster)).includes(service)) copiesOf(cluster, service);
   process.stderr.write(
     `sock-shop: ${service} wrote nothing from ${localTime(since)} to ${localTime(until)}\n`,
   );

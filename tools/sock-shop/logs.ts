@@ -28,7 +28,7 @@ export interface LogsOptions {
 export async function logs(
   cluster: DeployedCluster,
   service: string,
-  { follow, lines, runs = 1, since, until }: LogsOptions,
+  { follow, lines, runs, since, until }: LogsOptions,
 ): Promise<void> {
   if (since !== undefined || until !== undefined) {
     const now = Math.ceil(Date.now() / 1000);
@@ -36,10 +36,12 @@ export async function logs(
   }
   const { jobs, master = "" } = await askJobs(cluster);
   if (jobs.some(({ job }) => job === service)) {
-    const command = launcherScript("job-log", service, String(lines), String(runs));
+    const command = launcherScript("job-log", service, String(lines), String(runs ?? 1));
     return print({ ...cluster, masters: [master] }, command, follow);
   }
   copiesOf(cluster, service);
+  if (runs !== undefined)
+    throw new Error(`--runs is for jobs, and ${service} is a service; for its earlier output, use --since`);
   const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));
   for (const { host, status, stdout, stderr } of units) {
     process.stdout.write(stdout);

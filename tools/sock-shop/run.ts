@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { DeployedCluster } from "./deployed-cluster";
+import { jobNames } from "./jobs/job-states";
 import { runJob } from "./jobs/run-job";
 import { type ImageRun, runImage } from "./run-image";
 
@@ -46,7 +47,12 @@ export function runCommand(cluster: () => Promise<DeployedCluster>): Command {
     .action(async (name: string, command: string[], { env = [], ...options }: RunOptions, self: Command) => {
       if (/[:/]/.test(name) || command.length > 0) {
         const variables = Object.fromEntries(env.map(variable));
-        return runImage(await cluster(), { image: name, command, variables, ...options });
+        const deployed = await cluster();
+        if (!/[:/]/.test(name) && (await jobNames(deployed)).includes(name))
+          throw new Error(
+            `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
+          );
+        return runImage(deployed, { image: name, command, variables, ...options });
       }
       const given = self.options.find((one) => self.getOptionValueSource(one.attributeName()) === "cli");
       if (given !== undefined) {

@@ -5,7 +5,7 @@ import { ValidationError } from "../../errors";
 const DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*";
 
 /**
- * The forms of systemd's calendar events: days of the week, a date and a time, or a word. The masters check the numbers in them.
+ * The forms of systemd's calendar events: days of the week, a date and a time, or a word. The masters check them exactly.
  *
  * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events
  */
@@ -36,11 +36,31 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
       scheduleFix(schedule),
     );
   }
+  if (!hasPossibleTime(schedule)) {
+    throw refuse(
+      "schedule",
+      "have hours up to 23, and minutes and seconds up to 59",
+      schedule,
+      'write a step like "*:0/15", and midnight as "00:00"',
+    );
+  }
   const known = timeZone === undefined ? undefined : knownZone(timeZone);
   if (timeZone === undefined || known !== timeZone) {
     const fix = known === undefined ? 'give a name like "Europe/Berlin", or "UTC"' : `write "${known}"`;
     throw refuse("timeZone", "be the time zone of the schedule", timeZone, fix);
   }
+}
+
+/** Whether each part of the time is `*`, or a list of numbers and ranges that a clock has, with steps. */
+function hasPossibleTime(schedule: string): boolean {
+  const parts = /\S*:\S*$/.exec(schedule)?.[0].split(":") ?? [];
+  return parts.every((part, index) => {
+    const numbers = part.replace(/\/[\d.]+/g, "").split(/,|\.\./);
+    return (
+      part === "*" ||
+      numbers.every((number) => /^[\d.]+$/.test(number) && Number(number) < (index === 0 ? 24 : 60))
+    );
+  });
 }
 
 function scheduleFix(schedule: string): string {

@@ -2,13 +2,16 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
-import type { TaskInfo } from "../task-info";
+import type { CommandInfo, TaskInfo } from "../task-info";
 import { type Argv, taskArgv, taskEnvironment } from "./task-command";
 
 /** Beginning of the repositories of which every image has a stand-in. */
 const SOCK_SHOP = "weaveworksdemos/";
 
 const PLACEHOLDER = "placeholder";
+
+/** Name of the task of `sock-shop run IMAGE`. */
+const RUN_BY_HAND = "sock-shop-run";
 
 /** Where a container with an image has its sandbox. */
 const SANDBOX = "/mnt/mesos/sandbox";
@@ -60,7 +63,7 @@ export function containerProgram(
   image: RunnableImage | undefined,
   { framework, sandbox }: TaskPlace,
 ): ContainerProgram {
-  const command = image?.isPlaceholder ? { shell: false } : task.command;
+  const command = image?.isPlaceholder ? placeholderCommand(task) : task.command;
   const env = {
     PATH: DEFAULT_PATH,
     MESOS_SANDBOX: image ? SANDBOX : sandbox,
@@ -71,6 +74,15 @@ export function containerProgram(
   const home = image === undefined ? sandbox : image.isWhole ? SANDBOX : "/";
   const workdir = image?.manifest.workdir ?? home;
   return { argv: taskArgv(command, image?.manifest), env, workdir };
+}
+
+/** In place of an unknown image, a service only waits. A task that is meant to end succeeds, and says that nothing was run. */
+function placeholderCommand({ max_completion_time: limit, name }: TaskInfo): CommandInfo {
+  if (limit === undefined && name !== RUN_BY_HAND) return { shell: false };
+  return {
+    shell: true,
+    value: "echo 'this image is simulated, so its command was not run; to run it, give the image by --image'",
+  };
 }
 
 /** Files of a container. */

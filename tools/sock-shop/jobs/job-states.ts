@@ -1,6 +1,7 @@
 import { launcherScript } from "../../project/launcher-directory";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../connection/run";
+import type { UnknownService } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import { localTime } from "../past-time";
 
@@ -40,6 +41,8 @@ export interface KnownJobs {
   readonly master?: string;
 }
 
+const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
+
 /** Exit code of a master that does not lead. */
 const FOLLOWS = 3;
 
@@ -57,6 +60,18 @@ export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
   return best === undefined
     ? { jobs: [] }
     : { jobs: JSON.parse(best.stdout) as JobState[], master: best.host };
+}
+
+/** Names of all jobs. */
+export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
+  return (await askJobs(cluster)).jobs.map(({ job }) => job);
+}
+
+/** Adds to the message about an unknown service what the jobs have to do with it. */
+export function withJobs({ service, message }: UnknownService, jobs: readonly string[]): string {
+  if (jobs.includes(service))
+    return `${service} is a job, not a service; the commands for jobs are run, logs and status`;
+  return jobs.length === 0 ? message : `${message}; jobs: ${jobs.join(", ")}`;
 }
 
 /** Whether a job needs nobody's attention. */
@@ -82,7 +97,7 @@ export function jobTable(jobs: readonly JobState[]): string[] {
 export function jobRemarks(jobs: readonly JobState[]): string[] {
   return jobs.flatMap(({ job, failed, late, waits, last }) => [
     ...(failed
-      ? [`${job} has failed: ${last?.message ?? last?.state}; for its output, run: npx sock-shop logs ${job}`]
+      ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx sock-shop logs ${job}`]
       : []),
     ...(waits === null ? [] : [`${job} waits: ${waits}`]),
     ...(late && waits === null
@@ -91,9 +106,15 @@ export function jobRemarks(jobs: readonly JobState[]): string[] {
   ]);
 }
 
+function failureOf(run: JobRun | null): string | undefined {
+  return run?.message?.includes(TIMED_OUT)
+    ? "it has reached its 'timeLimitSec'"
+    : (run?.message ?? run?.state);
+}
+
 function resultOf({ state, ended, message }: JobRun): string {
   if (ended === null) return state === "TASK_RUNNING" ? "running" : "starting";
-  if (message?.includes("REASON_MAX_COMPLETION_TIME_REACHED")) return "timed out";
+  if (message?.includes(TIMED_OUT)) return "timed out";
   if (state.startsWith("TASK_UNREACHABLE")) return "lost";
   return state === "TASK_FINISHED" ? "succeeded" : state.replace("TASK_", "").toLowerCase();
 }

@@ -76,7 +76,9 @@ export function volumeRemarks(volumes: readonly SeenVolume[]): string[] {
   const failed = volumes.filter(({ seen }) => seen.backup === "failed");
   return [
     ...new Set(volumes.flatMap((volume) => problemOf(volume) ?? [])),
-    ...failed.map(({ name }) => `the last backup of ${name} failed; to see why, run that command again`),
+    ...failed.map(
+      ({ name }) => `the last backup of ${name} failed; to see why, repeat it, or read the logs of its job`,
+    ),
   ];
 }
 
