@@ -29,6 +29,10 @@ function copy(name: string, mesos: readonly object[], state = "TASK_RUNNING") {
   return { task: `${name}-20261125091918`, service, image, unit: "active", restarts: 0, state, mesos };
 }
 
+/** The end of an ssh that prints the file `copies`, or `jobs` if it is asked for those and there is one. */
+const answerOf = (folder: string) =>
+  `${BEGINS}; if [[ $* == *job-status* ]]; then cat '${folder}/jobs' 2>/dev/null || true; else cat '${folder}/copies'; fi`;
+
 let projects = 0;
 
 /** A folder in which Terraform prints these outputs, and ssh to all masters but the first prints this status. */
@@ -42,7 +46,7 @@ function project(outputs: object | undefined, copies: readonly object[] = []) {
   program("terraform", outputs === undefined ? "echo no state >&2; exit 1" : `cat '${folder}/outputs'`);
   program(
     "ssh",
-    `printf '%s\\n' "$*" >>'${folder}/calls'; [[ $* != *@192.0.2.1* ]] || { echo gone >&2; exit 255; }; ${BEGINS}; cat '${folder}/copies'`,
+    `printf '%s\\n' "$*" >>'${folder}/calls'; [[ $* != *@192.0.2.1* ]] || { echo gone >&2; exit 255; }; ${answerOf(folder)}`,
   );
   return folder;
 }
@@ -81,8 +85,32 @@ describe("the command sock-shop status", () => {
     });
     const calls = readFileSync(join(folder, "calls"), "utf8");
     expect(calls).toContain(`-i ${folder}/a key -p 2222`);
-    expect(calls.split("@192.0.2.2 ")[1]).toBe(
-      `${readableLine(launcherScript("status", "--must-answer"))}\n`,
+    expect(calls).toContain(`@192.0.2.2 ${readableLine(launcherScript("status", "--must-answer"))}\n`);
+  });
+
+  it("shows the last and the next run of each job, ends by 1 if one has failed, and tells jobs from services", () => {
+    const folder = project(OUTPUTS, [copy("carts-1", [running])]);
+    const last = {
+      state: "TASK_FAILED",
+      began: 3600,
+      ended: 3612,
+      seconds: 12,
+      exitCode: 3,
+      message: "it broke",
+    };
+    writeFileSync(
+      join(folder, "jobs"),
+      JSON.stringify([{ job: "report", last, next: 90_000, failed: true, waits: null }]),
+    );
+
+    const { status, stdout } = sockShopWith({ TZ: "UTC" }, folder, "status");
+
+    expect(status).toBe(1);
+    expect(stdout).toContain("report  1970-01-01T01:00  failed  3     12 s  1970-01-02T01:00\n");
+    expect(stdout).toContain("report has failed: it broke; for its output, run: npx sock-shop logs report\n");
+    expect(sockShop(folder, "stop", "report").stderr).toContain("report is a job, not a service");
+    expect(sockShop(folder, "run", "report", "now").stderr).toContain(
+      "report is a job, which runs as it was deployed",
     );
   });
 
@@ -94,7 +122,7 @@ describe("the command sock-shop status", () => {
       join(folder, "ssh"),
       `#!/bin/bash
 socket=$(tr '"' '\\n' <<<"$*" | grep '/agent\\.'); SSH_AUTH_SOCK=$socket ssh-add -L >'${folder}/keys'
-${BEGINS}; cat '${folder}/copies'`,
+${answerOf(folder)}`,
       { mode: 0o755 },
     );
 
@@ -579,7 +607,7 @@ esac
     const folder = project(OUTPUTS, [copy("carts-1", [running])]);
     writeFileSync(
       join(folder, "ssh"),
-      `#!/bin/bash\n[[ $* != *"${words}"* ]] || exit ${code}\n${BEGINS}; cat '${folder}/copies'\n`,
+      `#!/bin/bash\n[[ $* != *"${words}"* ]] || exit ${code}\n${answerOf(folder)}\n`,
     );
     return folder;
   }

@@ -51,15 +51,16 @@ const ASK =
   `test -e /etc/systemd/system/mesos-jobs.service || exit 0; ${launcherScript("job-status")} || exit 1; ` +
   `${launcherScript("is-leading")} || exit ${FOLLOWS}`;
 
-/** Asks all masters. The leading one knows best; if none leads, any that answers will do. */
+/** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
-  const runs = await onEach(cluster, cluster.masters, ASK);
-  const [best] = runs
-    .filter(({ status, stdout }) => [0, FOLLOWS].includes(status) && stdout.startsWith("["))
-    .sort((one, other) => one.status - other.status);
-  return best === undefined
-    ? { jobs: [] }
-    : { jobs: JSON.parse(best.stdout) as JobState[], master: best.host };
+  let known: KnownJobs = { jobs: [] };
+  for (const master of cluster.masters) {
+    const [run] = await onEach(cluster, [master], ASK);
+    if (run?.status !== 0 && run?.status !== FOLLOWS) continue;
+    if (run.stdout !== "") known = { jobs: JSON.parse(run.stdout) as JobState[], master };
+    if (run.status === 0) break;
+  }
+  return known;
 }
 
 /** Names of all jobs. */
