@@ -292,7 +292,7 @@ ${answerOf(folder)}`,
     const calls = readFileSync(join(folder, "calls"), "utf8").trimEnd().split("\n");
     const known = (call: string) =>
       /StrictHostKeyChecking=(\S+) .* HostKeyAlias=(\S+) ubuntu@(\S+)/.exec(call)?.slice(1);
-    expect(calls.map(known)).toEqual([
+    expect(calls.filter((call) => !call.includes("job-status")).map(known)).toEqual([
       ["yes", "i-0a", "192.0.2.2"],
       ["accept-new", "i-0b", "192.0.2.7"],
       ["accept-new", "192.0.2.8", "192.0.2.8"],
@@ -557,6 +557,7 @@ ${BEGINS}
 case "$*" in
   *@192.0.2.7*) ${first} ;;
   *@192.0.2.8*) ${second} ;;
+  *job-status*) ;;
   *) cat '${folder}/copies' ;;
 esac
 `;
