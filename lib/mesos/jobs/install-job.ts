@@ -56,7 +56,10 @@ export function installJob(
     ? new NullResource(scope, "Run", {
         triggers: { version: version.id },
         dependsOn: [installed],
-        provisioners: [checkHostKeys(scope, launcher.ssh, launcher.hosts), withLaunchers(scope, launcher, "deploy-job", `run ${name}`)],
+        provisioners: [
+          checkHostKeys(scope, launcher.ssh, launcher.hosts),
+          withLaunchers(scope, launcher, "deploy-job", `run ${name}`),
+        ],
       })
     : installed;
   launcher.startOrder.add(name, installed, awaitedBy(task), run);

@@ -76,13 +76,21 @@ follow_agents() {
   for line in "${@:2}"; do
     IFS=$'\t' read -r task _ _ _ _ agent _ <<<"$line"
     if [[ -z ${census_answered[$agent]-} ]]; then is_stale=yes; fi
-    if grep --quiet "^$task"$'\t' "$RUNS/heard" || [[ -v census_agents[$agent] && -z ${census_answered[$agent]-} ]]; then
+    if follow_is_known "$task" || [[ -v census_agents[$agent] && -z ${census_answered[$agent]-} ]]; then
       unset "follow_missed[$task]"
     elif ((now - ${follow_missed[$task]:=$now} >= UNLISTED_SEC)); then
       follow_conclude "$line" "$now"
     fi
   done
   if [[ -n $is_stale ]] && ((now - follow_listed >= UNLISTED_SEC / 3)) && census_list; then follow_listed=$now; fi
+}
+
+# Whether the agent that was just asked has a task. One whose framework was removed before it began stays in the agent's queue for ever,
+# so a task that has not begun counts only while the leader lists it too.
+follow_is_known() {
+  local state
+  state=$(awk -F '\t' -v task="$1" '$1 == task { print $2 }' "$RUNS/heard")
+  [[ -n $state && ($state != TASK_STAGING || -n ${follow_shown[$1]-}) ]]
 }
 
 # Records the end of a run that its agent does not know, or whose agent Mesos has given up: follow_conclude LINE NOW
