@@ -165,7 +165,7 @@ describe("fetch-secrets", () => {
     expect(await sandbox.run(join(root, "bin/fetch-secrets"), [])).toEqual({
       code: 2,
       stdout: "",
-      stderr: "usage: fetch-secrets TASK\n",
+      stderr: "usage: fetch-secrets TASK [DEFINITION]\n",
     });
   });
 });

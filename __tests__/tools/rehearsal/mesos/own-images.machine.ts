@@ -95,7 +95,7 @@ describeAsRoot("an image that a rehearsal was given", () => {
   });
 
   it("is refused as by Mesos", async () => {
-    const { said } = await run("registry.example/me/web:2", "TASK_FAILED");
+    const { said } = await run("registry.example/me/web:2", "REASON_CONTAINER_LAUNCH_FAILED");
 
     expect(said).toContain("registry.example has no such image or tag: manifest unknown");
   });
