@@ -37,7 +37,7 @@ export function launcherTriggers({ hosts, repair }: Launcher): Record<string, st
   };
 }
 
-/** What must exist before a task can start: the rights to its image and secrets, and its volumes. */
+/** The resources that a task needs before it can start: the rights to its image and secrets, and its volumes. */
 export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
   return [
     ...launcher.allowImage(spec),

@@ -11,7 +11,7 @@ import { validateSchedule } from "./schedule-checks";
 
 /** A job with defaults applied. */
 export interface JobSpec {
-  /** What it shares with a service. */
+  /** The properties that it shares with a service. */
   readonly task: CompleteTask;
   readonly schedule?: string;
   readonly timeZone?: string;

@@ -26,7 +26,7 @@ export interface VolumeHostProps {
   readonly removal: ITerraformDependable;
 }
 
-/** What the job of a scheduled backup must know of its agent. */
+/** An agent that runs the jobs of scheduled backups. */
 export interface BackupAgent {
   /** Name of a resource of Mesos that only this agent offers, and that no task takes whole. */
   readonly resource: string;

@@ -6,7 +6,7 @@ import { updated } from "../../simulated-mesos/task-life";
 /** How many tasks that have ended an agent remembers: `MAX_COMPLETED_FRAMEWORKS` of Mesos. */
 const REMEMBERED = 50;
 
-/** What an agent knows of its tasks, whatever the leader has forgotten. */
+/** An agent's own record of its tasks, which outlasts a change of the leader. */
 export class AgentMemory implements AgentTasks {
   public completed: readonly Task[] = [];
   private readonly byFramework = new Map<string, Task>();

@@ -127,7 +127,7 @@ export class Cluster extends RunningCluster {
     return [...this.agents.values()].find((machine) => machine.address === address);
   }
 
-  /** What the agent on a machine knows of its tasks. */
+  /** The record of tasks that the agent on a machine keeps. */
   public memoryOf({ name }: Machine): AgentMemory {
     const memory = this.memories.get(name) ?? new AgentMemory();
     this.memories.set(name, memory);

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Prints the output of tasks line by line, and remembers how far it has come. Sourced after sandbox.sh; holds functions and their memory.
 
-# What is known of each output, by its label such as "carts-1 stdout": its run, its URL, how many bytes of it were read, and the
+# For each output, by its label such as "carts-1 stdout": its run, its URL, how many bytes of it were read, and the
 # beginning of a line that has no end yet.
 declare -gA run_of=() url_of=() read_of=() line_of=()
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What a deploy uploads for a service or a job. Sourced after launcher.sh; holds a function and a filter only.
+# The files that a deploy uploads for a service or a job. Sourced after launcher.sh; holds a function and a filter only.
 
 # Defines for jq with_secrets(VALUES), which gives a definition the uploaded values of its secrets.
 # shellcheck disable=SC2016,SC2034 # used by the scripts that source this file, in which jq has variables
