@@ -1,13 +1,9 @@
 import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, Fn, TerraformStack } from "cdktf";
-import { DefaultsVersion, HostCluster, MesosJob, MesosTask, TaskSecret } from "../../../lib";
-import { readContext } from "../../../lib/app";
-import { shellExports } from "../../../lib/app/shell-outputs";
-import { addOutput } from "../../../lib/app/stack-outputs";
-import { Variables } from "../../../lib/app/variables/variables";
+import { type HostCluster, MesosJob, MesosTask, TaskSecret } from "../../../lib";
+import { addHostCluster } from "../hosts/host-stack";
 import { type Declared, NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
 
 /** One stack on hosts of your own: a service with its migration, a nightly job, a job that the events copy, and one that is removed. */
@@ -38,27 +34,11 @@ function main(): void {
 }
 
 function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
-  const { settings, artifacts } = readContext(
-    process.env,
-    stack.node.getAllContext() as Record<string, unknown>,
-  );
-  const variables = new Variables(stack, settings, false);
-  new NullProvider(stack, "Null");
-  const cluster = new HostCluster(stack, "Cluster", {
-    ...artifacts,
+  return addHostCluster(stack, {
     clusterName: "jobs",
     masters: declared.masters.map((host) => ({ host })),
     agents: declared.agents.map((host) => ({ host })),
-    ssh: { user: "admin", privateKeyFile: variables.privateKeyFile, port: variables.sshPort },
-    defaultsVersion: DefaultsVersion.V3,
   });
-  const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) =>
-    hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId })),
-  );
-  addOutput(stack, "cluster", "For sock-shop", { ssh_user: cluster.sshUser, masters, agents });
-  addOutput(stack, "agent_addresses", "For sock-shop", declared.agents);
-  addOutput(stack, "exports", "For sock-shop", shellExports(cluster, variables));
-  return cluster;
 }
 
 /** The image has bash. */

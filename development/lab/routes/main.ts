@@ -1,20 +1,9 @@
 import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, Fn, TerraformStack } from "cdktf";
-import {
-  DefaultsVersion,
-  HealthCheck,
-  HostCluster,
-  MesosTask,
-  type TaskRoute,
-  UpdateStrategy,
-} from "../../../lib";
-import { readContext } from "../../../lib/app";
-import { shellExports } from "../../../lib/app/shell-outputs";
-import { addOutput } from "../../../lib/app/stack-outputs";
-import { Variables } from "../../../lib/app/variables/variables";
+import { HealthCheck, type HostCluster, MesosTask, type TaskRoute, UpdateStrategy } from "../../../lib";
+import { addHostCluster } from "../hosts/host-stack";
 import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import { pullName } from "../images/image-layout";
 import { POSTGRES } from "../volumes/declared";
@@ -54,34 +43,18 @@ function main(): void {
 }
 
 function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
-  const { settings, artifacts } = readContext(
-    process.env,
-    stack.node.getAllContext() as Record<string, unknown>,
-  );
-  const variables = new Variables(stack, settings, false);
   const hostsOf = (hosts: readonly string[]) =>
     hosts.map((host) => ({ host, instanceId: host === declared.renewed ? "renewed" : undefined }));
-  new NullProvider(stack, "Null");
-  const cluster = new HostCluster(stack, "Cluster", {
-    ...artifacts,
+  return addHostCluster(stack, {
     clusterName: "notes",
     masters: hostsOf(declared.masters),
     agents: hostsOf(declared.agents),
-    ssh: { user: "admin", privateKeyFile: variables.privateKeyFile, port: variables.sshPort },
-    defaultsVersion: DefaultsVersion.V3,
     router: {
       cidrs: ["0.0.0.0/0"],
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
       sharedAddress: SHARED_ADDRESS,
     },
   });
-  const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) =>
-    hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId })),
-  );
-  addOutput(stack, "cluster", "For sock-shop", { ssh_user: cluster.sshUser, masters, agents });
-  addOutput(stack, "agent_addresses", "For sock-shop", declared.agents);
-  addOutput(stack, "exports", "For sock-shop", shellExports(cluster, variables));
-  return cluster;
 }
 
 /** The image has Node.js. */
