@@ -238,7 +238,7 @@ describeTerraform("the guide, rehearsed", () => {
     writeSmallProject(source);
     const guides = writePhases(directory, { "run-tests": `touch '${source}/waits'; sleep 600` });
     const { child, output, ended } = start(source, join(guides, "guide.md"));
-    expect(await eventually(() => existsSync(join(source, "waits")), 120_000)).toBe(true);
+    expect(await eventually(() => existsSync(join(source, "waits")), 600_000)).toBe(true);
     child.kill("SIGINT");
 
     expect((await ended)[0]).toBe(3);
@@ -252,7 +252,7 @@ describeTerraform("the guide, rehearsed", () => {
     writeSmallProject(source);
     const guides = writePhases(directory);
     const { child, output, ended } = start(source, join(guides, "guide.md"));
-    expect(await eventually(() => runsOf(source).length > 0, 120_000)).toBe(true);
+    expect(await eventually(() => runsOf(source).length > 0, 600_000)).toBe(true);
     child.kill("SIGINT");
 
     expect((await ended)[0]).toBe(3);

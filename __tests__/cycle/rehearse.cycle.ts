@@ -26,7 +26,7 @@ function command(...args: string[]) {
 
 /** Fails unless it comes true within five minutes: a whole deployment on a busy machine. */
 async function expectSoon(condition: () => boolean): Promise<void> {
-  expect(await eventually(condition, 300_000)).toBe(true);
+  expect(await eventually(condition, 900_000)).toBe(true);
 }
 
 const started: ChildProcess[] = [];

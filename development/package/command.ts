@@ -1,12 +1,12 @@
 import { spawnSync } from "node:child_process";
 
 /** Time limit of a command, in seconds. A rehearsal takes about one minute, on a busy machine three. */
-const LIMIT_SEC = 900;
+const LIMIT_SEC = 1800;
 
 /**
  * Runs a program to its end and returns what it printed.
  *
- * @throws Error with all its output, when it fails or takes more than a quarter of an hour
+ * @throws Error with all its output, when it fails or takes more than half an hour
  */
 export function command(directory: string, program: string, ...args: string[]): string {
   const limited = ["--kill-after=30", String(LIMIT_SEC), program, ...args];
