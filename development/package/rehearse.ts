@@ -12,6 +12,6 @@ export function rehearse(
   env: Readonly<Record<string, string>> = {},
 ): void {
   const settings = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-  command(project, "env", ...settings, "npx", "--no-install", "cdktf-mesos-tools", "rehearse", ...stacks);
+  command(project, "env", ...settings, "npx", "--no-install", "cdktf-mesos", "rehearse", ...stacks);
   process.stdout.write(`${stacks.join(", ")}: deployed and destroyed in a rehearsal\n`);
 }

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { Command } from "commander";
 import { outputFolder } from "../stacks/stack-files";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -16,8 +17,8 @@ Exit codes:
 
 Examples:
   $ npx cdktf synth
-  $ npx cdktf-mesos-tools draw my-stack
-  $ npx cdktf-mesos-tools draw machines services >cluster.mmd`;
+  $ npx ${TOOLS_COMMAND} draw my-stack
+  $ npx ${TOOLS_COMMAND} draw machines services >cluster.mmd`;
 
 /** The command `draw`: prints a diagram of synthesized stacks. */
 export function drawCommand(): Command {

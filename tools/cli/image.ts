@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command } from "commander";
 import { readStack } from "../stacks/stack-files";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -13,7 +14,7 @@ Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS creden
 
 Example:
   $ npx cdktf synth
-  $ npx cdktf-mesos-tools image --region eu-west-1`;
+  $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
 
 interface Options {
   readonly name: string;

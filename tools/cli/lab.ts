@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 import { imageOption } from "./image-option";
 
 const require = createRequire(__filename);
@@ -15,7 +16,7 @@ It works on a copy of the project, so states of a real deployment are not touche
 Needs Debian and root; it installs the Debian packages it needs, and downloads Terraform if that is not on PATH. No account.
 
 Example:
-  $ npx cdktf-mesos-tools lab --masters 3 --agents 3`;
+  $ npx ${TOOLS_COMMAND} lab --masters 3 --agents 3`;
 
 interface Options {
   readonly project: string;

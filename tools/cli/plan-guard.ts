@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 import { readText } from "../terminal/read-text";
 
 const HELP = `
@@ -14,7 +15,7 @@ Exit codes:
 
 Examples:
   $ terraform -chdir=cdktf.out/stacks/mesos plan -out=next.plan
-  $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx cdktf-mesos-tools plan-guard
+  $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx ${TOOLS_COMMAND} plan-guard
   $ terraform -chdir=cdktf.out/stacks/mesos apply next.plan`;
 
 /** The command `plan-guard`: refuses a plan that a cluster would not survive. */

@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { Command } from "commander";
 
 import { cdktfCli } from "../project/cdktf-cli";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 import { guardTerraform } from "../terraform/guarded-terraform";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { requirePseudoTerminal } from "../terraform/pseudo-terminal";
@@ -26,9 +27,9 @@ deploy it: use the command rehearse for that. Scripts run by local-exec run on t
 cdktf needs --skip-provider-lock, because no provider is downloaded that it could lock.
 
 Examples:
-  $ npx cdktf-mesos-tools provider -- npx cdktf diff mesos --skip-provider-lock
-  $ npx cdktf-mesos-tools provider -- terraform -chdir=cdktf.out/stacks/mesos plan
-  $ npx cdktf-mesos-tools provider --project ../my-app --store /tmp/cloud.json -- npm test`;
+  $ npx ${TOOLS_COMMAND} provider -- npx cdktf diff mesos --skip-provider-lock
+  $ npx ${TOOLS_COMMAND} provider -- terraform -chdir=cdktf.out/stacks/mesos plan
+  $ npx ${TOOLS_COMMAND} provider --project ../my-app --store /tmp/cloud.json -- npm test`;
 
 interface Options {
   readonly project: string;

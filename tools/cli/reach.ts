@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command } from "commander";
 import { readStack } from "../stacks/stack-files";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
 
@@ -12,7 +13,7 @@ as with the routes of an existing subnet, it assumes that everything is open. It
 the machines.
 
 The output is sorted, so that you can compare it with that of a later synth:
-  $ npx cdktf-mesos-tools reach cdktf.out/stacks/mesos | diff expected.txt -
+  $ npx ${TOOLS_COMMAND} reach cdktf.out/stacks/mesos | diff expected.txt -
 
 Exit codes:
   0  the list was printed

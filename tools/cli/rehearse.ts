@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { requireProject } from "../project/staged-project";
+import { TOOLS_COMMAND } from "../terminal/command-name";
 import { imageOption } from "./image-option";
 import { textTable } from "../terminal/text-table";
 
@@ -27,10 +28,10 @@ Needs Linux with user namespaces (or root), bash, curl, jq, ssh, ip, flock and u
 download Terraform if it is not on PATH.
 
 Examples:
-  $ npx cdktf-mesos-tools rehearse mesos sock-shop
-  $ npx cdktf-mesos-tools rehearse --real-provider my-stack
-  $ npx cdktf-mesos-tools rehearse --fault list
-  $ npx cdktf-mesos-tools rehearse --fault image-missing --json >report.json`;
+  $ npx ${TOOLS_COMMAND} rehearse mesos sock-shop
+  $ npx ${TOOLS_COMMAND} rehearse --real-provider my-stack
+  $ npx ${TOOLS_COMMAND} rehearse --fault list
+  $ npx ${TOOLS_COMMAND} rehearse --fault image-missing --json >report.json`;
 
 interface Options {
   readonly project: string;

@@ -1,3 +1,4 @@
+import { COMMAND } from "../terminal/command-name";
 import { forwardPort } from "./connection/forward-port";
 import { askCopies, copiesAmong, type CopyStatus, declaredOf, runningCopy } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -28,6 +29,6 @@ function onlyPort(cluster: DeployedCluster, copy: CopyStatus): number {
   if (port !== undefined && ports.length === 1) return port;
   const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;
   throw new Error(
-    `${copy.service} declares ${declared}; name one: npx sock-shop connect ${copy.service} PORT`,
+    `${copy.service} declares ${declared}; name one: npx ${COMMAND} connect ${copy.service} PORT`,
   );
 }

@@ -1,4 +1,5 @@
 import { LAUNCHER_DIRECTORY, launcherScript } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import { onMaster } from "./connection/run";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -131,7 +132,7 @@ export function runningCopy(
     .flatMap((copy) => copy.mesos.map((task) => ({ copy, task })))
     .filter(({ task }) => task.state === "TASK_RUNNING" && task.reachable !== false);
   const found = running.find(({ task }) => isTaskWell(task)) ?? running[0];
-  if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx sock-shop status`);
+  if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx ${COMMAND} status`);
   return found;
 }
 

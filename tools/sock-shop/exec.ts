@@ -2,6 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Command } from "commander";
+import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import { loginShellLine, outputLine } from "./connection/login-shell";
 import { printOutput } from "./connection/print-output";
@@ -30,7 +31,7 @@ Exit codes:
 export function execCommand(cluster: () => Promise<DeployedCluster>): Command {
   return new Command("exec")
     .description("Open a shell in a running container, or run a command there.")
-    .argument("<service|copy>", "like carts, or carts-2 for one of its copies")
+    .argument("<service|copy>", "like web, or web-2 for one of its copies")
     .argument("[command...]", "put -- before a command with options")
     .addHelpText("after", HELP)
     .action(async (name: string, command: string[]) => exec(await cluster(), name, command));
@@ -51,7 +52,7 @@ async function exec(cluster: DeployedCluster, name: string, command: readonly st
   const args = [task.framework, declared.join(" "), terminal, ...(command.length > 0 ? command : SHELL)];
   // The script travels in the command line, because the input is the command's.
   const script = `"$(echo ${fs.readFileSync(SCRIPT).toString("base64")} | base64 -d)"`;
-  const line = `exec sudo env -i /usr/bin/perl -e ${script} -- ${args.map(shellWord).join(" ")}`;
+  const line = `exec sudo env -i COMMAND_NAME=${COMMAND} /usr/bin/perl -e ${script} -- ${args.map(shellWord).join(" ")}`;
   const login = sshArgs(cluster, host);
   if (hasTerminal) {
     const { status } = spawnSync("ssh", ["-t", ...login, loginShellLine(line)], { stdio: "inherit" });

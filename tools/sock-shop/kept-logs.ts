@@ -1,3 +1,4 @@
+import { COMMAND } from "../terminal/command-name";
 import { onEach, type RemoteRun } from "./connection/run";
 import { copiesOf } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -27,19 +28,19 @@ export async function keptLogs(
   const runs = await onEach(cluster, cluster.agents, command);
   const failed = runs.filter(({ status }) => status !== 0).map(reason);
   if (failed.length === runs.length) throw new Error(failed.join("; ") || "the cluster has no agents");
-  for (const words of failed) process.stderr.write(`sock-shop: ${words}\n`);
+  for (const words of failed) process.stderr.write(`${COMMAND}: ${words}\n`);
   const lines = mergeByTime(runs.map(({ stdout }) => stdout));
   if (lines.length > 0) return void process.stdout.write(`${lines.join("\n")}\n`);
   // a service that was removed has logs, a misspelt one has none
   if (!(await jobNames(cluster)).includes(service)) copiesOf(cluster, service);
   process.stderr.write(
-    `sock-shop: ${service} wrote nothing from ${localTime(since)} to ${localTime(until)}\n`,
+    `${COMMAND}: ${service} wrote nothing from ${localTime(since)} to ${localTime(until)}\n`,
   );
 }
 
 function reason({ host, stderr }: RemoteRun): string {
   if (!/command not found|No such file/.test(stderr)) return `${host}: ${stderr}`;
-  return `${host} keeps no logs, because an earlier release set it up; sock-shop renew replaces it`;
+  return `${host} keeps no logs, because an earlier release set it up; ${COMMAND} renew replaces it`;
 }
 
 /** Sorts the lines of several machines by the time at their beginning, and writes that as local time. */

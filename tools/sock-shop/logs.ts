@@ -1,4 +1,5 @@
 import { launcherScript } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { loginShellLine } from "./connection/login-shell";
 import { onEach, onMaster } from "./connection/run";
 import { sshArgs } from "./connection/ssh-args";
@@ -45,7 +46,7 @@ export async function logs(
   const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));
   for (const { host, status, stdout, stderr } of units) {
     process.stdout.write(stdout);
-    if (status !== 0) process.stderr.write(`sock-shop: ${host}: ${stderr}\n`);
+    if (status !== 0) process.stderr.write(`${COMMAND}: ${host}: ${stderr}\n`);
   }
   return print(cluster, launcherScript("task-log", service, String(lines)), follow);
 }

@@ -1,3 +1,4 @@
+import { COMMAND, IS_NEUTRAL } from "../terminal/command-name";
 import { forwardPort } from "./connection/forward-port";
 import { askCopies, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -10,12 +11,14 @@ export async function openMonitoring(cluster: DeployedCluster, port: number): Pr
   const page = askCopies(cluster).find(({ service }) => service === "monitoring");
   if (page === undefined) {
     throw new Error(
-      'monitoring is not deployed; add "monitoring": true to "context" in cdktf.json, or to your SockShop, and deploy',
+      IS_NEUTRAL
+        ? "monitoring is not deployed; add the construct Monitoring to your stack, and deploy"
+        : 'monitoring is not deployed; add "monitoring": true to "context" in cdktf.json, or to your SockShop, and deploy',
     );
   }
   if (!isWell(page)) {
     throw new Error(
-      "monitoring does not run; to see why, run: npx sock-shop status; to start it: npx sock-shop start monitoring",
+      `monitoring does not run; to see why, run: npx ${COMMAND} status; to start it: npx ${COMMAND} start monitoring`,
     );
   }
   const target = `${serviceHost("monitoring")}:${PROMETHEUS_PORT}`;

@@ -1,3 +1,4 @@
+import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
 import { onEach } from "./connection/run";
 import type { CopyStatus } from "./copies";
@@ -106,7 +107,7 @@ export function routeRemarks(reports: readonly RouterReport[], now = Date.now())
       .filter(({ running }) => running === false)
       .map(
         ({ host }) =>
-          `the router of ${host} does not run; to see why: npx sock-shop ssh ${host} "sudo journalctl -n 20 -u 'mesos-router*'"`,
+          `the router of ${host} does not run; to see why: npx ${COMMAND} ssh ${host} "sudo journalctl -n 20 -u 'mesos-router*'"`,
       ),
     ...reports
       .flatMap(({ uncertified = [] }) => uncertified)

@@ -1,4 +1,5 @@
 import { LAUNCHER_DIRECTORY, launcherScript } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { outputLine } from "./connection/login-shell";
 import { printOutput } from "./connection/print-output";
 import { onEach } from "./connection/run";
@@ -20,7 +21,7 @@ export interface ImageRun {
   readonly timeLimit?: number;
 }
 
-const NAME = "sock-shop-run";
+const NAME = `${COMMAND}-run`;
 
 /** Exit code of a shell whose command got Ctrl-C. */
 const INTERRUPTED = 130;

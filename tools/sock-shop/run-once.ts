@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { LAUNCHER_DIRECTORY } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import { loginShellLine } from "./connection/login-shell";
 import { scriptCommand } from "./connection/run";
@@ -22,7 +23,7 @@ export function startRunOnce(
   args: readonly string[],
   line = loginShellLine,
 ): ChildProcessByStdio<Writable, Readable, null> {
-  const command = `sudo ${scriptCommand([])} ${LAUNCHER_DIRECTORY} ${args.map(shellWord).join(" ")}`;
+  const command = `sudo env COMMAND_NAME=${COMMAND} ${scriptCommand([])} ${LAUNCHER_DIRECTORY} ${args.map(shellWord).join(" ")}`;
   // detached, so that Ctrl-C does not reach ssh before the script has ended the task
   const child = spawn("ssh", [...sshArgs(cluster, master), line(command)], {
     stdio: ["pipe", "pipe", "inherit"],

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
+import { COMMAND } from "../terminal/command-name";
 import type { DeployedCluster } from "./deployed-cluster";
 import { jobNames } from "./jobs/job-states";
 import { runJob } from "./jobs/run-job";
@@ -9,8 +10,8 @@ The first argument is an image if it has ":" or "/", or if a command follows.
 The options are for images only. Ctrl-C ends an image's run, but not a job's.
 
 Examples:
-  $ npx sock-shop run backup
-  $ npx sock-shop run --env PGPASSWORD postgres:17 -- psql -h DB -c 'select 1'
+  $ npx ${COMMAND} run backup
+  $ npx ${COMMAND} run --env PGPASSWORD postgres:17 -- psql -h DB -c 'select 1'
 
 Exit codes:
   0    the job or command succeeded; other codes are the command's own, or:

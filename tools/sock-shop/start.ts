@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { launcherScript } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { loginShellLine } from "./connection/login-shell";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./connection/ssh-args";
 import { copiesOf } from "./copies";
@@ -21,7 +22,7 @@ export async function start(cluster: DeployedCluster, service: string): Promise<
  */
 export async function resume(cluster: DeployedCluster, service: string): Promise<void> {
   const missed = await onLaunchers(cluster, launcherScript("resume-service", service));
-  if (missed.length > 0) process.stderr.write(`sock-shop: not reached: ${missed.join(", ")}\n`);
+  if (missed.length > 0) process.stderr.write(`${COMMAND}: not reached: ${missed.join(", ")}\n`);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
 import { copyName, type CopyStatus, isStopped, isWell, type TaskStatus } from "./copies";
 
@@ -43,7 +44,7 @@ export function statusLines(
 function absenceLines(copies: readonly CopyStatus[]): string[] {
   const names = new Map<string, string[]>();
   for (const copy of copies.filter((one) => one.mesos.length === 0 && !isStopped(one))) {
-    const why = copy.why || "to see why, run: npx sock-shop logs SERVICE";
+    const why = copy.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
     names.set(why, [...(names.get(why) ?? []), copyName(copy)]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { COMMAND } from "../terminal/command-name";
 import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
@@ -38,7 +39,7 @@ export async function status(cluster: DeployedCluster, { json, watch, jobs }: St
       await tell();
     } catch (error) {
       // a master that boots or is replaced will answer again
-      process.stderr.write(`sock-shop: ${(error as Error).message}\n`);
+      process.stderr.write(`${COMMAND}: ${(error as Error).message}\n`);
     }
   }
 }
@@ -84,5 +85,5 @@ function withStates(copy: CopyStatus, seen: readonly SeenVolume[], routes: reado
 function outdatedLines({ outdated }: DeployedCluster): string[] {
   if (outdated.length === 0) return [];
   const machines = `${outdated.join(", ")} ${outdated.length === 1 ? "is" : "are"} out of date`;
-  return [`${machines}; for the reasons, run: npx sock-shop renew --dry-run`];
+  return [`${machines}; for the reasons, run: npx ${COMMAND} renew --dry-run`];
 }

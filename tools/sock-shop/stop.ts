@@ -1,4 +1,5 @@
 import { launcherScript } from "../project/launcher-directory";
+import { COMMAND } from "../terminal/command-name";
 import { copiesOf } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { onLaunchers } from "./launcher-scripts";
@@ -10,7 +11,7 @@ export async function stop(cluster: DeployedCluster, service: string): Promise<v
   process.stdout.write(`${service} is stopped\n`);
   if (missed.length === 0) return;
   process.stderr.write(
-    `sock-shop: not reached: ${missed.join(", ")}; ${service} may start again there, so run this command again later\n`,
+    `${COMMAND}: not reached: ${missed.join(", ")}; ${service} may start again there, so run this command again later\n`,
   );
   process.exitCode = 1;
 }

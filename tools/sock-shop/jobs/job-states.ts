@@ -1,4 +1,5 @@
 import { launcherScript } from "../../project/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../connection/run";
 import type { UnknownService } from "../copies";
@@ -98,7 +99,7 @@ export function jobTable(jobs: readonly JobState[]): string[] {
 export function jobRemarks(jobs: readonly JobState[]): string[] {
   return jobs.flatMap(({ job, failed, late, waits, last }) => [
     ...(failed
-      ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx sock-shop logs ${job}`]
+      ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx ${COMMAND} logs ${job}`]
       : []),
     ...(waits === null ? [] : [`${job} waits: ${waits}`]),
     ...(late && waits === null

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { launcherScript } from "../../project/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
 import { loginShellLine } from "../connection/login-shell";
 import { onEach, onMaster } from "../connection/run";
 import { sshArgs } from "../connection/ssh-args";
@@ -31,6 +32,6 @@ export async function runJob(cluster: DeployedCluster, name: string): Promise<vo
     if (status === 0 || status === 1) return void (process.exitCode = status);
   }
   throw new Error(
-    `no master has stayed until the end of the run, which goes on; see: npx sock-shop logs ${name}`,
+    `no master has stayed until the end of the run, which goes on; see: npx ${COMMAND} logs ${name}`,
   );
 }

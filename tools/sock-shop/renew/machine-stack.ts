@@ -3,6 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { masterLosses } from "../../inspect/plan-guard";
 import type { Plan } from "../../inspect/plan-guard/plan";
+import { COMMAND } from "../../terminal/command-name";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { StackFolder } from "../stack-folder";
 import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
@@ -95,7 +96,7 @@ export async function applyKeepingMachines(
       const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
       throw new Error(
         `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
-          "If machines are lost, name them all: npx sock-shop replace NODE…",
+          `If machines are lost, name them all: npx ${COMMAND} replace NODE…`,
       );
     }
     const removed = removedVolumes(plan);

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { launcherScript } from "../../project/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { onEach, type RemoteRun } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -59,7 +60,7 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
     if (hasFailed(answer) || Date.now() > deadline) {
       throw new Error(
         `${name} must be a healthy node within ${REBOOT_SEC} s of its reboot, got ${problems(answer)}; ` +
-          `see: sock-shop ssh ${name}`,
+          `see: ${COMMAND} ssh ${name}`,
       );
     }
     await sleep(AGAIN_MS);

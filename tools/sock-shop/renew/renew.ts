@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, isWell } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
@@ -110,7 +111,7 @@ async function untilWell({ cluster }: DeployedProject): Promise<void> {
     if (Date.now() > deadline) {
       throw new Error(
         `all services must be well within ${WELL_SEC} s before the next machine goes, got ` +
-          `${sick.join(", ")}; see sock-shop status, and run renew again`,
+          `${sick.join(", ")}; see ${COMMAND} status, and run renew again`,
       );
     }
     await sleep(AGAIN_MS);

@@ -1,6 +1,7 @@
 import { CLUSTER_TAG, tagOf } from "../../inspect/plan-guard/plan";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";
+import { COMMAND } from "../../terminal/command-name";
 import type { DeployedProject } from "../deployed-project";
 import { StackFolder } from "../stack-folder";
 import { carryFolders, finishCarrying } from "../volumes/carry";
@@ -33,7 +34,7 @@ export async function replace(
   }
   process.stdout.write(`replacing ${machines.map(({ name }) => name).join(" and ")}\n`);
   await replaceMachines(project, stack, machines, accept);
-  process.stdout.write("done; to see the services start, run: npx sock-shop status\n");
+  process.stdout.write(`done; to see the services start, run: npx ${COMMAND} status\n`);
 }
 
 /**

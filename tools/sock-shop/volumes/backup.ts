@@ -1,3 +1,4 @@
+import { IS_NEUTRAL } from "../../terminal/command-name";
 import { onEach } from "../connection/run";
 import { Interrupted, outputOf } from "../connection/stream";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -20,7 +21,11 @@ export async function backup(
   const volumes =
     names.length > 0 ? names.map((name) => volumeNamed(cluster, name)) : (cluster.volumes ?? []);
   if (volumes.length === 0)
-    throw new Error("the cluster has no volumes; for those of the shop, run: npx sock-shop move-data");
+    throw new Error(
+      IS_NEUTRAL
+        ? "the cluster has no volumes; give a task 'volumes', and deploy"
+        : "the cluster has no volumes; for those of the shop, run: npx sock-shop move-data",
+    );
   const failed: string[] = [];
   for (const volume of volumes) {
     const { name, host } = volume;

@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
+import { COMMAND } from "../../terminal/command-name";
 import { outputOf } from "../connection/stream";
 import { askCopies, isStopped } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -46,7 +47,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
       .catch((other: Error) => progress(other.message));
     for (const one of folders.filter(copyOf))
       progress(
-        `a copy of ${one.name} is in ${copyOf(one)}; to go on, run: npx sock-shop replace ${one.agent}`,
+        `a copy of ${one.name} is in ${copyOf(one)}; to go on, run: npx ${COMMAND} replace ${one.agent}`,
       );
     throw error;
   }
@@ -111,7 +112,7 @@ function refuseLoss(lost: readonly DeployedVolume[]): void {
   const agents = [...new Set(lost.map(({ agent }) => agent))].join(" ");
   throw new Error(
     `the data of ${lost.map(({ name }) => name).join(", ")} cannot be copied, because ${agents} does not answer or does not have it. ` +
-      `To go on with ${lost.some(copyOf) ? "the older copies of a failed run" : "empty volumes"}, run: npx sock-shop replace ${agents} --accept`,
+      `To go on with ${lost.some(copyOf) ? "the older copies of a failed run" : "empty volumes"}, run: npx ${COMMAND} replace ${agents} --accept`,
   );
 }
 

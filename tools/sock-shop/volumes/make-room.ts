@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { launcherScript } from "../../project/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, type CopyStatus } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onLaunchers } from "../launcher-scripts";
@@ -45,7 +46,7 @@ async function makeRoom(cluster: DeployedCluster, done: Set<string>): Promise<vo
   done.add(copyName(waiting));
   progress(
     `${waiting.service} has no room on ${agent}; in another terminal, restart a service there that keeps no data: ` +
-      "npx sock-shop restart SERVICE",
+      `npx ${COMMAND} restart SERVICE`,
   );
 }
 

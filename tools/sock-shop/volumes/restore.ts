@@ -1,3 +1,4 @@
+import { COMMAND } from "../../terminal/command-name";
 import { copiesOf } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
@@ -84,7 +85,7 @@ async function prepareDisk(
   if (!disk.kept && !accept) {
     throw new Error(
       `${name} has 'deleteOnRemoval', so its present data would be deleted without a snapshot. ` +
-        `To keep it, first run: npx sock-shop backup ${name}. Then add --accept`,
+        `To keep it, first run: npx ${COMMAND} backup ${name}. Then add --accept`,
     );
   }
   const folder = new StackFolder(project.folder, project.stack).withEnvironment(
@@ -95,7 +96,7 @@ async function prepareDisk(
     await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before: stop });
     if (disk.kept)
       progress(
-        `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx sock-shop backup ${name}`,
+        `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,
       );
   };
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
+import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { feed, outputOf, type Stream, streamOn } from "../connection/stream";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -41,7 +42,7 @@ export async function switchData(cluster: DeployedCluster, volume: DeployedVolum
   const until =
     volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";
   process.stdout.write(
-    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx sock-shop ssh ${volume.host} -- sudo rm -r ${old}\n`,
+    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx ${COMMAND} ssh ${volume.host} -- sudo rm -r ${old}\n`,
   );
 }
 

@@ -1,3 +1,4 @@
+import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../connection/run";
 import { SSH_COULD_NOT_CONNECT } from "../connection/ssh-args";
@@ -87,14 +88,14 @@ function problemOf(volume: SeenVolume): string | undefined {
   const lost =
     machine === undefined
       ? "start it, or restore their backups on another host"
-      : `if it is lost, run: npx sock-shop replace ${agent}`;
+      : `if it is lost, run: npx ${COMMAND} replace ${agent}`;
   const problems: Readonly<Record<string, string>> = {
     "no-answer": `${agent} has volumes and does not answer; ${lost}`,
     unknown: `${agent} does not have all its volumes; run npx cdktf deploy`,
-    "no-disk": `the disk of ${name} is not mounted; run npx cdktf deploy, or if it is gone: npx sock-shop restore ${name} SNAPSHOT`,
+    "no-disk": `the disk of ${name} is not mounted; run npx cdktf deploy, or if it is gone: npx ${COMMAND} restore ${name} SNAPSHOT`,
     "no-data":
-      `${name} has lost its data. If renew or replace was interrupted, run it again; otherwise: npx sock-shop restore ${name}\n` +
-      `  for an empty volume: npx sock-shop ssh ${host} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,
+      `${name} has lost its data. If renew or replace was interrupted, run it again; otherwise: npx ${COMMAND} restore ${name}\n` +
+      `  for an empty volume: npx ${COMMAND} ssh ${host} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,
   };
   if (percent(seen) < FULL) return problems[seen.state];
   return disk === undefined
