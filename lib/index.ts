@@ -15,6 +15,7 @@ export { MesosClusterAttributes } from "./mesos/imported-cluster";
 export { LauncherOptions } from "./mesos/launcher";
 export { IMesosCluster, MesosCluster } from "./mesos/mesos-cluster";
 export { MesosClusterProps } from "./mesos/cluster/cluster-props";
+export { OutboundProtocol, OutboundRule } from "./mesos/cluster/outbound-rule";
 export { MesosJob } from "./mesos/jobs/mesos-job";
 export { MesosJobProps } from "./mesos/jobs/mesos-job-props";
 export { ContainerOptions } from "./mesos/task-properties/container-options";

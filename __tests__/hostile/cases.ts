@@ -25,6 +25,7 @@ import {
   type NetworkAttributes,
   NetworkLoadBalancer,
   type NetworkLoadBalancerProps,
+  type OutboundRule,
   RouteCertificate,
   type RouterOptions,
   SecurityCheck,
@@ -165,6 +166,8 @@ const balancer = (stack: TerraformStack, props: Partial<LoadBalancerProps>) =>
     cidrs: ["192.0.2.0/24"],
     ...props,
   });
+const outbound = (stack: TerraformStack, rule: Partial<OutboundRule>) =>
+  cluster(stack, { outbound: [{ port: 587, cidrs: ["192.0.2.0/24"], ...rule }] });
 const router = (stack: TerraformStack, options: Partial<RouterOptions>) =>
   void hosts(stack, { router: { cidrs: ["192.0.2.0/24"], ...options } });
 const route = (stack: TerraformStack, props: TaskRoute) => task(stack, { ports: [80], routes: [props] });
@@ -635,6 +638,21 @@ export const TEXTS: Places<string> = {
     like: ["a-network"],
     put: (stack, networkName) => void testNetwork(stack, { networkName }),
   },
+  "OutboundRule.cidrs": {
+    like: ["198.18.7.0/24"],
+    named: "outbound[0].cidrs",
+    put: (stack, cidr) => outbound(stack, { cidrs: [cidr] }),
+  },
+  "OutboundRule.description": {
+    like: ["our mail server"],
+    named: "outbound[0].description",
+    put: (stack, description) => outbound(stack, { description }),
+  },
+  "OutboundRule.securityGroupId": {
+    like: ["sg-77"],
+    named: "outbound[0].securityGroupId",
+    put: (stack, securityGroupId) => outbound(stack, { securityGroupId }),
+  },
   "NodeOptions.artifactMirror": {
     like: ["https://mirror.example.com/a"],
     put: (stack, artifactMirror) => cluster(stack, { artifactMirror }),
@@ -997,6 +1015,16 @@ export const NUMBERS: Places<number> = {
   "NetworkProps.zones": {
     like: [3],
     put: (stack, zones) => void new Network(stack, "Network", { networkName: "demo", zones }),
+  },
+  "OutboundRule.lastPort": {
+    like: [588],
+    named: "outbound[0].lastPort",
+    put: (stack, lastPort) => outbound(stack, { lastPort }),
+  },
+  "OutboundRule.port": {
+    like: [465],
+    named: "outbound[0].port",
+    put: (stack, port) => outbound(stack, { port }),
   },
   "NodeOptions.startTimeoutSec": {
     like: [77],

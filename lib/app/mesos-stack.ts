@@ -4,6 +4,7 @@ import type { Construct } from "constructs";
 import { CostReport } from "../guard/cost-report";
 import { SecurityGuard } from "../guard/security-guard";
 import { MachineImage } from "../machine/machine-image";
+import type { OutboundRule } from "../mesos/cluster/outbound-rule";
 import { LoadBalancer } from "../mesos/load-balancer";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import type { DefaultsVersion } from "../mesos/task-properties/defaults-version";
@@ -44,6 +45,8 @@ export interface MesosStackOptions extends NetworkSettings {
   readonly groups?: GroupSettings;
   /** The most that the cluster may cost, in US dollars a month. */
   readonly monthlyBudget?: number;
+  /** Further destinations to which tasks may connect. */
+  readonly outbound?: OutboundRule[];
 }
 
 /** The stack `mesos`: a network and a Mesos cluster in it. */
@@ -82,7 +85,7 @@ export class MesosStack extends TerraformStack {
     ...others: [GroupSettings?, NetworkSettings?, number?]
   ) {
     super(scope, id);
-    const { groups = {}, network, bastion, monthlyBudget, ...given } = withOthers(options, others);
+    const { groups = {}, network, bastion, monthlyBudget, outbound, ...given } = withOthers(options, others);
     state.store(this);
     const stateFile = state.selectedFile(this);
     const live = readDeployedCluster(stateFile);
@@ -101,7 +104,7 @@ export class MesosStack extends TerraformStack {
     new CostReport(this, "Costs", { region: variables.region, monthlyBudget, failSynth });
 
     const versioned = { ...settings, defaultsVersion };
-    const cluster = this.createCluster(versioned, artifacts, variables, { network, bastion });
+    const cluster = this.createCluster(versioned, artifacts, variables, { network, bastion, outbound });
     addGroups(cluster, groups);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
     tagScaledMachines(this, tags);
@@ -141,7 +144,7 @@ export class MesosStack extends TerraformStack {
     settings: Settings & { readonly defaultsVersion: DefaultsVersion },
     artifacts: ArtifactSettings,
     variables: Variables,
-    { network, bastion }: NetworkSettings,
+    { network, bastion, outbound }: MesosStackOptions,
   ): MesosCluster {
     return new MesosCluster(this, "Cluster", {
       ...settings,
@@ -164,6 +167,7 @@ export class MesosStack extends TerraformStack {
       },
       adminCidrs: variables.adminCidrs,
       bastionSecurityGroupId: bastion?.securityGroupId,
+      outbound,
       clusterSecret: variables.clusterSecret,
     });
   }

@@ -22,6 +22,7 @@ import { Firewall, validateDescription, validateOpenPort, validateRuleId } from 
 import { Join } from "./cluster/join";
 import { zooKeeperUrl } from "./cluster/master-addresses";
 import { Nodes } from "./cluster/nodes";
+import { Outbound } from "./cluster/outbound";
 import { usableRegistryAuth } from "./cluster/registry-auth";
 import { ImportedCluster, type MesosClusterAttributes } from "./imported-cluster";
 import { Launcher } from "./launcher";
@@ -371,14 +372,15 @@ export class MesosCluster extends Construct implements IMesosCluster {
     options: MesosClusterProps,
     { ssh, agentCount, agentResources }: ClusterPlan,
   ): Launcher {
+    const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
       hosts: this.masters,
       ssh,
       masterUrl: this.masterUrl,
       options,
-      // services stop, and agents are drained, before their volumes are released and their routers close
-      reach: [...this.ready, this.volumes.removal, this._routers.removal],
+      // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
+      reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
       agents: {
         count: agentCount,
@@ -406,6 +408,16 @@ function createFirewall(cluster: Construct, props: MesosClusterProps, { ssh }: C
     sshPort: ssh.port,
     bastionSecurityGroupId: props.bastionSecurityGroupId,
   });
+}
+
+/** Creates the rules of `outbound`, and returns them. */
+function allowOutbound(
+  cluster: MesosCluster,
+  { clusterName: owner, outbound: rules }: MesosClusterProps,
+): ITerraformDependable[] {
+  if (rules === undefined) return [];
+  return new Outbound(cluster, "Outbound", { owner, agentGroupId: cluster.agentSecurityGroupId, rules })
+    .rules;
 }
 
 /** Creates what machines wait for: access to the internet, and the check that the number of masters has not changed. */

@@ -1,4 +1,5 @@
 import type { AgentGroupProps, ScalingGroupProps } from "../../mesos/agent-group";
+import { OutboundProtocol, type OutboundRule } from "../../mesos/cluster/outbound-rule";
 import type { ClusterHost } from "../../mesos/hosts/cluster-host";
 import type { NetworkAttributes } from "../../network/imported-network";
 import { refusal } from "./context-json";
@@ -127,6 +128,27 @@ export const BASTION = objectOf<Bastion>("bastion", {
 });
 
 const TEXTS = texts("a list of strings", 1);
+
+const PROTOCOL: Kind<OutboundProtocol> = {
+  read(value, place) {
+    const protocol = Object.values(OutboundProtocol).find((one) => one === value);
+    if (protocol === undefined) throw refusal(place, 'be "tcp" or "udp"', value);
+    return protocol;
+  },
+};
+
+/** `outbound`: further destinations to which tasks may connect. */
+export const OUTBOUND = listOf(
+  objectOf<OutboundRule>("an outbound rule", {
+    port: wholeNumber(1, 65535),
+    lastPort: optional(wholeNumber(1, 65535)),
+    protocol: optional(PROTOCOL),
+    cidrs: optional(TEXTS),
+    securityGroupId: optional(TEXT),
+    description: optional(TEXT),
+  }),
+  'a list of rules like [{ "port": 587, "cidrs": ["0.0.0.0/0"] }]',
+);
 
 /** `network`: an existing VPC. */
 export const NETWORK = objectOf<NetworkAttributes>("network", {

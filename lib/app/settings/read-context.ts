@@ -1,3 +1,4 @@
+import type { OutboundRule } from "../../mesos/cluster/outbound-rule";
 import type { ArtifactSettings } from "./artifact-settings";
 import type { GroupSettings } from "./group-settings";
 import { type HostSettings, readHosts, settingsWithHosts } from "./host-settings";
@@ -14,6 +15,8 @@ export interface ContextSettings extends NetworkSettings {
   readonly hosts?: HostSettings;
   /** The most that the cluster may cost, in US dollars a month. */
   readonly monthlyBudget?: number;
+  /** Further destinations to which tasks may connect. */
+  readonly outbound?: OutboundRule[];
 }
 
 /**
@@ -35,6 +38,7 @@ export function readContext(
     artifacts: { artifacts: read("artifacts"), artifactMirror: read("artifactMirror") },
     groups: read("agentGroups") ?? {},
     monthlyBudget: read("monthlyBudget"),
+    outbound: read("outbound"),
     ...readNetwork(context.network, context.bastion, settings),
   };
 }

@@ -1,5 +1,5 @@
 import { SOURCES } from "./artifact-settings";
-import { BASTION, GROUPS, HOSTS, NETWORK } from "./context-objects";
+import { BASTION, GROUPS, HOSTS, NETWORK, OUTBOUND } from "./context-objects";
 import { commaList, LIST_FORMS } from "./context-text";
 import { COUNT, type Kind, MEMORY_MIB, number, type PlainKind, TEXT, TRUE_OR_FALSE } from "./kinds";
 import { S3_STATE } from "./s3-state";
@@ -239,6 +239,7 @@ const OTHERS = {
   },
   network: { kind: NETWORK, description: "An existing VPC for the cluster", excludesHosts: true },
   bastion: { kind: BASTION, description: "The way into that VPC", excludesHosts: true },
+  outbound: { kind: OUTBOUND, description: "Further destinations that tasks may reach", excludesHosts: true },
   hosts: { kind: HOSTS, description: "Hosts of your own that become the cluster" },
   monthlyBudget: {
     name: "monthly_budget",

@@ -14,6 +14,7 @@ import { taskResourcesOf } from "./agent-size";
 import { DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
 import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses";
+import { validateOutbound } from "./outbound-checks";
 
 // programs of earlier releases import them from here
 export { taskResourcesOf, validateAgentResources, validateInstanceType } from "./agent-size";
@@ -53,6 +54,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     warnOfDockerRange(scope, cidr);
   }
   weave._warnOfAdministrators(props.adminCidrs);
+  validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   return {
     masterType,
     agentType,

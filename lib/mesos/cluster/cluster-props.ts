@@ -5,6 +5,7 @@ import type { WeaveNetwork } from "../../weave/weave-network";
 import type { LauncherOptions } from "../launcher";
 import type { NodeOptions } from "../node/node-options";
 import type { SshAccess } from "../ssh/ssh-access";
+import type { OutboundRule } from "./outbound-rule";
 
 /** Properties for `MesosCluster`. */
 export interface MesosClusterProps extends LauncherOptions, NodeOptions {
@@ -32,6 +33,13 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    * @default - only `adminCidrs` may open SSH connections
    */
   readonly bastionSecurityGroupId?: string;
+  /**
+   * Further destinations to which all agents, and so all tasks, may connect: a database in the VPC, a mail server or another service.
+   * A change replaces no machine and restarts no task.
+   *
+   * @default - outside the cluster, tasks reach only TCP ports 80 and 443
+   */
+  readonly outbound?: OutboundRule[];
   /**
    * Number of masters: 1, or 3 or 5 in a network with at least 2 zones. It cannot change on a live cluster.
    *

@@ -27,7 +27,7 @@ export interface FirewallProps {
 }
 
 /** Ports to which machines may connect on the internet, to download packages and images. */
-const INTERNET_PORTS: readonly { id: string; port: number; why: string }[] = [
+export const INTERNET_PORTS: readonly { id: string; port: number; why: string }[] = [
   { id: "Https", port: 443, why: "packages and container images over HTTPS" },
   { id: "Http", port: 80, why: "package mirrors of the distribution, whose indexes are signed" },
 ];

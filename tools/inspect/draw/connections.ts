@@ -8,6 +8,9 @@ import type { Place } from "./places";
 /** Ports at which the routers of agents serve the routes of tasks. */
 const ROUTER_PORTS = [80, 443];
 
+/** Ports at which all machines download from the internet. */
+const DOWNLOAD_PORTS = [80, 443];
+
 /** Connections that security groups allow, and the outsiders who open them. */
 export interface Connections {
   readonly outsiders: readonly Box[];
@@ -38,6 +41,22 @@ export function connectionsOf(known: Template, places: readonly Place[]): Connec
       return (tasks ?? [to.boxId]).map((box) => ({ from, to: box, label: labelOf(reach) }));
     }),
   };
+}
+
+/** Networks to which clusters may connect, without their downloads. */
+export function outboundOf(known: Template, places: readonly Place[]): Connections {
+  const ways = reachability(known).flatMap((reach) => {
+    const place = places.find(({ party }) => party === reach.from);
+    if (reach.outside !== "to" || place?.cluster === undefined || isDownload(reach)) return [];
+    return [{ from: place.boxId, to: outsider(reach.to), label: labelOf(reach) }];
+  });
+  return { outsiders: ways.map(({ to }) => to), arrows: ways.map((way) => ({ ...way, to: way.to.id })) };
+}
+
+function isDownload({ to, traffic: { protocol, first, last } }: Reach): boolean {
+  return (
+    ["internet", "vpc"].includes(to) && protocol === "tcp" && first === last && DOWNLOAD_PORTS.includes(first)
+  );
 }
 
 /** Who can connect to agents that are machines of your own, and have no security groups. */

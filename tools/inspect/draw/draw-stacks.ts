@@ -1,7 +1,7 @@
 import { referenceOf, resourcesOf, type Template } from "../../stacks/template";
 import { clusterArrows, clusterBoxes, counted } from "./cluster-boxes";
 import { type Cluster, clustersOf } from "./clusters";
-import { connectionsOf, openPortsOf } from "./connections";
+import { connectionsOf, openPortsOf, outboundOf } from "./connections";
 import type { Arrow, Box, Drawing } from "./drawing";
 import { joinStacks, type Stack } from "./join-stacks";
 import { knownHosts, nameOf, type Place, placesOf } from "./places";
@@ -12,7 +12,7 @@ export function drawStacks(stacks: readonly Stack[]): Drawing {
   const template = joinStacks(stacks);
   const known = knownHosts(template);
   const places = placesOf(template, known, clusters);
-  const connections = [connectionsOf(known, places), ...clusters.map(openPortsOf)];
+  const connections = [connectionsOf(known, places), outboundOf(known, places), ...clusters.map(openPortsOf)];
   const outsiders = new Map(connections.flatMap((one) => one.outsiders).map((box) => [box.id, box]));
   const arrows = connections.flatMap((one) => one.arrows);
   const isConnected = ({ boxId }: Place) => arrows.some(({ from, to }) => [from, to].includes(boxId));

@@ -35,6 +35,11 @@ const KNOWN = [
   "aws_security_group_rule",
   "aws_security_group",
   "aws_default_security_group",
+  // Databases appear as their security groups.
+  "aws_db_instance",
+  "aws_rds_cluster",
+  "aws_elasticache_cluster",
+  "aws_elasticache_replication_group",
 ];
 
 /** Arguments that give a resource security groups, also inside its blocks. */
