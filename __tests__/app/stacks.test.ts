@@ -71,6 +71,11 @@ const VARIABLES = {
   allow_same_name: false,
 };
 
+/** The outputs of a stack, except the one that its cluster writes. */
+function ownOutputsOf({ output }: { output: object }): object {
+  return Object.fromEntries(Object.entries(output).filter(([name]) => !name.startsWith("mesos_cluster_")));
+}
+
 describe("variables", () => {
   it("of mesos have these names and defaults", () => {
     expect(defaults(mesosJson)).toEqual({ ...VARIABLES, mesos_volume_sources: {} });
@@ -160,11 +165,12 @@ describe("the app", () => {
         "cluster",
         "exports",
         "master_addresses",
+        expect.stringMatching(/^mesos_cluster_sock-shop_/),
         "mesos_volumes_sock-shop",
         "shop_urls",
         "ssh",
       ],
-      ["services"],
+      [expect.stringMatching(/^mesos_cluster_sock-shop_/), "services"],
     ]);
   });
 });
@@ -223,7 +229,7 @@ describe("the stack mesos", () => {
       (id) => `\${aws_instance.Cluster_Agents_${id}.public_ip}`,
     );
 
-    expect(mesosJson.output).toEqual({
+    expect(ownOutputsOf(mesosJson)).toEqual({
       cluster: {
         description: "Data about the cluster that the stack sock-shop reads",
         value: {
@@ -242,7 +248,7 @@ describe("the stack mesos", () => {
           agent_count: 3,
           agent_type: "t3.large",
           defaults_version: "${try(terraform_data.Settings.input.defaultsVersion, 1)}",
-          outdated: expect.stringMatching(/^\$\{\[for machine in \[\["sock-shop-master-1", /),
+          outdated: expect.stringMatching(/^\$\{try\(\[for machine in \[\["sock-shop-master-1", /),
         },
       },
       master_addresses: { description: "Addresses of the masters", value: [master] },
@@ -494,7 +500,7 @@ describe("the stack sock-shop", () => {
   });
 
   it("has this output and no other", () => {
-    expect(sockShopJson.output).toEqual({
+    expect(ownOutputsOf(sockShopJson)).toEqual({
       services: {
         description: "Names of the services",
         value: ROUTED_SHOP,

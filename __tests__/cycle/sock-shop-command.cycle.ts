@@ -309,7 +309,7 @@ ${answerOf(folder)}`,
 
     expect(status).toBe(2);
     expect(stderr).toMatch(
-      /, got "Error: Backend initialization required, [^\u001b]*"; run npx cdktf output mesos, /,
+      /^connecting to the state of the stack mesos\n.*, got "Error: [^\u001b]*"; run npx cdktf output mesos, /,
     );
   });
 

@@ -33,6 +33,7 @@ function destroyer(command: string): object {
         SSH_USER: "${self.output.user}",
         SSH_PORT: "${self.output.port}",
         SSH_KEY_FILE: "${self.output.key_file}",
+        SSH_KEY_DECLARED: expect.stringMatching(/\/demo$/),
         SSH_BASTION: "${self.output.bastion}",
         SSH_BASTION_PORT: "${self.output.bastion_port}",
         LAUNCHER_ROOT: "${self.output.root}",

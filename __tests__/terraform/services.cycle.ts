@@ -224,7 +224,7 @@ describeTerraform("services", () => {
       expect(await pids()).toEqual(running);
     });
 
-    it("a destroy after the private key was moved, without a deploy that notes where, says so", async () => {
+    it("a destroy after the private key was moved, without a deploy that notes where, finds it where it is declared", async () => {
       const noted = key;
       key = join(hosts.directory, "moved again");
       renameSync(noted, key);
@@ -232,9 +232,8 @@ describeTerraform("services", () => {
       const { code, output } = await declare({ ...KEPT, web: { version: "3" } }).destroy();
 
       expect(code).toBe(1);
-      expect(output).toContain(
-        `the private key file ${noted} does not exist; put it back, or deploy once with its new path`,
-      );
+      // the state still leads nowhere, which only a login with the key finds out
+      expect(output).toContain(`none of the masters (${NOWHERE} ${NOWHERE} ${NOWHERE}) could be reached.`);
       expect(await pids()).toEqual(running);
     });
 

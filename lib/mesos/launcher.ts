@@ -7,6 +7,7 @@ import { scriptDirectory } from "../machine/script-directory";
 import { terraformLiteral } from "../private/terraform-literal";
 import { Amendments } from "./task-definitions/amendments";
 import type { AgentPool } from "./capacity/capacity";
+import { ClusterOutput, type ClusterOutputProps } from "./cluster/cluster-output";
 import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/cluster-summary";
 import { DeclaredTasks } from "./capacity/declared-tasks";
 import type { OpenPort } from "./node/ports";
@@ -76,6 +77,8 @@ export interface LauncherProps {
   readonly routers?: Routers;
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly openPorts?: readonly OpenPort[];
+  /** Data for the output, which only a cluster that creates its machines has. */
+  readonly machines?: Pick<ClusterOutputProps, "agents" | "outdated">;
 }
 
 const DIRECTORY = join(__dirname, "launcher");
@@ -99,6 +102,8 @@ export class Launcher extends Construct {
   public readonly amendments = new Amendments(() => this.tasks.specs);
   /** Ports at which every agent serves the same, except those whose number AWS changes: no client knows their addresses. */
   public readonly servedPorts = new Set<number>();
+  /** The output for the command `cdktf-mesos`. */
+  public readonly output: ClusterOutput;
   private readonly tasks: DeclaredTasks;
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
@@ -134,6 +139,14 @@ export class Launcher extends Construct {
       forget,
     });
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
+    const { clusterName, ssh, hosts: masters, machines } = props;
+    this.output = new ClusterOutput(this, "Output", {
+      cluster: scope,
+      clusterName,
+      ssh,
+      masters,
+      ...machines,
+    });
   }
 
   private summary(): ClusterSummary {

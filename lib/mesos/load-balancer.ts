@@ -108,6 +108,7 @@ export class LoadBalancer extends Construct {
     this.dnsName = balancer.dnsName;
     const scheme = props.certificateArn === undefined ? "http" : "https";
     this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
+    cluster._launcher.output.addUrl(this, this.url);
   }
 
   private allowFromNetworks(parts: BalancerParts): void {

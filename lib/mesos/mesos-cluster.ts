@@ -382,6 +382,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
+      machines: { agents: this.agents, outdated: this.outdatedMachines },
       agents: {
         count: agentCount,
         resources: agentResources,

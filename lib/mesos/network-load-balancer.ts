@@ -87,6 +87,7 @@ export class NetworkLoadBalancer extends Construct {
     }
     this.nameIt(balancer);
     this.dnsName = balancer.dnsName;
+    cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
   }
 
   private createTargets(id: string, port: number): string {

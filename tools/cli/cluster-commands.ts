@@ -7,7 +7,7 @@ import { healthCommand } from "../sock-shop/health";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
 import { openMonitoring } from "../sock-shop/monitoring";
-import { open } from "../sock-shop/open";
+import { open, openRoutes } from "../sock-shop/open";
 import { readPastTime } from "../sock-shop/past-time";
 import { renew, type RenewOptions } from "../sock-shop/renew/renew";
 import { replace } from "../sock-shop/renew/replace";
@@ -213,7 +213,9 @@ function openCommand(): Command {
     .option("--port <number>", "local port of the monitoring page", port, 9090)
     .addHelpText("after", HELP)
     .action(async (options: { monitoring?: boolean; port: number }) =>
-      options.monitoring === true ? openMonitoring(await cluster(), options.port) : open(await cluster()),
+      options.monitoring === true
+        ? openMonitoring(await cluster(), options.port)
+        : (IS_NEUTRAL ? openRoutes : open)(await cluster()),
     );
 }
 

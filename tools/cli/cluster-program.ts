@@ -8,7 +8,9 @@ import { HELP } from "./cluster-commands";
 /** Gives the program these commands for a cluster, and the options that choose the cluster. */
 export function addClusterCommands(commands: readonly Command[]): void {
   program
-    .option("--stack <name>", "stack with the cluster (default: the project's only stack, or mesos)")
+    .option("--stack <name>", "stack with the cluster, if several have one")
+    .option("--cluster <name>", "name of the cluster, if there are several")
+    .option("--key <file>", "private key for SSH (default: the one that a deploy uses)")
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError()
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))

@@ -1,16 +1,23 @@
-import { spawnSync } from "node:child_process";
+import { stackFolder } from "../stacks/stack-files";
 import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
+import { chooseCluster } from "./cluster-outputs";
 import type { Bastion } from "./connection/bastion";
+import { keyFileOf } from "./key-file";
+import { missingOutputs } from "./missing-outputs";
 import { readOutputs } from "./stack-outputs";
 import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
 export interface DeployedCluster {
+  /** Absent if the program describes the cluster in outputs of its own. */
+  readonly name?: string;
   readonly user: string;
   readonly masters: readonly string[];
   readonly agents: readonly string[];
-  /** URLs of the shop. */
+  /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
   readonly shopUrls: readonly string[];
+  /** Whether the stack names these URLs, so that something answers there even without routes. */
+  readonly hasFront?: boolean;
   readonly privateKeyFile: string;
   /** Socket of an ssh-agent that holds the private key; without one, ssh reads the file. */
   readonly keyAgent?: string;
@@ -28,22 +35,28 @@ export interface DeployedCluster {
 /**
  * Finds the cluster of a project in the outputs of a stack.
  *
- * @throws Error with the fix, if the stack is not deployed or lacks an output
+ * @param wanted name of the cluster or path of its construct, if the stack has several
+ * @throws Error with the fix, if the stack is not deployed, or has no such cluster
  */
-export function findCluster(project: string, stack: string): DeployedCluster {
+export function findCluster(project: string, stack: string, wanted?: string): DeployedCluster {
   const outputs = readOutputs(project, stack);
-  const { cluster, agent_addresses: agents, exports, shop_urls: urls } = outputs;
-  const volumes = volumesIn(outputs, agents.value);
-  const { ssh_user: user, masters, agents: withIds = [], outdated = [], bastion } = cluster.value;
-  const [privateKeyFile = "", sshPort = ""] = shellVariables(exports.value, ["KEY", "SSH_PORT"]);
+  const cluster = chooseCluster(outputs, wanted);
+  if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
+  const { name, masters, agents, outdated, bastion, urls } = cluster;
+  const hosts = agents.map(({ host }) => host);
+  const volumes = volumesIn(outputs, hosts).filter((volume) => name === undefined || volume.cluster === name);
   return {
-    user,
+    name,
+    user: cluster.ssh_user,
     masters: masters.map(({ host }) => host),
-    agents: agents.value,
-    shopUrls: shopUrls(urls?.value ?? agents.value.map((agent) => `http://${agent}`)),
-    privateKeyFile,
-    sshPort,
-    instanceIds: new Map([...masters, ...withIds].map(({ host, instance_id: id }) => [host, id ?? host])),
+    agents: hosts,
+    shopUrls: shopUrls(urls.length > 0 ? urls : hosts.map((agent) => `http://${agent}`)),
+    hasFront: urls.length > 0,
+    privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),
+    sshPort: String(cluster.ssh_port),
+    instanceIds: new Map(
+      [...masters, ...agents].map(({ host, instance_id: id }) => [host, (id ?? host).replaceAll("/", "_")]),
+    ),
     outdated,
     bastion,
     ...(volumes.length > 0 && { volumes }),
@@ -54,10 +67,4 @@ export function findCluster(project: string, stack: string): DeployedCluster {
 function shopUrls(deployed: readonly string[]): readonly string[] {
   const { [SHOP_URL_VARIABLE]: url } = process.env;
   return url ? [url] : deployed;
-}
-
-/** Values of variables that lines of shell code set. A shell evaluates them, because only a shell gets their quoting right. */
-function shellVariables(lines: string, names: readonly string[]): string[] {
-  const script = 'eval "$1"; shift; for name; do printf "%s\\0" "${!name}"; done';
-  return spawnSync("bash", ["-c", script, "read", lines, ...names], { encoding: "utf8" }).stdout.split("\0");
 }

@@ -2,12 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, isAbsolute, join, resolve } from "node:path";
 import { hasStack, readStack, stackFolder, stackNames } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
-
-/** Outputs that a stack with a cluster must have. */
-export const REQUIRED = ["cluster", "agent_addresses", "exports"] as const;
-
-/** Page that shows the outputs for a stack of the user's own, whose project has no copy of our manual. */
-const PAGE = "https://github.com/cdktf-mesos/cdktf-mesos/blob/main/docs/sock-shop.md#your-own-stack";
+import { hasDeclared, ownOutputs } from "./cluster-outputs";
 
 /** How `terraform output` ended in the folder of a stack without the required outputs. */
 export interface FailedRead {
@@ -23,11 +18,17 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const folder = stackFolder(project, stack);
   const configuration = hasStack(folder) ? readStack(folder) : undefined;
   const renamed = wasRenamed(project, configuration);
-  const undeclared = REQUIRED.filter((name) => !(name in (configuration?.output ?? {})));
-  if (status === 0 && !renamed && configuration !== undefined && undeclared.length > 0) {
+  const { output = {} } = configuration ?? {};
+  if (
+    status === 0 &&
+    !renamed &&
+    configuration !== undefined &&
+    !hasDeclared(output) &&
+    ownOutputs(output).length === 0
+  ) {
     return new Error(
-      `the stack ${stack} must have the outputs ${REQUIRED.join(", ")}, but lacks ${undeclared.join(", ")}; ` +
-        `add them as ${PAGE} shows, and deploy the stack`,
+      `the stack ${stack} must have a cluster, got none; set --stack to the stack with the cluster, ` +
+        "or if you have added one or updated the library, deploy the stack",
     );
   }
   const why =

@@ -1,62 +1,71 @@
-import { spawnSync } from "node:child_process";
-import { hasStack, stackFolder } from "../stacks/stack-files";
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
+import type { Template } from "../stacks/template";
 import { provideTerraform, terraformProgram } from "../terraform/provide-terraform";
-import type { Bastion } from "./connection/bastion";
-import { missingOutputs, REQUIRED } from "./missing-outputs";
+import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
+import { missingOutputs } from "./missing-outputs";
 
-interface MachineOutput {
-  readonly host: string;
-  /** Absent if the user's own stack does not output it. */
-  readonly instance_id?: string;
-}
+const OUTPUT = ["output", "-no-color", "-json"];
 
-interface RequiredOutputs {
-  readonly cluster: {
-    readonly value: {
-      readonly ssh_user: string;
-      readonly masters: readonly MachineOutput[];
-      /** Absent if an older version deployed the stack. */
-      readonly agents?: readonly MachineOutput[];
-      /** Absent likewise, and if the user's own stack does not output it. */
-      readonly outdated?: readonly string[];
-      /** Absent if the machines are reached directly. */
-      readonly bastion?: Bastion;
-    };
-  };
-  readonly agent_addresses: { readonly value: readonly string[] };
-  readonly exports: { readonly value: string };
-}
-
-/** The outputs of a stack with a cluster, as `terraform output -json` prints them. */
-export interface StackOutputs extends RequiredOutputs {
-  /** Absent in the user's own stacks, and if an older version deployed the stack. */
-  readonly shop_urls?: { readonly value: readonly string[] };
-}
+/** Folder in that of a stack, with a configuration that has only the stack's backend. */
+const READER = ".state-reader";
 
 /**
- * Reads the outputs of a deployed stack.
+ * Reads the outputs of a deployed stack, also if Terraform has never run in its folder.
  *
- * @throws Error with the fix, if the stack is not deployed or lacks one that we need
+ * @throws Error with the fix, if the stack is not deployed or has no cluster
  */
 export function readOutputs(project: string, stack: string): StackOutputs {
   const folder = stackFolder(project, stack);
-  const { status, stdout, stderr, error } = spawnSync(
-    terraformFor(folder),
-    [`-chdir=${folder}`, "output", "-no-color", "-json"],
-    { encoding: "utf8", env: process.env },
-  );
-  const outputs = status === 0 ? (JSON.parse(stdout) as Partial<StackOutputs>) : {};
-  if (hasRequired(outputs)) return outputs;
+  // a private copy is installed only for a stack that was synthesized
+  if (hasStack(folder)) provideTerraform();
+  const first = terraform(folder, OUTPUT);
+  const { status, stdout, stderr, error } = (first.status !== 0 && readWithoutProviders(folder)) || first;
+  const outputs = status === 0 ? (JSON.parse(stdout) as StackOutputs) : {};
+  if (hasDeclared(outputs) || ownOutputs(outputs).length > 0) return outputs;
 
   throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
 }
 
-function hasRequired(outputs: Partial<StackOutputs>): outputs is StackOutputs {
-  return REQUIRED.every((name) => name in outputs);
+/**
+ * Reads the outputs through a configuration that has only the backend. `terraform init` for the whole stack would download the AWS
+ * provider, which is several hundred megabytes.
+ *
+ * @returns undefined if there is no state to read, or if Terraform was initialized in the folder and so knows better where the state is
+ */
+function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefined {
+  const record = path.resolve(folder, process.env.TF_DATA_DIR || ".terraform", "terraform.tfstate");
+  const place = hasStack(folder) && !fs.existsSync(record) ? placeOfState(folder) : undefined;
+  if (place === undefined) return undefined;
+  const reader = path.join(folder, READER);
+  fs.mkdirSync(reader, { recursive: true });
+  fs.writeFileSync(path.join(reader, "main.tf.json"), JSON.stringify({ terraform: place }));
+  const run = (args: readonly string[]) => terraform(reader, args, { TF_DATA_DIR: ".terraform" });
+  const read = run(OUTPUT);
+  if (read.status === 0) return read;
+  process.stderr.write(`connecting to the state of the stack ${path.basename(folder)}\n`);
+  const init = run(["init", "-no-color", "-input=false", "-reconfigure"]);
+  return init.status === 0 ? run(OUTPUT) : init;
 }
 
-/** The Terraform that cdktf would run. If there is none, a private copy is installed, but only if the stack was synthesized. */
-function terraformFor(folder: string): string {
-  if (hasStack(folder)) provideTerraform();
-  return terraformProgram();
+/** The settings that say where the state of a stack is, for use in another folder; undefined for a file that is not there. */
+function placeOfState(folder: string): Template["terraform"] {
+  const { backend, cloud } = readStack(folder).terraform ?? {};
+  if (backend?.local === undefined) return (backend ?? cloud) && { backend, cloud };
+  const file = path.resolve(folder, String(backend.local.path));
+  return fs.existsSync(file) ? { backend: { local: { path: file } } } : undefined;
+}
+
+function terraform(
+  folder: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): SpawnSyncReturns<string> {
+  return spawnSync(terraformProgram(), [`-chdir=${folder}`, ...args], {
+    encoding: "utf8",
+    env: { ...process.env, ...env },
+    maxBuffer: 64 * 1024 * 1024,
+  });
 }

@@ -69,13 +69,12 @@ describe("readOutputs", () => {
     expect(() => readOutputs(project, "mesos")).toThrow("; set credentials that can read the state, ");
   });
 
-  it("names the outputs that a stack of the user's own does not declare", () => {
+  it("says that a stack has no cluster", () => {
     synthesize(join(project, "terraform.mesos.tfstate"), ["cluster", "hosts"]);
     terraformPrints({ cluster: { value: {} }, hosts: { value: [] } });
 
     expect(() => readOutputs(project, "mesos")).toThrow(
-      "the stack mesos must have the outputs cluster, agent_addresses, exports, but lacks agent_addresses, exports; " +
-        "add them as https://github.com/cdktf-mesos/cdktf-mesos/blob/main/docs/sock-shop.md#your-own-stack shows, and deploy the stack",
+      "the stack mesos must have a cluster, got none; set --stack to the stack with the cluster, or if you have added one",
     );
   });
 
@@ -104,12 +103,32 @@ describe("readOutputs", () => {
     expect(defaultStack(project)).toBe("mesos");
   });
 
+  it("takes the stack that creates the cluster, and lists the choices if several do", () => {
+    const declare = (name: string, cluster: string, isImported: boolean) => {
+      const folder = join(project, "cdktf.out/stacks", name);
+      const mesos = { [`${name}/Mesos`]: { name: cluster, isImported } };
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, "cdk.tf.json"), JSON.stringify({ "//": { mesos } }));
+    };
+    declare("apps", "blue", true);
+    declare("machines", "blue", false);
+    expect(defaultStack(project)).toBe("machines");
+
+    declare("staging", "green", false);
+    expect(defaultStack(project, "green")).toBe("staging");
+    expect(() => defaultStack(project)).toThrow(
+      "several stacks; choose one:\n  --stack machines --cluster blue\n  --stack staging --cluster green",
+    );
+    expect(() => defaultStack(project, "red")).toThrow('the project has no cluster "red"; choose one:');
+    rmSync(join(project, "cdktf.out"), { recursive: true });
+  });
+
   it("finds the stacks in the folder that cdktf.json names", () => {
     synthesize(join(project, "terraform.mesos.tfstate"), ["cluster"]);
     renameSync(join(project, "cdktf.out"), join(project, "synthesized"));
     writeFileSync(join(project, "cdktf.json"), JSON.stringify({ output: "synthesized" }));
 
-    expect(() => readOutputs(project, "mesos")).toThrow("but lacks agent_addresses, exports");
+    expect(() => readOutputs(project, "mesos")).toThrow("must have a cluster, got none");
     rmSync(join(project, "cdktf.json"));
   });
 

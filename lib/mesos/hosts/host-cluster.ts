@@ -214,6 +214,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.volumes.removal, this.routers.removal],
       routers: this.routers,
+      machines: { agents: this.agents },
       agents: {
         count: this.plan.agents.length,
         resources: props.agentResources,

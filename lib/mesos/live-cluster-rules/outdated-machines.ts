@@ -11,7 +11,9 @@ import type { Machine } from "../../machine/machine";
 export function outdatedMachines(machines: readonly Machine[], others: readonly string[] = []): string[] {
   const produce = () => {
     const own = `[for machine in [${machines.map(comparison).join(", ")}] : machine[0] if machine[1] != machine[2]]`;
-    return others.length === 0 ? `\${${own}}` : `\${concat(${[own, ...others].join(", ")})}`;
+    const all = others.length === 0 ? own : `concat(${[own, ...others].join(", ")})`;
+    // Every cluster has this in an output. A machine may lack an attribute after an override, which is no reason to fail a deploy.
+    return `\${try(${all}, [])}`;
   };
   return Token.asList(Lazy.stringValue({ produce }));
 }

@@ -1,6 +1,7 @@
 import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import { TerraformData } from "../../private/terraform-data";
+import { declaredKey } from "./declared-key";
 import { machineList } from "./host-keys";
 import { localScript } from "./local-scripts";
 import type { MesosHost } from "./mesos-host";
@@ -62,6 +63,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
               SSH_USER: "${self.output.user}",
               SSH_PORT: "${self.output.port}",
               SSH_KEY_FILE: "${self.output.key_file}",
+              ...declaredKey(scope, ssh.privateKeyFile),
               SSH_BASTION: "${self.output.bastion}",
               SSH_BASTION_PORT: "${self.output.bastion_port}",
               LAUNCHER_ROOT: "${self.output.root}",

@@ -31,7 +31,7 @@ export class MachineStack {
     return withPlan(allowed, replacing(instances), async (plan) => {
       const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
-      const [machines, groups] = [outdatedMachines(plan), outdatedGroups(plan)];
+      const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan)];
       return new MachineStack(folder, machines, groups, onlyMasters, targetsBesideSubnets(plan));
     });
   }

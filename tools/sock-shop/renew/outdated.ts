@@ -57,10 +57,17 @@ function marketOf({ instance_market_options: options }: Values): string {
  * Finds the machines of clusters that differ from their declaration.
  *
  * @param plan replaces every machine: only then does Terraform tell what a new one would be
+ * @param cluster name of the only cluster to look at; by default all
  * @returns the machines in the order in which they can be replaced
  */
-export function outdatedMachines({ resource_changes: changes = [] }: Plan): OutdatedMachine[] {
-  return changes.flatMap((change) => outdated(change)).sort(inOrder);
+export function outdatedMachines(
+  { resource_changes: changes = [] }: Plan,
+  cluster?: string,
+): OutdatedMachine[] {
+  return changes
+    .filter(({ change }) => cluster === undefined || tagOf(change.before ?? {}, CLUSTER_TAG) === cluster)
+    .flatMap((change) => outdated(change))
+    .sort(inOrder);
 }
 
 function outdated({ address, change: { before, after } }: ResourceChange): OutdatedMachine[] {

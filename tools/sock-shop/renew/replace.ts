@@ -21,8 +21,8 @@ export async function replace(
 ): Promise<void> {
   const folder = new StackFolder(project.folder, project.stack);
   const template = readStack(stackFolder(project.folder, project.stack));
-  const machines = [...new Set(nodes)].map((node) => machineNamed(template, node));
   const cluster = await project.cluster();
+  const machines = [...new Set(nodes)].map((node) => machineNamed(template, node, cluster.name));
   await finishCarrying(cluster);
   const stack = await MachineStack.plan(folder, cluster);
   const masters = machines.filter(isMaster);
@@ -62,11 +62,16 @@ export async function replaceMachines(
   }
 }
 
-/** @throws Error that lists the machines of the stack, unless exactly one has this name, with or without that of its cluster */
-export function machineNamed(template: Template, node: string): NamedMachine {
+/**
+ * @param only name of the only cluster to look at; by default all
+ * @throws Error that lists the machines, unless exactly one has this name, with or without that of its cluster
+ */
+export function machineNamed(template: Template, node: string, only?: string): NamedMachine {
   const machines = resourcesOf(template, "aws_instance").flatMap(({ address, args }) => {
     const [cluster, name = ""] = [tagOf(args, CLUSTER_TAG), tagOf(args, "Name")];
-    return cluster === undefined ? [] : [{ address, name, node: name.slice(cluster.length + 1) }];
+    return cluster === undefined || cluster !== (only ?? cluster)
+      ? []
+      : [{ address, name, node: name.slice(cluster.length + 1) }];
   });
   const [found, ...others] = machines.filter((one) => [one.name, one.node].includes(node));
   if (found === undefined && machines.length === 0)

@@ -1,7 +1,6 @@
-import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { cdktfCli, LATE_MODULES } from "../../project/cdktf-cli";
+import { synthesize } from "../../project/synthesize";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";
@@ -33,11 +32,10 @@ export function declareVolumes(project: DeployedProject): DeclaredTask[] {
   const file = path.join(folder, "cdktf.json");
   const before = fs.readFileSync(file);
   fs.writeFileSync(file, `${JSON.stringify(settings, undefined, 2)}\n`);
-  const synth = ["--require", LATE_MODULES, cdktfCli(folder).program, "synth"];
-  const { status, stdout, stderr } = spawnSync(process.execPath, synth, { cwd: folder, encoding: "utf8" });
-  if (status === 0) return declaredTasks(project);
+  const failure = synthesize(folder);
+  if (failure === undefined) return declaredTasks(project);
   fs.writeFileSync(file, before);
-  throw new Error(`cdktf synth failed, so cdktf.json stays as it was:\n${stdout}${stderr}`);
+  throw new Error(`cdktf synth failed, so cdktf.json stays as it was:\n${failure}`);
 }
 
 function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {

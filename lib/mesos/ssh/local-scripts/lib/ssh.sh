@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Logging in to a machine as the environment says, with the key that private_key_hold has loaded. Sourced after private-key.sh
-# and host-keys.sh; holds functions, constants and an exit code only.
+# and host-keys.sh; holds functions, constants and an exit code, and settles the path of the key.
 
 # shellcheck source=login-shell.sh
 source "${BASH_SOURCE[0]%/*}/login-shell.sh"
@@ -8,6 +8,12 @@ source "${BASH_SOURCE[0]%/*}/login-shell.sh"
 source "${BASH_SOURCE[0]%/*}/turns.sh"
 
 : "${SSH_USER:?}" "${SSH_PORT:?}" "${SSH_KEY_FILE:?}"
+
+# A destroy gets the key's path of the last deploy. That may have run on another computer, so look where the stack has the key now.
+if [[ ! -e ${SSH_KEY_FILE/#\~/${HOME:-}} ]]; then
+  if [[ -n ${SSH_KEY_VARIABLE:-} ]]; then SSH_KEY_DECLARED=$(printenv "$SSH_KEY_VARIABLE" || echo "${SSH_KEY_DECLARED:-}"); fi
+  SSH_KEY_FILE=${SSH_KEY_DECLARED:-$SSH_KEY_FILE}
+fi
 
 SSH_COULD_NOT_CONNECT=255
 
