@@ -29,7 +29,7 @@ const deepProviderImports = {
 const LAYERS = {
   lib: ["private", "network", "machine", "weave", "mesos", "guard", "monitoring", "sock-shop", "app"],
   "lib/mesos": [
-    ...["node", "ssh", "volumes", "task-properties", "task-definitions", "capacity"],
+    ...["node", "ssh", "volumes", "task-properties", "task-definitions", "images", "capacity"],
     ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
   ],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],

@@ -121,6 +121,7 @@ describe("the public API", () => {
       "MesosHost",
       "SshAccess",
       "StoredSecretOptions",
+      "TaskImage",
       "TaskLink",
       "RouteCertificate",
       "TaskRoute",

@@ -28,6 +28,7 @@ export { ServiceCheck, ServiceCheckProps } from "./mesos/service-check";
 export { MesosHost } from "./mesos/ssh/mesos-host";
 export { SshAccess } from "./mesos/ssh/ssh-access";
 export { StoredSecretOptions } from "./mesos/task-properties/stored-secret";
+export { FolderImageOptions, TaskImage } from "./mesos/images/task-image";
 export { TaskLink } from "./mesos/task-properties/task-link";
 export { RouteCertificate } from "./mesos/task-properties/route-certificate";
 export { TaskRoute } from "./mesos/task-properties/task-route";

@@ -2,8 +2,8 @@ import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProv
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { terraformLiteral } from "../private/terraform-literal";
-import { type Launcher, UPLOADS } from "./launcher";
-import { sshConnection } from "./ssh/connection";
+import type { Launcher } from "./launcher";
+import { sshConnection, UPLOADS } from "./ssh/connection";
 import { checkHostKeys, sshEnvironment } from "./ssh/host-keys";
 import { localScript } from "./ssh/local-scripts";
 import type { MesosHost } from "./ssh/mesos-host";
@@ -37,9 +37,10 @@ export function launcherTriggers({ hosts, repair }: Launcher): Record<string, st
   };
 }
 
-/** The resources that a task needs before it can start: the rights to its image and secrets, and its volumes. */
+/** The resources that a task needs before it can start: its image, the rights to that and to its secrets, and its volumes. */
 export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
   return [
+    ...launcher.builtImage(spec),
     ...launcher.allowImage(spec),
     ...secretRights(scope, launcher, spec),
     ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),

@@ -10,6 +10,8 @@ import type { AgentPool } from "./capacity/capacity";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster/cluster-output";
 import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/cluster-summary";
 import { DeclaredTasks } from "./capacity/declared-tasks";
+import { FolderImages } from "./folder-images";
+import { ImageFolder } from "./images/task-image";
 import type { OpenPort } from "./node/ports";
 import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
@@ -107,6 +109,7 @@ export class Launcher extends Construct {
   private readonly tasks: DeclaredTasks;
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
+  private folderImages?: FolderImages;
   private imageRights?: ImageRights;
   private files?: NullResource[];
 
@@ -179,6 +182,23 @@ export class Launcher extends Construct {
     this.tasks.addJob(scope, spec, runsOnDeploy);
     this.teardown.add(spec.taskName);
     return [this.teardown.services, ...this.upload()];
+  }
+
+  /**
+   * The name by which Mesos gets the image of a task. An image from a folder is registered.
+   *
+   * @throws ValidationError if that folder cannot be built
+   */
+  public imageName(task: Construct, image: string): string {
+    const folder = ImageFolder.of(image);
+    if (folder === undefined) return image;
+    this.folderImages ??= new FolderImages(this, "Images");
+    return this.folderImages.add(task, folder);
+  }
+
+  /** The resource that builds the image of a task, if it is from a folder. */
+  public builtImage({ image }: TaskSpec): ITerraformDependable[] {
+    return this.folderImages?.resourcesOf(image) ?? [];
   }
 
   /**

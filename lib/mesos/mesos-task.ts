@@ -42,7 +42,7 @@ export class MesosTask extends Construct {
     const upload = routeUpload(spec);
     const routes = upload && renderDefinitions(this, [upload]);
     this.taskName = props.taskName;
-    this._image = props.image;
+    this._image = spec.image;
 
     const { taskName, startTimeoutSec } = spec;
     const resource = new NullResource(this, "Resource", {

@@ -8,7 +8,7 @@ import type { TaskVolume } from "./task-volume";
 export interface ContainerOptions {
   /** The cluster that runs the task. */
   readonly cluster: IMesosCluster;
-  /** Docker image of the task, with a tag or a digest, like `weaveworksdemos/catalogue:0.3.5`. */
+  /** Docker image of the task, with a tag or a digest, like `weaveworksdemos/catalogue:0.3.5`; or `TaskImage.fromFolder(…)`. */
   readonly image: string;
   /**
    * Command line for the image's `/bin/sh`. The image's entrypoint and command are ignored.

@@ -23,7 +23,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateStack(scope, props);
   validateOneCommand(scope, props);
   validateOneOrigin(scope, props);
-  const task = withDefaults(props);
+  const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
   validateVolumeUse(scope, task);
   return withRoutes(scope, task);

@@ -4,8 +4,8 @@
 # runs.sh and plan.sh; holds functions, paths and a text.
 
 METRICS_FILE=$RUNS/metrics
-# The link to that file, and then the folders that were made for it, the deepest first.
-METRICS_MADE=$LAUNCHER_JOBS/metrics.made
+# shellcheck disable=SC2034 # its name at /assets, for the scripts that source this file
+METRICS_ASSET=cdktf-mesos-jobs
 
 metrics_text=''
 
@@ -26,24 +26,4 @@ metrics_write() {
     mv "$METRICS_FILE.new" "$METRICS_FILE"
   fi
   metrics_written=$metrics_text metrics_text=''
-}
-
-# Has the Mesos master on this host serve the file. A package of Mesos may lack the web UI.
-metrics_link() {
-  local assets made
-  if [[ -e $METRICS_MADE ]]; then return; fi
-  assets=$(mesos_read "$(launcher_own_address):$MESOS_MASTER_PORT/flags" '.flags.webui_dir // empty')/assets || return
-  [[ $assets == /?*/assets ]] || return
-  made=$(LC_ALL=C mkdir --parents --verbose "$assets" | sed -n "s/^[^']*'\(.*\)'$/\1/p" | tac) || return
-  ln --symbolic --force "$METRICS_FILE" "$assets/cdktf-mesos-jobs" || return
-  printf '%s\n' "$assets/cdktf-mesos-jobs" "$made" >"$METRICS_MADE"
-}
-
-metrics_unlink() {
-  local path
-  [[ -e $METRICS_MADE ]] || return 0
-  while read -r path; do
-    if [[ -L $path ]]; then rm "$path"; else rmdir "$path" 2>/dev/null || true; fi
-  done <"$METRICS_MADE"
-  rm "$METRICS_MADE"
 }

@@ -14,6 +14,7 @@ report_copy() {
     if [[ -n $attempts ]]; then
       report_written "$copy" "$attempts"
       report_older_agents "$attempts"
+      report_folder_image "$attempts"
     else
       report_part "what is free on the agents:" report_free
     fi
@@ -86,6 +87,15 @@ report_older_agents() {
         "If this image needs more, renew the agents: npx sock-shop renew"
     fi
   done < <(cut -f 3 <<<"$1" | sort --unique)
+}
+
+# Agents of earlier releases take the masters' images for those of a registry, and look for its name.
+report_folder_image() {
+  local agent address
+  while read -r agent; do
+    address=$(mesos_agent_address "$agent") || continue
+    echo "the agent at ${address%:*} was set up by an earlier release, and cannot get images from a folder; renew the agents: npx cdktf-mesos renew"
+  done < <(grep -i 'resolve host: cdktf-mesos\.local' <<<"$1" | cut -f 3 | sort --unique)
 }
 
 # What is free on each agent.

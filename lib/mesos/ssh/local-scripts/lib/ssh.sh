@@ -44,8 +44,8 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   return "$status"
 }
 
-# Standard input for the commands that ssh_again runs.
-ssh_input=''
+# Standard input for the commands that ssh_again runs: a text, or else a file.
+ssh_input='' ssh_input_file=''
 
 # How long a machine may refuse connections, in seconds.
 SSH_REFUSED_SEC=240
@@ -59,7 +59,7 @@ ssh_again() { # HOST NAME COMMAND
     status=0
     : >"$said"
     turns_take "$2" 1
-    ssh_to "$@" < <(printf '%s' "$ssh_input") || status=$?
+    ssh_to "$@" < <(if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi) || status=$?
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
     if grep -q 'Connection refused' "$said"; then
       if ((SSH_REFUSED_SEC == 0)); then

@@ -8,7 +8,22 @@ status='' type='' challenge='' body=''
 
 # Names the registry and the repository of all requests: registry_open HOST REPOSITORY
 registry_open() {
-  registry=$1 repository=$2 authorization='' login='' login_origin=''
+  registry=$1 repository=$2 authorization='' login='' login_origin='' registry_options=()
+}
+
+# Sets `url` to a file of an image that a deploy has built: registry_find_on_masters manifests|blobs TAG_OR_DIGEST
+# Every master has all such images. Agents ask them in any order, to share the work.
+# shellcheck disable=SC2034 # url is for those who source this file
+registry_find_on_masters() {
+  local path=blobs/$2 master
+  if [[ $1 == manifests ]]; then path=manifests/$repository:$2; fi
+  registry_options=(--config /etc/cdktf-mesos/secrets/curl --noproxy '*')
+  # shellcheck disable=SC2046 # a list
+  for master in $(shuf --echo $(sed -n 's/^MASTERS="\(.*\)"$/\1/p' /etc/cdktf-mesos/node.env)); do
+    url=$master:5050/assets/cdktf-mesos-images/$path
+    if registry_curl --fail --head --output /dev/null --connect-timeout 2 --max-time 10 "$url" 2>/dev/null; then return; fi
+  done
+  registry_fail "no master that answers has this version of $repository; deploy with another value of 'repair' to upload it again"
 }
 
 # Ends the script. Launchers keep only the first line of a message.
@@ -19,7 +34,7 @@ registry_fail() {
 
 # Runs curl with the login. In an argument, other users of the machine could read it. The registry names the URL that gives tokens.
 registry_curl() {
-  curl --silent --show-error --proto =http,https --connect-timeout 10 --header @<(printf %s "$authorization") "$@"
+  curl "${registry_options[@]}" --silent --show-error --proto =http,https --connect-timeout 10 --header @<(printf %s "$authorization") "$@"
 }
 
 # Gets a text: registry_get URL [CURL_OPTION]…
@@ -38,7 +53,7 @@ registry_download() {
   registry_request --head "$1"
   if [[ $status == 401 ]]; then registry_log_in; fi
   # Mesos ends this process if nobody waits for the image any more. curl must end too.
-  exec curl --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
+  exec curl "${registry_options[@]}" --silent --show-error --location --connect-timeout 10 --speed-time 60 --retry 3 \
     --header @<(printf %s "$authorization") --output "$2" --write-out '%{http_code}' "$1"
 }
 

@@ -1,0 +1,40 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { App, Aspects, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import { copyContext } from "./build-context";
+import type { ImagePlan } from "./image-plan";
+
+/**
+ * A copy of all that a build needs, in the synthesized stack. So the image has the files of its tag, also if somebody edits the folder
+ * during a deploy. A `TerraformAsset` could leave nothing out.
+ *
+ * It has the folder `context`, the `Dockerfile`, and the `arguments` for the builder, each followed by a NUL.
+ */
+export class BuildFiles extends Construct {
+  /** Relative to the stack's folder. */
+  public readonly path: string;
+
+  constructor(scope: Construct, id: string, plan: ImagePlan) {
+    super(scope, id);
+    const stack = TerraformStack.of(this);
+    const versions = `assets/${stack.getLogicalId(this.node)}`;
+    this.path = `${versions}/${plan.tag}`;
+    Aspects.of(this).add({
+      visit: () => {
+        const { outdir, manifest } = App.of(this);
+        write(join(outdir, manifest.forStack(stack).workingDirectory, versions), plan);
+      },
+    });
+  }
+}
+
+function write(versions: string, { tag, folder, entries, dockerfile, args }: ImagePlan): void {
+  if (fs.existsSync(join(versions, tag))) return;
+  fs.rmSync(versions, { recursive: true, force: true });
+  const unfinished = join(versions, "new");
+  copyContext(folder, entries, join(unfinished, "context"));
+  fs.writeFileSync(join(unfinished, "Dockerfile"), dockerfile);
+  fs.writeFileSync(join(unfinished, "arguments"), args.map((arg) => `${arg}\0`).join(""));
+  fs.renameSync(unfinished, join(versions, tag));
+}

@@ -1,0 +1,156 @@
+import * as fs from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { App, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
+import { sha256 } from "../../private/hash";
+import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
+import { validateTaskName } from "../task-properties/text-checks";
+import { type ContextEntry, contextHash, listContext, MOST_FILES, MOST_GIB } from "./build-context";
+import { DockerIgnore } from "./docker-ignore";
+import type { FolderImageOptions, ImageFolder } from "./task-image";
+
+/** All that a build needs, and the name of its result. */
+export interface ImagePlan {
+  readonly name: string;
+  /** Hash of everything below but the place of the folder. */
+  readonly tag: string;
+  readonly folder: string;
+  readonly entries: readonly ContextEntry[];
+  /** Content of the Dockerfile. */
+  readonly dockerfile: string;
+  /** For the `build` of Docker, podman and buildah. */
+  readonly args: readonly string[];
+}
+
+const OPTIONS: PropertyKinds<FolderImageOptions> = {
+  ...{ name: "text", dockerfile: "text", target: "text" },
+  ...{ buildArgs: "object", version: "text" },
+};
+
+/** Left out unless `.dockerignore` takes them in with `!`. They change without a change of the code, and states may hold secrets. */
+const IGNORED = [
+  ".git",
+  "**/.DS_Store",
+  "**/.terraform",
+  "**/*.tfstate",
+  "**/*.tfstate.*",
+  ".rehearsal",
+  ".lab",
+];
+
+/**
+ * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
+ *
+ * @throws ValidationError naming the option, the value and the rule
+ */
+export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
+  validateOptions(scope, source);
+  const { options } = source;
+  const folder = findFolder(scope, source);
+  const name = options.name ?? defaultName(source);
+  validateTaskName(scope, name, "image.name");
+  const file = findDockerfile(scope, folder, options.dockerfile);
+  const args = buildArguments(options);
+  try {
+    const dockerfile = readText(file);
+    const entries = listFiles(scope, folder, file);
+    const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
+    return { name, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
+  } catch (error) {
+    if (error instanceof ValidationError) throw error;
+    throw new ValidationError(
+      scope,
+      `'image' must be a folder with at most ${MOST_FILES} readable files and ${MOST_GIB} GiB; in ${JSON.stringify(folder)}, ` +
+        (error as Error).message,
+    );
+  }
+}
+
+function validateOptions(scope: Construct, { folder, options }: ImageFolder): void {
+  validateKind(scope, "image.folder", folder, { kind: "text", isRequired: true });
+  validateKind(scope, "image.options", options, { kind: "object" });
+  refuseUnknown(scope, "image.options", options, Object.keys(OPTIONS));
+  validateKinds(scope, options, { required: {}, optional: OPTIONS });
+  const { buildArgs = {}, ...texts } = options;
+  const named = Object.entries(buildArgs).map(([key, value]) => [`buildArgs.${key}`, value] as const);
+  for (const [property, text] of [...Object.entries({ folder, ...texts }), ...named]) {
+    if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
+      continue;
+    const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
+    throw new ValidationError(scope, `'image.${property}' must be a text that is known at synth, got ${got}`);
+  }
+  const wrong = Object.keys(buildArgs).find((key) => !/^[A-Za-z_][\w.-]*$/.test(key));
+  if (wrong !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'image.buildArgs' must have names like NODE_VERSION, got ${JSON.stringify(wrong)}`,
+    );
+  }
+}
+
+function findFolder(scope: Construct, { project, folder }: ImageFolder): string {
+  const path = resolve(project, folder);
+  if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
+  throw new ValidationError(
+    scope,
+    `'image' must be a folder, got ${JSON.stringify(folder)}; there is none at ${JSON.stringify(path)}`,
+  );
+}
+
+/** The project's own folder may have another name in each clone. */
+function defaultName({ project, folder, options: { target } }: ImageFolder): string {
+  const path = resolve(project, folder);
+  const words = [`${project}/`.startsWith(`${path}/`) ? "app" : basename(path), target ?? ""].join(" ");
+  const label = (words.toLowerCase().match(/[a-z0-9]+/g) ?? []).join("-");
+  return (/^[a-z]/.test(label) ? label : `app-${label}`).slice(0, 63).replace(/-$/, "");
+}
+
+function findDockerfile(scope: Construct, folder: string, given?: string): string {
+  const names = given === undefined ? ["Dockerfile", "Containerfile"] : [given];
+  const found = names.map((name) => resolve(folder, name)).find((path) => statsOf(path)?.isFile());
+  if (found !== undefined) return found;
+  throw new ValidationError(
+    scope,
+    `'image' must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
+      "write one, or give its path as 'dockerfile'",
+  );
+}
+
+function statsOf(path: string): fs.Stats | undefined {
+  return fs.existsSync(path) ? fs.statSync(path) : undefined;
+}
+
+function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions): string[] {
+  return [
+    ...(version === undefined ? [] : ["--pull"]),
+    ...(target === undefined ? [] : [`--target=${target}`]),
+    ...Object.keys(buildArgs)
+      .sort()
+      .map((name) => `--build-arg=${name}=${buildArgs[name]}`),
+  ];
+}
+
+/** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
+function listFiles(scope: Construct, folder: string, dockerfile: string): ContextEntry[] {
+  const names = [".dockerignore", ".containerignore"];
+  const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
+  const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
+  let rules: DockerIgnore;
+  try {
+    rules = new DockerIgnore([...IGNORED, ...lines, ...names]);
+  } catch (error) {
+    throw new ValidationError(
+      scope,
+      `${JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
+    );
+  }
+  return listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
+}
+
+/** Reads a file that Windows may have saved with a byte order mark, or in UTF-16. */
+function readText(file: string): string {
+  const bytes = fs.readFileSync(file);
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
+  return new TextDecoder(encoding).decode(bytes);
+}

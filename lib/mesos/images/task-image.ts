@@ -1,0 +1,81 @@
+import { resolve } from "node:path";
+import { type IResolvable, type IResolveContext, Token, Tokenization } from "cdktf";
+import { ValidationError } from "../../errors";
+
+/** Options for `TaskImage.fromFolder`. */
+export interface FolderImageOptions {
+  /**
+   * Name of the image on the cluster, a DNS label like `web`.
+   *
+   * @default - the name of the folder, or `app` for the project's own; with `target`, that follows after a hyphen
+   */
+  readonly name?: string;
+  /**
+   * Path of the Dockerfile, relative to the folder.
+   *
+   * @default - `Dockerfile`, or else `Containerfile`
+   */
+  readonly dockerfile?: string;
+  /**
+   * Stage to build, in a Dockerfile with several.
+   *
+   * @default - the last one
+   */
+  readonly target?: string;
+  /**
+   * Values for the `ARG` lines of the Dockerfile. They must be known at synth. The image keeps them, so they are no place for secrets.
+   *
+   * @default - none
+   */
+  readonly buildArgs?: Record<string, string>;
+  /**
+   * Version of the base images, any text. Change it to build again although no file has changed. If it is set, each build pulls the
+   * newest base images.
+   *
+   * @default - none: a build takes the base images that your computer has
+   */
+  readonly version?: string;
+}
+
+/** Values for the `image` of a task or a job. */
+export class TaskImage {
+  /**
+   * An image that a deploy builds with Docker, podman or buildah, and uploads to the masters. It needs no registry.
+   *
+   * Its tag is a hash of the files that `.dockerignore` leaves in, so a deploy builds and updates only if one of them has changed.
+   *
+   * @param folder with a Dockerfile; absolute, or relative to the project's folder
+   * @returns a token, which only `image` can take
+   */
+  public static fromFolder(folder: string, options: FolderImageOptions = {}): string {
+    return Token.asString(new ImageFolder(folder, options), { displayHint: "image" });
+  }
+
+  private constructor() {}
+}
+
+/** The arguments of `TaskImage.fromFolder`. The first task with the image checks them, so that errors have a construct path. */
+export class ImageFolder implements IResolvable {
+  /** The folder behind the `image` of a task, if it is one. */
+  public static of(image: string): ImageFolder | undefined {
+    const parts = Tokenization.reverseString(image);
+    const token: unknown = parts.length === 1 ? parts.firstToken : undefined;
+    return token instanceof ImageFolder ? token : undefined;
+  }
+
+  public readonly creationStack: string[] = [];
+  /** The project's folder, in which cdktf runs the program. */
+  public readonly project = resolve();
+
+  constructor(
+    public readonly folder: string,
+    public readonly options: FolderImageOptions,
+  ) {}
+
+  public resolve({ scope }: IResolveContext): never {
+    throw new ValidationError(
+      scope,
+      `TaskImage.fromFolder(${JSON.stringify(this.folder)}) must be the whole 'image' of a task or a job, got it in another value`,
+    );
+  }
+}
