@@ -13,6 +13,7 @@ export interface ContextEntry {
 
 /** Each synth reads all files, so more would make every command slow. */
 export const MOST_FILES = 100_000;
+/** The same limit for their sizes together. */
 export const MOST_GIB = 2;
 
 /**
