@@ -59,13 +59,16 @@ const asItIs = (text: string): unknown => {
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
 
+/** The tag of an image from a folder, in its name and in the path of its files. */
+const FOLDER_TAG = /(?<=cdktf-mesos\.local\/[a-z0-9-]+:|_Files_[0-9A-F]{8}\/)[0-9a-f]{16}/g;
+
 function saidByText(text: string): unknown {
   // Terraform brings texts into this form, and takes no halves of characters
   if (text !== text.normalize("NFC") || /[\0\p{Surrogate}]/u.test(text))
     throw new Error(`${JSON.stringify(text)} does not arrive as it is written`);
   if (/^[0-9a-f]{64}$/.test(text)) return "a hash";
   if (text.startsWith("H4sI")) return saidByUserData(gunzipSync(Buffer.from(text, "base64")).toString());
-  const parts = partsOf(text);
+  const parts = partsOf(text.replace(FOLDER_TAG, "a tag"));
   const [first] = parts;
   if (parts.length === 1 && typeof first === "string") return saidByLiteral(first);
   return parts.map((part) => (typeof part === "string" ? readTemplate(part) : part));

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { Aspects, type TerraformStack, TerraformVariable } from "cdktf";
 
 import {
@@ -7,6 +8,7 @@ import {
   ArtifactSource,
   CostReport,
   FlowLogs,
+  type FolderImageOptions,
   HealthCheck,
   type HealthCheckOptions,
   HostCluster,
@@ -34,6 +36,7 @@ import {
   SockShop,
   type SockShopProps,
   type SshAccess,
+  TaskImage,
   type TaskRoute,
   TaskSecret,
   Volume,
@@ -76,6 +79,11 @@ const task = (stack: TerraformStack, props: Partial<MesosTaskProps>) =>
     image: "nginx",
     ...props,
   });
+const FOLDER = join(__dirname, "folder");
+
+const built = (stack: TerraformStack, options: FolderImageOptions) =>
+  task(stack, { image: TaskImage.fromFolder(FOLDER, options) });
+
 const job = (stack: TerraformStack, props: Partial<MesosJobProps>) =>
   void new MesosJob(stack, "Job", {
     cluster: importedCluster(stack),
@@ -546,6 +554,32 @@ export const TEXTS: Places<string> = {
       new MesosJob(stack, "Job", { cluster, jobName: "migrate7", image: "nginx" });
       new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterJobs: [name] });
     },
+  },
+  "TaskImage.fromFolder.folder": {
+    like: [FOLDER],
+    named: "image",
+    put: (stack, folder) => task(stack, { image: TaskImage.fromFolder(folder, { name: "web" }) }),
+  },
+  "FolderImageOptions.name": { like: ["web7"], named: "image", put: (stack, name) => built(stack, { name }) },
+  "FolderImageOptions.dockerfile": {
+    like: ["Dockerfile"],
+    named: "image",
+    put: (stack, dockerfile) => built(stack, { dockerfile }),
+  },
+  "FolderImageOptions.target": {
+    like: ["stage7"],
+    named: "image",
+    put: (stack, target) => built(stack, { name: "web", target }),
+  },
+  "FolderImageOptions.version": {
+    like: ["v7"],
+    named: "image",
+    put: (stack, version) => built(stack, { version }),
+  },
+  "FolderImageOptions.buildArgs": {
+    like: ["value7"],
+    named: "image",
+    put: (stack, A) => built(stack, { buildArgs: { A } }),
   },
   "MesosJobProps.jobName": { like: ["job7"], put: (stack, jobName) => job(stack, { jobName }) },
   "MesosJobProps.schedule": {

@@ -4,6 +4,8 @@ import { openConsole } from "../sock-shop/console";
 import { execCommand } from "../sock-shop/exec";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
+import { images } from "../sock-shop/images/images";
+import { rollback } from "../sock-shop/images/rollback";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
 import { openMonitoring } from "../sock-shop/monitoring";
@@ -49,6 +51,8 @@ export function clusterCommands(): Command[] {
     startCommand(),
     stopCommand(),
     restartCommand(),
+    imagesCommand(),
+    rollbackCommand(),
     connectCommand(),
     renewCommand(),
     replaceCommand(),
@@ -118,6 +122,29 @@ function restartCommand(): Command {
     .argument("<service>")
     .addHelpText("after", HELP)
     .action(async (service: string) => restart(await cluster(), service));
+}
+
+function imagesCommand(): Command {
+  return new Command("images")
+    .description("List the versions of your images from folders, and the services and jobs that use them.")
+    .option("--json", "print JSON, for programs")
+    .action(async (options: { json?: boolean }) => images(await cluster(), options));
+}
+
+function rollbackCommand(): Command {
+  return new Command("rollback")
+    .description(
+      "Return to an earlier version of an image from a folder, without a build. Its services are updated copy by copy. " +
+        "Their settings and their data stay as they are.",
+    )
+    .argument("[image]", "or a service or a job that uses it (default: the only one)")
+    .option(
+      "--to <version>",
+      "as 'images' lists it, or its beginning (default: the one before the one that runs)",
+    )
+    .action(async (name: string | undefined, options: { to?: string }) =>
+      rollback(await cluster(), name, options),
+    );
 }
 
 function connectCommand(): Command {

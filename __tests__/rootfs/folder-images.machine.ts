@@ -1,0 +1,204 @@
+import { execFileSync } from "node:child_process";
+import * as fs from "node:fs";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+
+import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { assetAnswer, WEBUI_DIR } from "../../tools/simulated-mesos/http/assets";
+import { NodeSandbox } from "./node-sandbox";
+import { type Run, Sandbox, shipped } from "./sandbox";
+
+const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
+const HOSTS = ["10.0.0.4", "10.0.0.20"];
+const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
+
+/** The computer that deploys with the real buildah, two masters and an agent. One server on loopback stands for the masters' port 5050. */
+describe("an image from a folder", () => {
+  const computer = new Sandbox();
+  const agent = new NodeSandbox("agent");
+  const masters = HOSTS.map(() => new Sandbox()) as [Sandbox, Sandbox];
+  let server: Server;
+
+  beforeAll(async () => {
+    server = createServer(({ url = "", headers }, response) => {
+      const master = masters[HOSTS.indexOf(headers.host?.split(":")[0] ?? "")];
+      const { status, body } =
+        url === "/flags"
+          ? { status: 200, body: JSON.stringify({ flags: { webui_dir: master?.path(WEBUI_DIR) } }) }
+          : assetAnswer(url, (file) => master?.path(file) ?? "");
+      response.writeHead(status).end(body);
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const curl = `exec ${CURL} --connect-to ::127.0.0.1:${(server.address() as AddressInfo).port} "$@"`;
+    masters.forEach((master, index) => {
+      master.launcher();
+      master.write("launcher/etc/master", `zk://${HOSTS.join(":2181,")}:2181/mesos`);
+      master.write("facts.env", `NODE_ADDRESS="${HOSTS[index]}"`);
+      fs.mkdirSync(master.path("launcher/tasks"));
+      master.templateOfUnits();
+      master.command("curl", curl);
+      master.command("systemctl", "");
+      master.command("sudo", 'exec "$@"');
+    });
+    agent.settings({ MASTERS: ["10.0.0.36", ...HOSTS].join(" ") });
+    agent.write("etc/cdktf-mesos/secrets/curl", "");
+    agent.command("curl", curl);
+    const cases = masters.map(({ directory }, index) => `*@${HOSTS[index]}*) master=${directory} ;;`);
+    computer.command(
+      "ssh",
+      `case "$*" in ${cases.join(" ")} esac; command=\${*: -1}; PATH=$master/bin:$PATH
+       if [[ -e ${computer.path("broken")} && $command == *receive* ]]; then exec < <(head -c 50); fi
+       exec sh -c "\${command//\\/ROOT/$master/launcher}"`,
+    );
+    computer.command("docker", "echo 'Cannot connect to the Docker daemon' >&2; exit 1");
+    computer.write("key", makeKeyPair("").private, 0o600);
+    computer.write(
+      "storage.conf",
+      `[storage]\ndriver = "vfs"\ngraphroot = "${computer.path("store")}"\nrunroot = "${computer.path("store-run")}"\n`,
+    );
+    computer.write("files/context/library", "the same in each version");
+    computer.write("files/arguments", "--build-arg=TEXT=a $b\0");
+  });
+
+  afterAll(() => {
+    server.close();
+    for (const sandbox of [computer, agent, ...masters]) sandbox.remove();
+  });
+
+  const DOCKERFILE = "FROM scratch\nCOPY library /\nARG TEXT\nENV TEXT=$TEXT\nCOPY version /\n";
+
+  function deploy(
+    version: number,
+    { builder = "docker buildah", dockerfile = DOCKERFILE } = {},
+  ): Promise<Run> {
+    computer.write("files/Dockerfile", dockerfile);
+    computer.write("files/context/version", `version ${version}`);
+    return computer.run(
+      shipped("mesos/ssh/local-scripts/bin/deploy-image"),
+      [imageOf(version), computer.path("files")],
+      {
+        ...{ SSH_HOSTS: HOSTS.map((host) => `${host}/${host}`).join(" "), SSH_USER: "me", SSH_PORT: "22" },
+        ...{ SSH_KEY_FILE: computer.path("key"), LAUNCHER_ROOT: "/ROOT" },
+        ...{ CDKTF_MESOS_BUILDER: builder, CONTAINERS_STORAGE_CONF: computer.path("storage.conf") },
+      },
+    );
+  }
+
+  const failed = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) as string });
+  const passed = (text: string) => ({ ...failed(text), code: 0 });
+  const launcher = (master: Sandbox, script: string, ...args: string[]) =>
+    master.run(master.path("launcher/bin", script), args);
+  const kept = (master: Sandbox) =>
+    fs.readdirSync(master.path("launcher/images/manifests")).map((name) => Number(name.at(-1)));
+
+  /** Installs a service with a version on the first master, on which the one before has served. */
+  async function install(version: number): Promise<void> {
+    const [master] = masters;
+    const container = { mesos: { image: { docker: { name: imageOf(version) } } } };
+    const upload = master.write(
+      "web.json",
+      JSON.stringify({ name: "web", task_id: { value: "web-1" }, container }),
+    );
+    expect(await launcher(master, "install-service", "web", upload, `2026010${version}000000`)).toMatchObject(
+      { code: 0 },
+    );
+    fs.rmSync(master.path("launcher/tasks/web.previous"), { force: true });
+  }
+
+  it("says why it cannot be built or uploaded, and leaves no half image", async () => {
+    expect(await deploy(1, { builder: "docker none" })).toMatchObject(
+      failed("docker does not work: Cannot connect to the Docker daemon\n  none is not installed"),
+    );
+    expect(await deploy(1, { dockerfile: "FROM scratch\nCOPY absent /\n" })).toMatchObject(failed("/absent"));
+    computer.write("broken", "");
+    expect(await deploy(1)).toMatchObject(failed("has arrived damaged"));
+    fs.rmSync(computer.path("broken"));
+
+    expect(
+      masters.flatMap((master) => fs.readdirSync(master.path("launcher/images"), { recursive: true })),
+    ).toHaveLength(4);
+  });
+
+  it("uploads only new layers, and reaches an agent from any master that has it", async () => {
+    expect(await deploy(1)).toMatchObject(passed("2 of 2 layers were new"));
+    await install(1);
+    expect(await deploy(2)).toMatchObject(passed("1 of 2 layers were new"));
+    await install(2);
+    fs.rmSync(masters[0].path("launcher/images/blobs"), { recursive: true });
+    fs.rmSync(masters[0].path("launcher/images/manifests"), { recursive: true });
+
+    const pull = (path: string, ...args: string[]) =>
+      agent.run(agent.path("opt/cdktf-mesos/images/bin/curl"), [
+        ...args,
+        `https://cdktf-mesos.local:443/v2/web/${path}`,
+      ]);
+    const { stdout } = await pull(`manifests/${"2".repeat(16)}`);
+    const { config, layers } = JSON.parse(stdout.split("\r\n\r\n")[1] ?? "") as {
+      config: { digest: string };
+      layers: { digest: string }[];
+    };
+    await pull(`blobs/${config.digest}`, "-o", agent.path("config"));
+    await pull(`blobs/${layers[1]?.digest}`, "-o", agent.path("layer"));
+
+    expect(agent.read("config")).toContain('"TEXT=a $b"');
+    expect(execFileSync("tar", ["-xzOf", agent.path("layer"), "version"], { encoding: "utf8" })).toBe(
+      "version 2",
+    );
+    expect(await pull("manifests/0")).toMatchObject({
+      ...failed("no master that answers has this version of web"),
+      code: 22,
+    });
+  });
+
+  it("gives a new master all versions without a build, and keeps three before the one that runs", async () => {
+    expect(await deploy(2, { builder: "none" })).toMatchObject(passed("nothing is built"));
+    expect(kept(masters[0])).toEqual([1, 2]);
+
+    const manifests = masters[0].path("launcher/images/manifests");
+    for (const version of [3, 4, 5, 6, 7])
+      fs.copyFileSync(
+        join(manifests, `web:${"2".repeat(16)}`),
+        join(manifests, `web:${`${version}`.repeat(16)}`),
+      );
+    // version 5 never serves, and version 7 is being deployed
+    for (const version of [3, 4, 6]) await install(version);
+    execFileSync("find", [
+      join(manifests, ".."),
+      "-type",
+      "f",
+      "-exec",
+      "touch",
+      "-d",
+      "1 day ago",
+      "{}",
+      "+",
+    ]);
+    expect(await deploy(7, { builder: "none" })).toMatchObject({ code: 0 });
+
+    expect(kept(masters[0])).toEqual([2, 3, 4, 6, 7]);
+    expect(fs.readdirSync(join(manifests, "../blobs"))).toHaveLength(3);
+  });
+
+  it("returns to an earlier version and to the declared one, and removes all that it has made", async () => {
+    const [master] = masters;
+    const wanted = () => master.read("launcher/tasks/web-1.wanted").split(" ")[1];
+    const declared = wanted();
+
+    expect(await launcher(master, "set-image", "web", imageOf(3), "20250101000000")).toMatchObject(
+      failed("correct the clock"),
+    );
+    expect(await launcher(master, "set-image", "web", imageOf(3), "20260201000000")).toMatchObject({
+      code: 0,
+    });
+    expect(wanted()).not.toBe(declared);
+    expect((await launcher(master, "list-images")).stdout).toContain(
+      `earlier ${imageOf(2)} 20260102000000\nservice ${imageOf(3)} 20260201000000 web ${imageOf(6)}\n`,
+    );
+    await launcher(master, "set-image", "web", imageOf(6), "20260202000000");
+    expect(wanted()).toBe(declared);
+
+    await launcher(master, "keep-images", "remove");
+    expect(["usr", "launcher/images"].filter((path) => fs.existsSync(master.path(path)))).toEqual([]);
+  });
+});
