@@ -23,10 +23,9 @@ describe("an image from a folder", () => {
   beforeAll(async () => {
     server = createServer(({ url = "", headers }, response) => {
       const master = masters[HOSTS.indexOf(headers.host?.split(":")[0] ?? "")];
-      const { status, body } =
-        url === "/flags"
-          ? { status: 200, body: JSON.stringify({ flags: { webui_dir: master?.path(WEBUI_DIR) } }) }
-          : assetAnswer(url, (file) => master?.path(file) ?? "");
+      const { status, body } = ["/flags", "/state"].includes(url)
+        ? { status: 200, body: JSON.stringify({ flags: { webui_dir: master?.path(WEBUI_DIR) } }) }
+        : assetAnswer(url, (file) => master?.path(file) ?? "");
       response.writeHead(status).end(body);
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
