@@ -1,3 +1,10 @@
+/** Files that a short run of CI leaves out, because others prove most of the same. CONTRIBUTING.md lists them. */
+const BEFORE_RELEASE = [
+  "real-provider/volumes.real",
+  "stay-up/three-masters.stay-up",
+  "tools/lab/programs/(agent-flags|master-flags|mesos-dns|tls|weave).lab",
+].map((name) => `<rootDir>/__tests__/${name}.ts`);
+
 /**
  * Tests mirror lib/ and tools/; every file that is a test ends in `.test.ts`, so helpers are never mistaken for one. Tests that
  * take minutes end in `.machine.ts`, `.cycle.ts` and so on: the scripts `test:…` in package.json run them.
@@ -18,5 +25,7 @@ module.exports = {
     "<rootDir>/cdktf.out/",
     "<rootDir>/.lab/",
     "<rootDir>/.rehearsal/",
+    // not in testPathIgnorePatterns, which some stages replace
+    ...(process.env.CI_SHORT_RUN === "1" ? BEFORE_RELEASE : []),
   ],
 };

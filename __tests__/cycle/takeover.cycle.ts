@@ -8,6 +8,7 @@ import { type RehearsedProject, startRehearsedProject } from "../../tools/rehear
 import { openShop } from "../../tools/rehearsal/shop";
 import { checkOutRelease, FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { updateApp } from "../support/release";
+import { unlessShortRun } from "../support/short-run";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
 import { runningTasks } from "./running-tasks";
@@ -31,7 +32,10 @@ function addOwnTask(project: string): void {
   writeFileSync(file, changed);
 }
 
-describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (commit) => {
+/** `takeover.lab.ts` takes over a cluster of the first release too. */
+const RELEASES = [...unlessShortRun(FIRST_RELEASE), SECOND_RELEASE];
+
+describe.each(RELEASES)("a cluster made by release %s", (commit) => {
   let directory: string;
   let project: RehearsedProject;
   const connected = commit === SECOND_RELEASE;

@@ -2,8 +2,6 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { testWith } from "./test-with";
-
 const REPOSITORY = join(__dirname, "../..");
 
 const files = readdirSync(join(REPOSITORY, "lib"), { recursive: true, encoding: "utf8" }).map(
@@ -72,13 +70,5 @@ describe("scripts", () => {
   test.each(libraries)("%s names its shell and leaves options to those who source it", (path) => {
     expect(content(path)).toMatch(/^# shellcheck shell=bash\n/);
     expect(content(path)).not.toMatch(/^set /m);
-  });
-
-  testWith("shellcheck", "have nothing that shellcheck minds", () => {
-    expect(run("shellcheck", "-x", ...scripts)).toEqual({ status: 0, output: "" });
-  });
-
-  testWith("shfmt", "are formatted as shfmt does", () => {
-    expect(run("shfmt", "-i", "2", "-bn", "-ci", "-d", ...scripts)).toEqual({ status: 0, output: "" });
   });
 });

@@ -29,6 +29,8 @@ while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$chi
 shift
 exec nsenter --target "$pid" "$@"`;
 
+const ENTER_TRIES = 10;
+
 /** The machines of a cluster in a lab, by role. */
 export class LabCluster {
   private before: Served = {};
@@ -170,7 +172,7 @@ export function inContainer(
   task: string,
   ...command: string[]
 ): Promise<LabCommandResult> {
-  return bash(machine, IN_CONTAINER, task, "--mount", "--net", "--root", "--wd", "--", ...command);
+  return enter(machine, task, "--mount", "--net", "--root", "--wd", "--", ...command);
 }
 
 /** Runs a program of the machine on the network of a task. */
@@ -179,7 +181,15 @@ export function inNetworkOf(
   task: string,
   ...command: string[]
 ): Promise<LabCommandResult> {
-  return bash(machine, IN_CONTAINER, task, "--net", "--", ...command);
+  return enter(machine, task, "--net", "--", ...command);
+}
+
+/** Runs {@link IN_CONTAINER}, and again if it chose a short-lived process that ended before the command began. */
+async function enter(machine: LabMachine, ...args: string[]): Promise<LabCommandResult> {
+  for (let tries = 1; ; tries++) {
+    const result = await bash(machine, IN_CONTAINER, ...args);
+    if (tries === ENTER_TRIES || !result.stderr.startsWith("nsenter: cannot open /proc/")) return result;
+  }
 }
 
 async function nodeWell(machine: LabMachine): Promise<void> {

@@ -20,6 +20,8 @@ export const AGENT_DRAINED: Drill = recovery(
     await mustSucceed(agent, "bash", "-c", FORGET);
     await registeredAgain(cluster, agent);
   },
+  // part of each removal of an agent
+  { short: false },
 );
 
 async function registeredAgain(cluster: LabCluster, { address }: LabMachine): Promise<void> {

@@ -57,7 +57,7 @@ export const MISSED_UPDATE: Drill = recovery(
     // as the next deploy does
     await update(master);
   },
-  { masters: 3 },
+  { masters: 3, short: false },
 );
 
 async function givesUp(master: LabMachine): Promise<void> {

@@ -57,7 +57,12 @@ const OF_ANY: readonly Drill[] = [
     async ({ agents: [agent] }) => losePower([agent as LabMachine]),
     { short: false },
   ),
-  recovery("agent-reboots", "an agent reboots", async ({ agents: [agent] }) => reboot([agent as LabMachine])),
+  recovery(
+    "agent-reboots",
+    "an agent reboots",
+    async ({ agents: [agent] }) => reboot([agent as LabMachine]),
+    { short: false },
+  ),
   recovery(
     "master-reboots",
     "a master reboots",
