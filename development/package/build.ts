@@ -1,10 +1,11 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { stageLibrary, stageTools } from "../../tools/new-project/stage";
 import { command } from "./command";
 import { checkInStep, readManifest } from "./manifest";
 import { buildWheel } from "./python";
 import { compileSamples, generateSourceCode } from "./source-code";
-import { compileLibrary, stageLibrary, stageTools } from "./stage";
+import { compileLibrary } from "./compile-library";
 
 const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");

@@ -1,8 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { stageLibrary } from "../../tools/new-project/stage";
 import { command } from "./command";
 import { extractCommit, FIRST_RELEASE } from "./extract-commit";
-import { compileLibrary, stageLibrary } from "./stage";
+import { compileLibrary } from "./compile-library";
 
 const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");

@@ -1,6 +1,7 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { compileLibrary, stageLibrary } from "./stage";
+import { stageLibrary } from "../../tools/new-project/stage";
+import { compileLibrary } from "./compile-library";
 
 const REPOSITORY = join(__dirname, "../..");
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { checkInStep, readManifest, tarball } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
-import { publishedManifest, stageTools } from "../../../development/package/stage";
+import { publishedManifest, stageTools } from "../../../tools/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
 

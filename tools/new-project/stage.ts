@@ -1,6 +1,5 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { command } from "./command";
 
 /** Documents that are published with the code of both packages. */
 const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -21,15 +20,6 @@ export function stageLibrary(repository: string, stage: string): void {
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
   writeFileSync(join(stage, "package.json"), publishedManifest(manifest));
   symlinkSync(join(repository, "node_modules"), join(stage, "node_modules"));
-}
-
-/**
- * Compiles a staged library with jsii.
- *
- * @throws Error with the output of jsii, if there is an error or a warning
- */
-export function compileLibrary(stage: string): void {
-  command(stage, process.execPath, require.resolve("jsii/bin/jsii"), "--fail-on-warnings");
 }
 
 /**

@@ -1,0 +1,71 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { shellWord } from "../terminal/shell-word";
+import { timedLine } from "../terminal/timed-line";
+import { install } from "./install";
+import { findOrigin, vendorPackages } from "./packages";
+import { type ClusterKind, SECRETS_FILE, writeTemplate } from "./template-files";
+
+/** Options for a new project. */
+export interface NewProjectOptions {
+  /** Its folder, as the user wrote it. It must be empty or missing. */
+  readonly folder: string;
+  readonly kind: ClusterKind;
+  /** Prints a line for people to read. */
+  readonly print: (line: string) => void;
+  /** Ends the work early. */
+  readonly signal: AbortSignal;
+}
+
+const NEXT: Readonly<Record<ClusterKind, readonly string[]>> = {
+  aws: [
+    "npx cdktf-mesos rehearse   # try it on simulated machines, without an account",
+    "npx cdktf deploy           # on AWS; first put your key pair and your address into main.ts",
+  ],
+  hosts: ["npx cdktf deploy           # first put your machines and your user into main.ts"],
+};
+
+/**
+ * Creates a project with a web application, its database and its cluster, and installs its packages.
+ *
+ * @throws Error if the folder is in use, or if a step fails; the folder is then as it was before
+ */
+export async function newProject({ folder, kind, print, signal }: NewProjectOptions): Promise<void> {
+  const project = path.resolve(folder);
+  const origin = findOrigin();
+  const step = (text: string) => print(timedLine(process.uptime(), text));
+  const undo = claim(project, folder);
+  try {
+    step(`writing main.ts, web/ and new passwords to ${project}`);
+    writeTemplate(project, kind);
+    step(`${origin.isClone ? "compiling and " : ""}packing cdktf-mesos and its tools into vendor/`);
+    const ours = await vendorPackages(project, origin, signal);
+    step("installing packages with npm, which can take a minute or two");
+    await install(project, origin, ours, signal);
+  } catch (error) {
+    undo();
+    const reason = signal.aborted ? "interrupted" : (error as Error).message;
+    throw new Error(`${reason}\nno project was created, and its files are removed`, { cause: error });
+  }
+  step("done");
+  print(`\nThe passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere. Next:\n`);
+  const commands = [`cd ${shellWord(folder)}`, ...NEXT[kind], "npx cdktf-mesos open       # prints the URL"];
+  for (const command of commands) print(`  ${command}`);
+}
+
+/** Creates the folder, or checks that it is empty. @returns a function that removes all that is put there afterwards */
+function claim(project: string, written: string): () => void {
+  const found = fs.statSync(project, { throwIfNoEntry: false });
+  const entries = found?.isDirectory() ? fs.readdirSync(project) : [];
+  if (written === "" || found?.isDirectory() === false || entries.length > 0) {
+    const content = entries.length > 0 ? `, which contains ${JSON.stringify(entries[0])}` : "";
+    throw new Error(
+      `the folder must be new or empty, got ${JSON.stringify(written)}${content}; choose another one`,
+    );
+  }
+  const created = fs.mkdirSync(project, { recursive: true });
+  return () => {
+    const made = created ? [created] : fs.readdirSync(project).map((name) => path.join(project, name));
+    for (const entry of made) fs.rmSync(entry, { recursive: true, force: true });
+  };
+}
