@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { noBuildOption } from "./build-option";
 import { imageOption } from "./image-option";
 
 const require = createRequire(__filename);
@@ -11,6 +12,8 @@ Instances are Debian machines that systemd-nspawn boots on this host, with the u
 cloud-init, systemd, sshd and apt. Their network has no connection to any other. Packages come from a repository that is
 created once, from the mirror that this host uses. At the end everything is destroyed and checked for leftovers. If a boot
 fails, the logs of all machines are kept in .lab/logs.
+
+Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which also gets the images of the other tasks.
 
 It works on a copy of the project, so states of a real deployment are not touched.
 Needs Debian and root; it installs the Debian packages it needs, and downloads Terraform if that is not on PATH. No account.
@@ -25,6 +28,7 @@ interface Options {
   readonly keep?: boolean;
   readonly programs?: string;
   readonly image: readonly string[];
+  readonly build: boolean;
 }
 
 /** The option with which machines install real programs. */
@@ -42,17 +46,19 @@ export function labCommand(): Command {
     .description(
       "Deploy stacks onto machines that boot on this host, show how each boot ended, and destroy everything.",
     )
-    .argument("[stacks...]", "stacks, in the order they are deployed", ["mesos"])
+    .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
     .option("--project <directory>", "folder of the cdktf.json", ".")
-    .option("--masters <number>", "number of masters", wholeNumber, 1)
-    .option("--agents <number>", "number of agents", wholeNumber, 2)
+    .option("--masters <number>", "number of masters of the Sock Shop app", wholeNumber, 1)
+    .option("--agents <number>", "number of agents of the Sock Shop app", wholeNumber, 2)
     .addOption(programsOption())
     .addOption(imageOption())
+    .addOption(noBuildOption())
     .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
     .addHelpText("after", HELP)
-    .action(async (stacks: string[], { project, image: images, keep = false, ...counts }: Options) => {
+    .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
       const print = (line: string) => void process.stdout.write(`${line}\n`);
       const { runLab } = require("../lab/run-lab") as typeof import("../lab/run-lab");
+      const stacks = given.length > 0 ? given : undefined;
       const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
       if (!succeeded) process.exitCode = 1;
     });

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { requireProject } from "../project/staged-project";
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { noBuildOption } from "./build-option";
 import { imageOption } from "./image-option";
 import { textTable } from "../terminal/text-table";
 
@@ -15,6 +16,9 @@ Mesos are simulated. At the end everything is destroyed, and the command reports
 
 Your stacks need no changes: keys, ports and bastions in their connections are replaced. Terraform and the scripts it runs
 reach only the machines of the rehearsal, never your own computer. A connection to any other host is refused by name.
+
+Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which may use the network. As root, they also
+run, together with the images of the other tasks. Without a builder, or with --no-build, they are simulated.
 
 With --fault, the stacks are first deployed with that failure. Then it is removed, and they are deployed again and destroyed.
 The failures are written for this project's own stacks, mesos and sock-shop.
@@ -40,6 +44,7 @@ interface Options {
   readonly json?: boolean;
   readonly realProvider?: boolean;
   readonly image: readonly string[];
+  readonly build: boolean;
 }
 
 /** The command `rehearse`: deploys and destroys a project's stacks without a cloud. */
@@ -48,7 +53,7 @@ export function rehearseCommand(): Command {
     .description(
       "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
     )
-    .argument("[stacks...]", "stacks, in the order they are deployed", ["mesos", "sock-shop"])
+    .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)")
     .option("--project <directory>", "folder of the cdktf.json", ".")
     .addOption(
       new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(
@@ -56,6 +61,7 @@ export function rehearseCommand(): Command {
       ),
     )
     .addOption(imageOption())
+    .addOption(noBuildOption())
     .option("--fault <name>", "inject a failure; 'list' lists them")
     .option("--real-provider", "use the real AWS provider, which knows every AWS resource")
     .option("--json", "print one JSON document at the end, and everything else to standard error")
@@ -65,8 +71,9 @@ export function rehearseCommand(): Command {
     );
 }
 
-async function run(stacks: readonly string[], options: Options): Promise<void> {
-  const { project, fault, keep, json, image: images, realProvider } = options;
+async function run(given: readonly string[], options: Options): Promise<void> {
+  const { project, fault, keep, json, image: images, build, realProvider } = options;
+  const stacks = given.length > 0 ? given : undefined;
   const stream = json ? process.stderr : process.stdout;
   const print = (line: string) => void stream.write(`${line}\n`);
   const source = resolve(project);
@@ -75,7 +82,7 @@ async function run(stacks: readonly string[], options: Options): Promise<void> {
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
   print("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
   const { rehearse } = require("../rehearsal/rehearse") as typeof import("../rehearsal/rehearse");
-  const report = await rehearse({ source, stacks, images, keep, fault: named, realProvider, print });
+  const report = await rehearse({ source, stacks, images, build, keep, fault: named, realProvider, print });
   if (json) printJson(report);
   if (!report.success) process.exitCode = 1;
 }

@@ -17,6 +17,7 @@ import { groupOf as controlGroupOf } from "./group-name";
 import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
+import { imageHost } from "./image-host";
 import { LabMachine } from "./machine";
 import { privatePlace } from "./private-place";
 import { RESOLVER } from "./seed";
@@ -112,6 +113,7 @@ async function openAccount(
     addCluster: async ([master]) => {
       throw new Error(`lab: a master must be a machine of the stack, got ${JSON.stringify(master?.name)}`);
     },
+    images: imageHost(services, options.artifacts ?? path.join(directory, "artifacts")),
     machines: () => cloud.machines(),
     machine: (id) => cloud.instance(id),
     network: lab,

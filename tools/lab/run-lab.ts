@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { defaultStacks } from "../project/default-stacks";
 import { makeRunDirectory } from "../project/run-directory";
 import { SimulatedProject } from "../project/simulated-project";
 import { addImageArchive } from "../simulated-mesos/registry/image-archive";
@@ -43,6 +44,22 @@ export interface LabOptions {
   readonly print: (line: string) => void;
 }
 
+/** What a lab deploys. */
+export interface DeployOptions {
+  /**
+   * Stacks, in the order they are deployed.
+   *
+   * @default - `mesos` if the project has it, and otherwise all
+   */
+  readonly stacks?: readonly string[];
+  /**
+   * Whether images from folders are built.
+   *
+   * @default true
+   */
+  readonly build?: boolean;
+}
+
 /**
  * Deploys a project's stacks onto machines that boot, reports how each boot ended, destroys everything and checks that nothing is
  * left.
@@ -50,14 +67,20 @@ export interface LabOptions {
  * @returns whether everything succeeded
  * @throws Error with the fix, when this host cannot run the lab
  */
-export function runLab(options: Omit<LabRunOptions, "directory"> & LabOptions): Promise<boolean> {
-  const { source } = options;
+export function runLab(
+  options: Omit<LabRunOptions, "directory" | "stacks"> & LabOptions & DeployOptions,
+): Promise<boolean> {
+  const { source, build = true, print } = options;
   return inLab(options, async ({ lab, standIns, directory, interrupt }) => {
     const context = { artifacts: standIns.routes };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
-    return await new LabRun(project, { ...options, directory }, interrupt)
-      .play()
-      .finally(() => project.close());
+    const folderImages = { build, print };
+    const project = await SimulatedProject.start(lab, { source, directory, context, folderImages });
+    try {
+      const stacks = options.stacks ?? (await defaultStacks(project, ["mesos"]));
+      return await new LabRun(project, { ...options, directory, stacks }, interrupt).play();
+    } finally {
+      await project.close();
+    }
   });
 }
 

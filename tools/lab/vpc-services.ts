@@ -23,6 +23,9 @@ export const SERVICE_ADDRESSES = [METADATA_ADDRESS, RESOLVER, WEB_ADDRESS];
 /** Host name of the package repository, as in the `sources.list` of the machines' image. */
 const REPOSITORY_HOST = "packages.lab.internal";
 
+/** Registries that a running lab can still get. Machines learn at their boot whom they trust. */
+const PUBLIC_REGISTRIES = ["registry-1.docker.io", "ghcr.io", "quay.io", "gcr.io", "public.ecr.aws", "mcr.microsoft.com"];
+
 /** Folders of files that machines may download. */
 export interface Downloads {
   /** The repository nodes install packages from. */
@@ -56,8 +59,8 @@ export class VpcServices {
     const sites = sitesOf(downloads);
     const hosts = [...Object.keys(sites), ...AWS_HOSTS];
     for (const host of hosts) names.register(WEB_ADDRESS, host);
-    const certificate = makeCertificate(hosts, directory);
-    const services = new VpcServices(names, certificate.cert, circumstances);
+    const certificate = makeCertificate([...new Set([...hosts, ...PUBLIC_REGISTRIES])], directory);
+    const services = new VpcServices(names, certificate.cert, circumstances, sites);
     services.answer(await lab.listen(80), http.createServer(services.handler(sites)));
     services.answer(await lab.listen(443), https.createServer(certificate, services.handler(sites)));
     return services;
@@ -74,7 +77,21 @@ export class VpcServices {
     /** Certificate that machines must trust to download over HTTPS, in PEM. */
     public readonly certificate: string,
     private readonly circumstances: CircumstancesByAddress,
+    private readonly sites: Record<string, string>,
   ) {}
+
+  /**
+   * Serves a folder as a registry from now on.
+   *
+   * @throws Error if machines would not trust that host
+   */
+  public addRegistry(host: string, folder: string): void {
+    if (host in this.sites) return;
+    if (!PUBLIC_REGISTRIES.includes(host))
+      throw new Error(`the lab has no registry ${host}; save the image, and start the lab with --image FILE`);
+    this.sites[host] = folder;
+    this.names.register(WEB_ADDRESS, host);
+  }
 
   /** Registers an instance. */
   public register(instance: CloudObject): void {

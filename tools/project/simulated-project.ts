@@ -11,11 +11,12 @@ import { shellWord } from "../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../terraform/aws-environment";
 import { requirePseudoTerminal } from "../terraform/pseudo-terminal";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
-import { TerraformSandbox } from "../terraform/sandbox/terraform-sandbox";
+import { builderFolder, TerraformSandbox } from "../terraform/sandbox/terraform-sandbox";
 import { startTestProvider } from "../simulated-aws/provider";
 import type { TestProvider } from "../simulated-aws/provider";
 import { reattachEnvironment } from "../simulated-aws/provider/reattach";
 import { cdktfCli, LATE_MODULES } from "./cdktf-cli";
+import { FolderImages, type FolderImagesOptions } from "./folder-images/folder-images";
 import { stageProject } from "./staged-project";
 
 /** Options for a project in a simulated account. */
@@ -43,6 +44,12 @@ export interface SimulatedProjectOptions {
    * @default - a simulated provider
    */
   readonly realProvider?: { readonly print: (line: string) => void };
+  /**
+   * How images from folders are built.
+   *
+   * @default - Terraform's scripts look for a builder themselves, without the user's home and network
+   */
+  readonly folderImages?: FolderImagesOptions;
 }
 
 /** Exit code and complete output of a command. */
@@ -81,6 +88,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       context,
       warn = (line) => void process.stderr.write(`${line}\n`),
       realProvider: real,
+      folderImages,
     }: SimulatedProjectOptions,
   ): Promise<SimulatedProject<A>> {
     let realProvider: RealProvider | undefined;
@@ -97,16 +105,18 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
         storeFile: path.join(directory, "cloud.json"),
         hooks,
       });
+      const images = folderImages && new FolderImages(account.images, builderFolder(directory), folderImages);
       const sandbox = await TerraformSandbox.start({
         ...{ directory, project, account, warn, realProvider },
         home: path.join(directory, HOME),
         providers: [...Object.values(provider.addresses), ...(realProvider ? [realProvider.server] : [])],
+        prepareImages: images && ((stacks) => images.prepare(stacks)),
         recordOf: (name) => realProvider?.addressOf(name) ?? addressOfRecord(provider, name),
       }).catch(async (error: unknown) => {
         await provider.close();
         throw error;
       });
-      return new SimulatedProject(project, directory, account, provider, sandbox, realProvider);
+      return new SimulatedProject(project, directory, account, provider, sandbox, realProvider, images);
     } catch (error) {
       await realProvider?.close();
       await account.close();
@@ -122,6 +132,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     public readonly provider: TestProvider,
     private readonly sandbox: TerraformSandbox,
     private readonly realProvider?: RealProvider,
+    private readonly images?: FolderImages,
   ) {}
 
   /** Command of the project's own CLI: `cdktf` or `cdktn`. */
@@ -180,6 +191,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
 
   /** Stops everything and deletes the copy with its states. */
   public async close(): Promise<void> {
+    await this.images?.close();
     await this.sandbox.close();
     await this.realProvider?.close();
     await this.provider.close();

@@ -82,7 +82,14 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   // may fail, so it comes before anything that would keep this process running
   const images = await ownImages(options, mode);
   const network = await LoopbackNetwork.claim();
-  const clusters = new Clusters({ ...options, images });
+  const clusters = new Clusters({
+    ...options,
+    images,
+    // real tasks need their network, and only the synth shows whether there are any
+    get connected() {
+      return options.connected === true || images.runsFolderImages;
+    },
+  });
   const sshPorts = new Set([SSH_PORT, network.sshPort]);
   const forwardTo: Forwarding = (host, port) =>
     sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined;
@@ -110,7 +117,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     sshServerAt: (address) => bastions.at(address) ?? sshServerAt(address),
     addBastion: (address) => bastions.add(address),
     addCluster: (masters) => existing.add(masters),
-    ...{ privateKeyFile, publicKey },
+    ...{ privateKeyFile, publicKey, images },
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
     routers: () => withRouters(cloud.instances()),
@@ -140,11 +147,10 @@ async function ownImages(
   { directory, images: archives = [] }: RehearsalOptions,
   mode: NamespaceMode,
 ): Promise<OwnImages> {
-  if (archives.length === 0) return new OwnImages();
   const lacks = lackedForImages(mode);
-  if (lacks !== undefined) return new OwnImages(undefined, lacks);
+  if (lacks !== undefined) return new OwnImages(undefined, lacks, archives);
   const registries = path.join(directory, "registries");
-  fs.mkdirSync(registries, { recursive: true, mode: 0o700 });
+  if (archives.length > 0) fs.mkdirSync(registries, { recursive: true, mode: 0o700 });
   const names: string[] = [];
   for (const archive of archives) names.push(...(await addImageArchive(archive, registries)));
   return new OwnImages(registries, undefined, names);

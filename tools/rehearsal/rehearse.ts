@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { defaultStacks } from "../project/default-stacks";
 import { leftBehind } from "../simulated-aws/account/leftovers";
 import { requireLinux } from "../simulated-aws/account/namespace";
 import { onInterrupt } from "../terminal/interrupt";
@@ -10,7 +11,19 @@ import { startRehearsedProject } from "./rehearsed-project";
 import { makeRehearsalDirectory } from "./run-directory";
 
 /** Options for a rehearsal. */
-export interface RehearseOptions extends Omit<PlayOptions, "directory"> {
+export interface RehearseOptions extends Omit<PlayOptions, "directory" | "stacks"> {
+  /**
+   * Stacks, in the order they are deployed.
+   *
+   * @default - those of Sock Shop if the project has them, and otherwise all
+   */
+  readonly stacks?: readonly string[];
+  /**
+   * Whether images from folders are built.
+   *
+   * @default true
+   */
+  readonly build?: boolean;
   /** Folder of the cdktf project. */
   readonly source: string;
   /** Whether the real AWS provider is used, for which moto simulates AWS. */
@@ -33,6 +46,7 @@ export async function rehearse({
   source,
   realProvider = false,
   images = [],
+  build = true,
   ...options
 }: RehearseOptions): Promise<RehearsalReport> {
   requireLinux(process.platform);
@@ -42,23 +56,33 @@ export async function rehearse({
   const project = await startRehearsedProject({
     ...{ source, directory, images },
     connected: options.keep === true || images.length > 0,
+    folderImages: { build, print: options.print },
     realProvider: realProvider ? { print: options.print } : undefined,
   }).catch((error: unknown) => {
     fs.rmSync(directory, { recursive: true, force: true });
     throw error;
   });
+  const remove = async () => {
+    await project.close();
+    fs.rmSync(directory, { recursive: true, force: true });
+  };
+  const stacks =
+    options.stacks ??
+    (await defaultStacks(project, ["mesos", "sock-shop"]).catch(async (error: unknown) => {
+      await remove();
+      throw error;
+    }));
   const versions = { ...versionsOf(project.project), terraform };
   const { sshPort } = project.account;
   const interrupt = onInterrupt();
-  const play = new Play(project, { ...options, directory }, interrupt);
+  const play = new Play(project, { ...options, directory, stacks }, interrupt);
   let wentAsTold = false;
   let inNoState: RehearsalReport["inNoState"] = [];
   try {
     wentAsTold = await play.run();
   } finally {
     inNoState = play.tellOrphans();
-    await project.close();
-    fs.rmSync(directory, { recursive: true, force: true });
+    await remove();
     interrupt.stop();
   }
   const leftovers = leftBehind({ directory, sshPort, namespaceHolders: [...play.namespaceHolders] });

@@ -17,6 +17,7 @@ export async function startRehearsedProject({
   context,
   warn,
   realProvider,
+  folderImages,
   ...options
 }: RehearsedProjectOptions): Promise<RehearsedProject> {
   const { directory } = options;
@@ -26,5 +27,6 @@ export async function startRehearsedProject({
     context,
     warn,
     realProvider,
+    folderImages,
   });
 }

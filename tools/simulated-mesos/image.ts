@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { parseImageName } from "./registry/image-name";
+import { isFolderImage, parseImageName } from "./registry/image-name";
 
 /** Content of a stand-in image's `image.json`: the settings that an image in a registry has. */
 export interface ImageManifest {
@@ -40,6 +40,8 @@ export const IMAGES = path.join(__dirname, "../simulated-images");
  * @returns undefined when there is none
  */
 export function findImage(name: string, images = IMAGES): Image | undefined {
+  // a folder may have the name of a simulated image
+  if (isFolderImage(name)) return undefined;
   const directory = path.join(images, repositoryOf(name));
   const file = path.join(directory, MANIFEST);
   // a name must not lead out of the folder

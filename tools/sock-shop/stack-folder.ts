@@ -7,6 +7,7 @@ import { stripVTControlCharacters } from "node:util";
 import { printLastLines } from "../project/narrated-run";
 import { Narrator } from "../project/narrator";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
+import { variableFiles } from "../stacks/variable-files";
 import { terraformProgram } from "../terraform/provide-terraform";
 
 /** Terraform in the folder of a synthesized stack. */
@@ -78,7 +79,9 @@ export class StackFolder {
     warn: (line: string) => void,
   ): Promise<number> {
     const env = { ...process.env, ...this.environment };
-    const child = spawn(terraformProgram(), args, {
+    const [command = "", ...rest] = args;
+    const files = ["plan", "apply"].includes(command) ? variableFiles(this.project) : [];
+    const child = spawn(terraformProgram(), [command, ...files.map((file) => `-var-file=${file}`), ...rest], {
       cwd: this.folder,
       env,
       stdio: ["ignore", "pipe", "pipe"],

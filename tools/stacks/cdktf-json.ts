@@ -5,6 +5,7 @@ import { join } from "node:path";
 export interface CdktfJson {
   /** Folder the stacks are written to. */
   readonly output?: string;
+  readonly projectId?: string;
   context?: Record<string, unknown>;
 }
 

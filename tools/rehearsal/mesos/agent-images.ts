@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as http from "node:http";
 import * as path from "node:path";
+import { MASTER_PORT } from "../../simulated-mesos/http/mesos-release";
 import { DockerFetcher, type ImageParts } from "../../simulated-mesos/registry/docker-fetcher";
 import { parseImageName } from "../../simulated-mesos/registry/image-name";
 import { LayerStore } from "../../simulated-mesos/registry/pulled-image";
@@ -40,7 +41,9 @@ export class AgentImages {
       fs.mkdirSync(path.dirname(file), { recursive: true });
       fs.writeFileSync(file, text, { mode: 0o755 });
     };
-    const redirect = `exec /usr/bin/curl --connect-to ::127.0.0.1:${port} "\${@/#https:/http:}"`;
+    // images from folders come from the masters
+    const masters = `--connect-to :${MASTER_PORT}::`;
+    const redirect = `exec /usr/bin/curl ${masters} --connect-to ::127.0.0.1:${port} "\${@/#https:/http:}"`;
     write(
       `${machine.root}/run/registry/curl`,
       `#!/bin/bash\n# The registries of the rehearsal\n${redirect}\n`,
@@ -53,6 +56,11 @@ export class AgentImages {
     // an existing cluster may have none of our files
     await machine.run(["bash", "-c", `if [[ -e ${ARCHIVE} ]]; then ${unpack} && ${link}; fi`]);
     return new AgentImages(machine);
+  }
+
+  /** Whether an agent has our programs for images. One of an existing cluster does not, so it cannot pull from the masters. */
+  public static isOurs(machine: Machine): boolean {
+    return fs.existsSync(`${machine.root}${ARCHIVE}`);
   }
 
   private readonly containerizer: string;

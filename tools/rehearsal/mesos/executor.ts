@@ -123,7 +123,7 @@ export class Executor {
       if (fault === "pull-fails-twice" && attempt <= 2) throw new Error(MESSAGES.tooManyPulls);
       if (fault === "layer-shared" && attempt === 1)
         throw new Error(MESSAGES.layerBroughtMeanwhile("0".repeat(64)));
-      if (fault !== "crash" && images.runs(task)) {
+      if (fault !== "crash" && images.runs(task, machine)) {
         const own = networksOf(task).length === 0 ? undefined : this.options.address;
         return await images.start(machine, task, {
           framework,

@@ -2,9 +2,10 @@ import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { childrenOf, firstProcessBelow } from "../../simulated-aws/account/process-family";
+import type { ImageHost } from "../../simulated-aws/account/simulated-account";
 import { findImage } from "../../simulated-mesos/image";
-import { repositoryFolder } from "../../simulated-mesos/registry/image-archive";
-import { parseImageName } from "../../simulated-mesos/registry/image-name";
+import { addImageArchive, hasImage, repositoryFolder } from "../../simulated-mesos/registry/image-archive";
+import { isFolderImage, parseImageName } from "../../simulated-mesos/registry/image-name";
 import { containerProgram, standInFor } from "../../simulated-mesos/task/container";
 import { probeHealth } from "../../simulated-mesos/task/health-probe";
 import { launchArguments, outcomeOf } from "../../simulated-mesos/task/launch-info";
@@ -31,8 +32,10 @@ export interface ImagePlace {
   readonly address?: string;
 }
 
-/** Runs tasks in the images that a rehearsal was given. */
-export class OwnImages {
+/** Runs tasks in the images that a rehearsal was given, or has built. */
+export class OwnImages implements ImageHost {
+  /** Whether tasks run in the images that a deploy has built from folders. */
+  public runsFolderImages = false;
   /** Images of tasks that ran a program which only waits. */
   public readonly replaced = new Set<string>();
   /** Folders of the repositories whose images ran. */
@@ -40,42 +43,56 @@ export class OwnImages {
   private readonly agents = new WeakMap<Machine, Promise<AgentImages>>();
 
   /**
-   * @param registries folder with one for each registry, by its host name; undefined without images
-   * @param lacks what this host lacks to run the images that were given
-   * @param given names of these images
+   * @param registries folder with one for each registry, by its host name; undefined if none can run
+   * @param lacks what this host lacks to run real images
+   * @param given names of the images that the user has given
    */
   constructor(
     private readonly registries?: string,
-    private readonly lacks?: string,
+    public readonly lacks?: string,
     private readonly given: readonly string[] = [],
   ) {}
 
   /** Says which images did not run, and what they need, on one line; undefined if there is nothing to say. */
   public get advice(): string | undefined {
     const names = [...this.replaced].sort().join(", ");
-    if (this.lacks !== undefined)
+    if (this.lacks !== undefined && this.given.length > 0)
       return `The images that you have given do not run: this needs ${this.lacks}.`;
     const unused = this.given.filter((name) => !this.used.has(this.repositoryOf(name) ?? ""));
     const useless =
       unused.length === 0 ? "" : `No task has this image that you have given: ${unused.join(", ")}. `;
     if (names === "") return useless.trimEnd() || undefined;
-    return (
-      useless +
-      `Programs that only wait took the place of these images: ${names}. To run one, save it ` +
-      "(docker save --output FILE NAME), and add --image FILE."
-    );
+    // for images from folders, the reason was printed before the build
+    const fix = [...this.replaced].some(isFolderImage)
+      ? "So your stacks were tested, but not your application."
+      : "To run one, save it (docker save --output FILE NAME), and add --image FILE.";
+    return `${useless}Programs that only wait took the place of these images: ${names}. ${fix}`;
+  }
+
+  public runFolderImages(): void {
+    this.runsFolderImages = true;
+  }
+
+  public has(name: string): boolean {
+    return this.registries !== undefined && hasImage(this.registries, name);
+  }
+
+  public async add(archive: string, name: string): Promise<void> {
+    if (this.registries === undefined) throw new Error(`real images need ${this.lacks}`);
+    fs.mkdirSync(this.registries, { recursive: true, mode: 0o700 });
+    await addImageArchive(archive, this.registries, name);
   }
 
   /** Whether a task runs in its own image. Notes the image if it is neither given nor simulated. */
-  public runs(task: TaskInfo): boolean {
+  public runs(task: TaskInfo, agent?: Machine): boolean {
     const name = imageNameOf(task);
-    return name !== undefined && this.has(name);
+    return name !== undefined && this.isReal(name, agent);
   }
 
   /** Makes the files of images on a machine, given or simulated. */
   public provisionOn(machine: Machine): Provision {
     return async (name, folder) => {
-      if (this.has(name)) await (await this.agent(machine)).provision(name, folder);
+      if (this.isReal(name, machine)) await (await this.agent(machine)).provision(name, folder);
       else provisionStandIn(machine, standInFor(name), folder, machine.name);
     };
   }
@@ -86,7 +103,8 @@ export class OwnImages {
     return agent;
   }
 
-  private has(name: string): boolean {
+  private isReal(name: string, agent?: Machine): boolean {
+    if (isFolderImage(name) && this.runsFolderImages && agent && AgentImages.isOurs(agent)) return true;
     const repository = this.repositoryOf(name);
     if (repository !== undefined && fs.existsSync(path.join(repository, "manifests"))) {
       this.used.add(repository);

@@ -12,6 +12,22 @@ export interface ExistingMaster {
   readonly mesosAddress: string;
 }
 
+/** How the machines of an account run real images. */
+export interface ImageHost {
+  /** What this computer lacks to run them, if anything. */
+  readonly lacks?: string;
+  /** Makes the agents run the images from folders that the masters get. Call it before the first machine starts. */
+  runFolderImages(): void;
+  /** Whether the agents can pull an image. */
+  has(name: string): boolean;
+  /**
+   * Lets the agents pull the only image of an archive, under a name.
+   *
+   * @throws Error if they cannot have a registry with that name
+   */
+  add(archive: string, name: string): Promise<void>;
+}
+
 /** A simulated AWS account whose instances are machines on this host. */
 export interface SimulatedAccount {
   /** Functions that the test provider calls when a resource is created, changed or removed. */
@@ -24,6 +40,7 @@ export interface SimulatedAccount {
   readonly privateKeyFile: string;
   /** Its public half, as one line of `authorized_keys`. */
   readonly publicKey: string;
+  readonly images: ImageHost;
   /** The machines that run now. */
   machines(): MachineSummary[];
   /** The SSH server of the machine at an address, public or private, if there is one. */

@@ -129,6 +129,12 @@ export function repositoryFolder(registries: string, image: ImageName): string {
   return path.join(registries, host, "v2", isOfficial ? "library" : "", image.repository);
 }
 
+/** Whether the registries in a folder have an image with this tag or digest. */
+export function hasImage(registries: string, name: string): boolean {
+  const image = parseImageName(name);
+  return fs.existsSync(path.join(repositoryFolder(registries, image), "manifests", image.reference));
+}
+
 function addImage({ manifest, blobs }: FoundImage, name: string, registries: string): void {
   const image = parseImageName(name);
   const host = registryHost(image);

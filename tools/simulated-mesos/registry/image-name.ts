@@ -27,6 +27,11 @@ export function parseImageName(name: string): ImageName {
   };
 }
 
+/** Whether an image is one that a deploy builds from a folder, and that agents get from the masters. */
+export function isFolderImage(name: string): boolean {
+  return parseImageName(name).registry === "cdktf-mesos.local";
+}
+
 /** Host of an image's registry, without a port. The names that Docker has for its own lead to one. */
 export function registryHost({ registry = DOCKER_HUB }: ImageName): string {
   return registry.replace(/:\d+$/, "").replace(/^(index\.)?docker\.io$/, DOCKER_HUB);

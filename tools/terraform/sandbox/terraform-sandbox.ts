@@ -3,7 +3,8 @@ import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { SimulatedAccount } from "../../simulated-aws/account/simulated-account";
 import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
-import { findOriginal } from "../../terminal/find-program";
+import type { Template } from "../../stacks/template";
+import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
 import { terraformProgram } from "../provide-terraform";
 import type { RealProvider } from "../real-provider/real-provider";
 import { addressesIn } from "./connections";
@@ -11,6 +12,7 @@ import { type ExistingCluster, existingClusters } from "./existing-clusters";
 import { type Evaluate, evaluate } from "./expressions";
 import { fillHome, placeKey } from "./key-files";
 import { addressInName } from "./names";
+import { makeUpPasswords } from "./passwords";
 import { prepareConnections } from "./prepare-connections";
 import { Sandbox } from "./sandbox";
 import { keepStatesIn, type Stacks } from "./state-backend";
@@ -37,12 +39,23 @@ export interface TerraformSandboxOptions {
    * @default - a simulated one
    */
   readonly realProvider?: Pick<RealProvider, "pluginCache" | "prepare">;
+  /**
+   * Called with all stacks before Terraform works on one. It may put a builder into `bin` of `builderFolder`.
+   *
+   * @default - scripts find a builder themselves, inside the sandbox
+   */
+  readonly prepareImages?: (stacks: readonly Template[]) => Promise<void>;
   /** Called with a message about a refused connection to an address without a machine. */
   readonly warn: (line: string) => void;
 }
 
 /** Unused addresses for hosts outside the stacks that are given by name. */
 const UNUSED_ADDRESSES = "192.0.2.";
+
+/** Folder of a rehearsal for the builder of images. It is removed with the sandbox. */
+export function builderFolder(directory: string): string {
+  return path.join(directory, OWN_PROGRAMS, "builder");
+}
 
 /** Runs Terraform for a rehearsal. A stack can connect only to machines of the rehearsal. */
 export class TerraformSandbox {
@@ -130,6 +143,7 @@ export class TerraformSandbox {
       problems.push(...(await this.prepareStack(name, folder, { stacks, variables })));
     }
     if (problems.length > 0) return problems.map((problem) => `Error: ${problem}`).join("\n");
+    await this.options.prepareImages?.([...stacks.values()]);
     writeStacksAround(folder, stacks);
     this.done.set(folder, state());
     return "";
@@ -142,6 +156,7 @@ export class TerraformSandbox {
   ): Promise<readonly string[]> {
     const { account, directory, home } = this.options;
     const configuration = stacks.get(stack) ?? {};
+    makeUpPasswords(configuration);
     const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
     const terraform = findOriginal(terraformProgram());
     const isMachine = (host: string) => account.sshServerAt(this.addressFor(host)) !== undefined;

@@ -16,7 +16,7 @@ cat <&3
 '
 
 main() {
-  local problem
+  local problem builder
   case $(subcommand "$@") in
     '' | version) exec "$PROGRAM" "$@" ;;
   esac
@@ -31,6 +31,10 @@ main() {
     export GIT_SSH_COMMAND='echo "a rehearsal downloads no module over SSH; use https" >&2; false'
     exec "${ENTER_TO_DOWNLOAD[@]}" "${IN_FOLDER[@]}" "${WITH_USER_SETTINGS[@]}" "$PROGRAM" "$@"
   fi
+  # the rehearsal has put one there if the stack builds images
+  for builder in "$OWN_PROGRAMS"/builder/bin/*; do
+    if [[ -e $builder ]]; then export CDKTF_MESOS_BUILDER=$builder; fi
+  done
   exec "${ENTER[@]}" "${IN_FOLDER[@]}" "$PROGRAM" "$@"
 }
 

@@ -123,7 +123,7 @@ describe("a rehearsal without an image", () => {
     expect(new OwnImages("/nowhere", undefined, ["team/other:1.2"]).advice).toBe(
       "No task has this image that you have given: team/other:1.2.",
     );
-    expect(new OwnImages(undefined, "root; use sudo").advice).toBe(
+    expect(new OwnImages(undefined, "root; use sudo", ["app.tar"]).advice).toBe(
       "The images that you have given do not run: this needs root; use sudo.",
     );
   });

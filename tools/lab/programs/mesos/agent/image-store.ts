@@ -5,6 +5,7 @@ import { type RunnableImage, unpackImage } from "../../../../simulated-mesos/ima
 import { DockerFetcher, type ImageParts } from "../../../../simulated-mesos/registry/docker-fetcher";
 import {
   type ImageName,
+  isFolderImage,
   parseImageName,
   registryHost,
 } from "../../../../simulated-mesos/registry/image-name";
@@ -29,6 +30,9 @@ export interface StoredImage extends RunnableImage {
 
 /** The messages for an image that its registry does not have: the one of curl, and the one of our program. */
 const MISSING = /404 Not Found|has no such image/;
+
+/** Variable in the image that `simulated-builder` gives in place of one from a folder. */
+const NOT_BUILT = "CDKTF_MESOS_NOT_BUILT";
 
 const DEFAULT_STORE = "/tmp/mesos/store/docker";
 
@@ -101,6 +105,10 @@ export class ImageStore {
 
   private async bring(image: string): Promise<ImageParts | undefined> {
     const name = parseImageName(image);
+    if (isFolderImage(image)) {
+      const parts = await this.layers.pull(this.fetcher, name);
+      return NOT_BUILT in (this.layers.settings(parts).env ?? {}) ? undefined : parts;
+    }
     const isSimulated = !standInFor(image).isPlaceholder;
     if (isSimulated && name.registry !== undefined) {
       await this.fetcher.manifest(name);

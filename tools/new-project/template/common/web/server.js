@@ -11,6 +11,7 @@ async function answer(request, response) {
   // It does not ask the database: the cluster restarts unhealthy copies, which would not bring a database back.
   if (pathname === "/health") return response.end("ok\n");
   if (pathname !== "/") return response.writeHead(404).end("not found\n");
+  await createTable();
   if (request.method === "POST") {
     if (!(request.headers["content-length"] <= MAX_BYTES)) return response.writeHead(413).end("too long\n");
     const text = new URLSearchParams(Buffer.concat(await request.toArray()).toString()).get("text");
@@ -38,8 +39,6 @@ const server = createServer((request, response) => {
   });
 });
 
-createTable().then(() => {
-  server.listen(PORT, () => console.log(`listening on port ${PORT}`));
-  // An update ends the old copy with SIGTERM. It answers its open requests first.
-  process.once("SIGTERM", () => server.close(() => pool.end()));
-});
+server.listen(PORT, () => console.log(`listening on port ${PORT}`));
+// An update ends the old copy with SIGTERM. It answers its open requests first.
+process.once("SIGTERM", () => server.close(() => pool.end()));
