@@ -10,12 +10,18 @@ export interface KeptLab {
   readonly stacks: readonly string[];
   /** Settings the stacks were synthesized with. */
   readonly settings: Readonly<Record<string, string>>;
+  /**
+   * URL that leads to port 80 of the agents.
+   *
+   * @default - none
+   */
+  readonly url?: string;
 }
 
 /** Instructions for working on a lab that stays up and for looking into its machines, with commands to copy. */
-export function howToReach({ project, directory, stacks, settings }: KeptLab): readonly string[] {
+export function howToReach({ project, directory, stacks, settings, url }: KeptLab): readonly string[] {
   const lab = project.account;
-  const [title = "", ...lines] = howToDeploy(project, stacks, { directory });
+  const [title = "", ...lines] = howToDeploy(project, stacks, { directory, shopUrl: url });
   return [
     title,
     "",
@@ -37,5 +43,6 @@ export function howToReach({ project, directory, stacks, settings }: KeptLab): r
         ...(address === undefined ? [] : [`    ${sshCommand(lab, address)}`]),
         `    ${[...(lab.machine(id)?.enter() ?? []), "bash", "--login"].join(" ")}`,
       ]),
+    ...(url === undefined ? [] : ["", `Your routes, over HTTP: ${url}`, `With a host name: curl --header 'Host: NAME' ${url}`]),
   ];
 }

@@ -7,6 +7,7 @@ import { bootVerdict, isWell, NamedVerdict, verdictLines } from "./boot-verdict"
 import { howToReach } from "./how-to-reach";
 import type { Lab } from "./index";
 import { keepAllLogs } from "./machine-logs";
+import { openRoutes } from "./open-routes";
 
 /** Options of a run of the lab. */
 export interface LabRunOptions {
@@ -111,13 +112,16 @@ export class LabRun {
   private async stayUp(): Promise<void> {
     const { print, directory, stacks } = this.options;
     print("");
+    const routes = await openRoutes(this.project.account);
     howToReach({
       project: this.project,
       directory,
       stacks,
       settings: this.settings,
+      url: routes.url,
     }).forEach(print);
     await this.interrupt.wait();
+    routes.close();
   }
 
   private tell(text: string): void {

@@ -1,0 +1,44 @@
+import { once } from "node:events";
+import * as net from "node:net";
+
+/** A URL on this computer that leads to a port of a simulated machine. */
+export interface ForwardedPort {
+  readonly url: string;
+  close(): void;
+}
+
+/**
+ * Forwards each connection to a free port of this computer.
+ *
+ * @param dial opens the connection to the machine; undefined if none answers
+ */
+export async function forwardPort(dial: () => Promise<net.Socket | undefined>): Promise<ForwardedPort> {
+  const sockets = new Set<net.Socket>();
+  const server = net.createServer(async (from) => {
+    from.on("error", () => from.destroy());
+    const to = await dial();
+    if (from.destroyed) return void to?.destroy();
+    if (to === undefined) return void from.resetAndDestroy();
+    for (const [one, other] of [
+      [from, to],
+      [to, from],
+    ] as const) {
+      sockets.add(one);
+      one.pipe(other);
+      one.on("error", () => other.destroy());
+      one.on("close", () => {
+        sockets.delete(one);
+        other.destroy();
+      });
+    }
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  return {
+    url: `http://127.0.0.1:${(server.address() as net.AddressInfo).port}`,
+    close: () => {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
