@@ -3,6 +3,7 @@ import { command } from "./command";
 /**
  * Deploys and destroys stacks of a project on simulated machines, with the tools installed there.
  *
+ * @param stacks their names, and options
  * @param env more environment variables
  * @throws Error with all the output when the rehearsal fails
  */
@@ -13,5 +14,5 @@ export function rehearse(
 ): void {
   const settings = Object.entries(env).map(([name, value]) => `${name}=${value}`);
   command(project, "env", ...settings, "npx", "--no-install", "cdktf-mesos", "rehearse", ...stacks);
-  process.stdout.write(`${stacks.join(", ")}: deployed and destroyed in a rehearsal\n`);
+  process.stdout.write(`rehearse ${stacks.join(" ")}: deployed and destroyed\n`);
 }

@@ -2,6 +2,7 @@ import { inEmptyProject, installPackages } from "./project";
 import { tryCdktn } from "./try-cdktn";
 import { tryExamples } from "./try-examples";
 import { tryGit } from "./try-git";
+import { tryNew } from "./try-new";
 import { tryPacked } from "./try-packed";
 import { tryPython } from "./try-python";
 
@@ -11,7 +12,7 @@ type Trials = Readonly<Record<string, (project: string) => void>>;
 const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, cdktn: tryCdktn };
 
 /** Each of these begins in an empty folder. */
-const OTHERS: Trials = { git: tryGit, python: tryPython };
+const OTHERS: Trials = { new: tryNew, git: tryGit, python: tryPython };
 
 /** Runs the trials that are named, or all, with what `npm run build -- --python` wrote to `dist/`. */
 function runTrials(names: readonly string[]): void {

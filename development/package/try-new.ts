@@ -1,0 +1,10 @@
+import { join } from "node:path";
+import { command } from "./command";
+import { REPOSITORY } from "./project";
+import { rehearse } from "./rehearse";
+
+/** Creates a project from the clone, as the README does, and rehearses it unchanged. CI cannot pull the base image of its Dockerfile. */
+export function tryNew(project: string): void {
+  command(REPOSITORY, process.execPath, join(REPOSITORY, "tools/bin/cdktf-mesos.js"), "new", project);
+  rehearse(project, ["--no-build"]);
+}
