@@ -18,21 +18,24 @@ it.each([
   expect(projectName(folder)).toBe(name);
 });
 
-it.each(["aws", "hosts"] as const)("a project for %s has a short program, and a private password for each secret", (kind) => {
-  const project = join(parent, "notes");
-  const read = (file: string) => fs.readFileSync(join(project, file), "utf8");
+it.each(["aws", "hosts"] as const)(
+  "a project for %s has a short program, and a private password for each secret",
+  (kind) => {
+    const project = join(parent, "notes");
+    const read = (file: string) => fs.readFileSync(join(project, file), "utf8");
 
-  writeTemplate(project, kind);
+    writeTemplate(project, kind);
 
-  const program = read("main.ts");
-  expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
-  expect(program).toContain('clusterName: "notes"');
-  const secrets = [...program.matchAll(/secret\("(\w+)"\)/g)].map(([, name]) => name);
-  expect(read("secrets.auto.tfvars").match(/^\w+(?= = "[0-9a-f]{48}"$)/gm)).toEqual(secrets);
-  expect(variableFiles(project)).toEqual([join(project, "secrets.auto.tfvars")]);
-  expect(fs.statSync(join(project, "secrets.auto.tfvars")).mode & 0o777).toBe(0o600);
-  expect(read(".gitignore")).toMatch(/^secrets\.auto\.tfvars$/m);
-});
+    const program = read("main.ts");
+    expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
+    expect(program).toContain('clusterName: "notes"');
+    const secrets = [...program.matchAll(/secret\("(\w+)"\)/g)].map(([, name]) => name);
+    expect(read("secrets.auto.tfvars").match(/^\w+(?= = "[0-9a-f]{48}"$)/gm)).toEqual(secrets);
+    expect(variableFiles(project)).toEqual([join(project, "secrets.auto.tfvars")]);
+    expect(fs.statSync(join(project, "secrets.auto.tfvars")).mode & 0o777).toBe(0o600);
+    expect(read(".gitignore")).toMatch(/^secrets\.auto\.tfvars$/m);
+  },
+);
 
 describe("newProject", () => {
   const interrupted = (folder: string) =>

@@ -20,8 +20,8 @@ app.synth();
 `;
 }
 
-/** Terraform itself plans, because `cdktf diff` sometimes loses the end of its output. */
-const PLAN = `cd cdktf.out/stacks/"$0" && terraform init -input=false >&2 && terraform plan -input=false -no-color`;
+/** Terraform itself plans, because `cdktf diff` sometimes loses the end of its output. An example needs the variable. */
+const PLAN = `export TF_VAR_database_password=only-for-the-trial && cd cdktf.out/stacks/"$0" && terraform init -input=false >&2 && terraform plan -input=false -no-color`;
 
 /**
  * Plans a stack that a project has synthesized, against the simulated cloud.

@@ -6,11 +6,8 @@ import { planStack } from "./simulated-cloud";
 
 const EXAMPLES = join(REPOSITORY, "examples");
 
-/** The variable of an example without a default. */
-const VARIABLES = { TF_VAR_database_password: "only-for-the-trial" };
-
-/** Only planned: it is the README's program with a smaller cluster, and with a task that other examples have too. */
-const LIKE_README = "minimal";
+/** Other trials rehearse programs like these: that of the README, and that of a new project. */
+const ONLY_PLANNED = ["minimal", "own-application"];
 
 /** Tries every example in TypeScript. Those with tasks of their own are deployed onto simulated machines, the others only planned. */
 export function tryExamples(project: string): void {
@@ -23,8 +20,8 @@ export function tryExamples(project: string): void {
   checkTypes(project, Object.fromEntries(examples));
   for (const [example, program] of examples) {
     const stacks = synthesize(project, program, `examples/${example}`);
-    if (program.includes("new MesosTask(") && example !== LIKE_README) {
-      rehearse(project, stacks, VARIABLES);
+    if (program.includes("new MesosTask(") && !ONLY_PLANNED.includes(example)) {
+      rehearse(project, stacks);
     } else {
       for (const stack of stacks) {
         process.stdout.write(`examples/${example}: ${planStack(project, stack)} resources planned\n`);

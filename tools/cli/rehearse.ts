@@ -53,7 +53,10 @@ export function rehearseCommand(): Command {
     .description(
       "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
     )
-    .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)")
+    .argument(
+      "[stacks...]",
+      "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)",
+    )
     .option("--project <directory>", "folder of the cdktf.json", ".")
     .addOption(
       new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(

@@ -43,6 +43,8 @@ export function howToReach({ project, directory, stacks, settings, url }: KeptLa
         ...(address === undefined ? [] : [`    ${sshCommand(lab, address)}`]),
         `    ${[...(lab.machine(id)?.enter() ?? []), "bash", "--login"].join(" ")}`,
       ]),
-    ...(url === undefined ? [] : ["", `Your routes, over HTTP: ${url}`, `With a host name: curl --header 'Host: NAME' ${url}`]),
+    ...(url === undefined
+      ? []
+      : ["", `Your routes, over HTTP: ${url}`, `With a host name: curl --header 'Host: NAME' ${url}`]),
   ];
 }

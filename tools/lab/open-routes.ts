@@ -9,7 +9,9 @@ export function openRoutes(lab: Lab): Promise<ForwardedPort> {
     // a master may answer there too, but only with challenges for certificates
     for (const { id } of lab.machines().filter(({ name }) => !/master-?\d+$/i.test(name))) {
       const machine = lab.machine(id);
-      const socket = machine?.running && (await lab.network.connect(machine.address, HTTP_PORT).catch(() => false as const));
+      const socket =
+        machine?.running &&
+        (await lab.network.connect(machine.address, HTTP_PORT).catch(() => false as const));
       if (socket) return socket;
     }
     return undefined;

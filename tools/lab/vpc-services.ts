@@ -24,7 +24,14 @@ export const SERVICE_ADDRESSES = [METADATA_ADDRESS, RESOLVER, WEB_ADDRESS];
 const REPOSITORY_HOST = "packages.lab.internal";
 
 /** Registries that a running lab can still get. Machines learn at their boot whom they trust. */
-const PUBLIC_REGISTRIES = ["registry-1.docker.io", "ghcr.io", "quay.io", "gcr.io", "public.ecr.aws", "mcr.microsoft.com"];
+const PUBLIC_REGISTRIES = [
+  "registry-1.docker.io",
+  "ghcr.io",
+  "quay.io",
+  "gcr.io",
+  "public.ecr.aws",
+  "mcr.microsoft.com",
+];
 
 /** Folders of files that machines may download. */
 export interface Downloads {

@@ -82,14 +82,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   // may fail, so it comes before anything that would keep this process running
   const images = await ownImages(options, mode);
   const network = await LoopbackNetwork.claim();
-  const clusters = new Clusters({
-    ...options,
-    images,
-    // real tasks need their network, and only the synth shows whether there are any
-    get connected() {
-      return options.connected === true || images.runsFolderImages;
-    },
-  });
+  const clusters = new Clusters(clusterOptions(options, images));
   const sshPorts = new Set([SSH_PORT, network.sshPort]);
   const forwardTo: Forwarding = (host, port) =>
     sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined;
@@ -138,6 +131,17 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
       await existing.powerOff();
       clusters.close();
       unlockDirectory(directory, "rehearsal");
+    },
+  };
+}
+
+/** Real tasks need their network, and only the synth shows whether images from folders will run. */
+function clusterOptions(options: RehearsalOptions, images: OwnImages): ClusterOptions {
+  return {
+    ...options,
+    images,
+    get connected() {
+      return options.connected === true || images.runsFolderImages;
     },
   };
 }

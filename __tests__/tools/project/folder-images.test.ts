@@ -35,16 +35,26 @@ describe("images from folders", () => {
     fs.rmSync(directory, { recursive: true });
   });
 
-  async function prepare({ build = true, builder = "podman", lacks = undefined as string | undefined, stack = STACK }) {
+  async function prepare({
+    build = true,
+    builder = "podman",
+    lacks = undefined as string | undefined,
+    stack = STACK,
+  }) {
     const seen: string[] = [];
     const host = {
       lacks,
       runFolderImages: () => void seen.push("agents run them"),
       has: (name: string) => name === "given:1",
-      add: async (archive: string, name: string) => void seen.push(`${name} is ${fs.readFileSync(archive, "utf8").trim()}`),
+      add: async (archive: string, name: string) =>
+        void seen.push(`${name} is ${fs.readFileSync(archive, "utf8").trim()}`),
     };
     const env = { PATH: `${directory}:${process.env.PATH}`, HOME: "/home/me", CDKTF_MESOS_BUILDER: builder };
-    images = new FolderImages(host, join(directory, "offered"), { build, env, print: (line) => seen.push(line) });
+    images = new FolderImages(host, join(directory, "offered"), {
+      build,
+      env,
+      print: (line) => seen.push(line),
+    });
     await images.prepare([stack]);
     await images.prepare([stack]);
     return seen;
@@ -84,7 +94,9 @@ describe("images from folders", () => {
     [{ build: false }, "--no-build"],
     [{ builder: "false" }, 'CDKTF_MESOS_BUILDER is "false", which does not work'],
   ])("are simulated with %j", async (options, reason) => {
-    expect(await prepare(options)).toEqual([`Your Dockerfiles are not built: ${reason}. Their images are simulated.`]);
+    expect(await prepare(options)).toEqual([
+      `Your Dockerfiles are not built: ${reason}. Their images are simulated.`,
+    ]);
     expect((await call("docker", "save", "web")).stdout).toContain("CDKTF_MESOS_NOT_BUILT");
   });
 

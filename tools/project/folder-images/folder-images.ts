@@ -67,7 +67,10 @@ export class FolderImages {
     this.endBuilder = await offerBuilder(builder, this.folder, env);
     print(`Your Dockerfiles are built with ${builder}. To skip that, add --no-build.`);
     if (this.host.lacks === undefined) this.host.runFolderImages();
-    else print(`Their images are uploaded, but simulated ones run in their place: that needs ${this.host.lacks}.`);
+    else
+      print(
+        `Their images are uploaded, but simulated ones run in their place: that needs ${this.host.lacks}.`,
+      );
     return builder;
   }
 

@@ -11,5 +11,8 @@ it("makes up only the ephemeral passwords that have no default", () => {
 
   makeUpPasswords(stack as Template);
 
-  expect(stack.variable).toEqual({ ...kept, database_password: { ephemeral: true, default: "only-for-a-rehearsal" } });
+  expect(stack.variable).toEqual({
+    ...kept,
+    database_password: { ephemeral: true, default: "only-for-a-rehearsal" },
+  });
 });
