@@ -42,7 +42,7 @@ export class AgentImages {
       fs.writeFileSync(file, text, { mode: 0o755 });
     };
     // images from folders come from the masters
-    const masters = `--connect-to :${MASTER_PORT}::`;
+    const masters = `--connect-to :${MASTER_PORT}::${MASTER_PORT}`;
     const redirect = `exec /usr/bin/curl ${masters} --connect-to ::127.0.0.1:${port} "\${@/#https:/http:}"`;
     write(
       `${machine.root}/run/registry/curl`,
