@@ -65,6 +65,14 @@ describe("TaskImage.fromFolder", () => {
       ).toBe(image);
   });
 
+  it("finds a folder beside the project from the copy that a rehearsal makes", () => {
+    const folder = folderWith(APP);
+    const context = { "cdktf-mesos:originalProject": join(folder, "../infrastructure") };
+    const stack = new TerraformStack(Testing.app({ context }), "web");
+
+    expect(declare(stack, TaskImage.fromFolder("../Web App"))[0]?._image).toBe(imageOf(folder));
+  });
+
   it("builds once for all tasks and jobs, before them, from a copy in the stack that leaves the stack itself out", () => {
     const folder = folderWith({ ...APP, "node_modules/a": "", "src/a.log": "" });
     fs.symlinkSync("/nowhere", join(folder, "link"));

@@ -70,6 +70,9 @@ export interface RunOptions {
 const ACCOUNT =
   /^(AWS_|TF_[^V]|TF_VAR_(.*_)?(access_key|secret_key|session_token|token)$|SSH_AUTH_SOCK$|SSH_AGENT_PID$)/;
 
+/** Key of the context by which `TaskImage.fromFolder` finds folders outside the copy of a project. */
+const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
+
 /** Name of the folder that is `HOME` for Terraform and `cdktf`. */
 const HOME = "home";
 
@@ -94,7 +97,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     let realProvider: RealProvider | undefined;
     try {
       const project = path.join(directory, "project");
-      stageProject(source, project, context);
+      stageProject(source, project, { ...context, ...(folderImages && { [ORIGINAL_PROJECT]: source }) });
       requirePseudoTerminal(cdktfCli(source).folder);
       fs.rmSync(path.join(directory, "cloud.json"), { force: true });
       const { hooks } = account;

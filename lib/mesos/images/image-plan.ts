@@ -28,13 +28,17 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
   ...{ buildArgs: "object", version: "text" },
 };
 
-/** Left out unless `.dockerignore` takes them in with `!`. They change without a change of the code, and states may hold secrets. */
+/** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */
+const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
+
+/** Left out unless `.dockerignore` takes them in with `!`. They change without a change of the code, and states and variables may hold secrets. */
 const IGNORED = [
   ".git",
   "**/.DS_Store",
   "**/.terraform",
   "**/*.tfstate",
   "**/*.tfstate.*",
+  "**/*.auto.tfvars",
   ".rehearsal",
   ".lab",
 ];
@@ -90,7 +94,9 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
 }
 
 function findFolder(scope: Construct, { project, folder }: ImageFolder): string {
-  const path = resolve(project, folder);
+  const isBelow = resolve(project, folder).startsWith(`${project}/`);
+  const original = isBelow ? undefined : (scope.node.tryGetContext(ORIGINAL_PROJECT) as string | undefined);
+  const path = resolve(original ?? project, folder);
   if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
   throw new ValidationError(
     scope,

@@ -6,8 +6,9 @@ builder=''
 
 # Sets it to the one in CDKTF_MESOS_BUILDER, or else to the first that works: docker may be there without its engine.
 builder_choose() {
-  local said problems=''
-  for builder in ${CDKTF_MESOS_BUILDER:-docker podman buildah}; do
+  local said problems='' builders=(docker podman buildah)
+  if [[ -n ${CDKTF_MESOS_BUILDER-} ]]; then builders=("$CDKTF_MESOS_BUILDER"); fi
+  for builder in "${builders[@]}"; do
     if ! command -v "$builder" >/dev/null; then
       problems+=$'\n'"  $builder is not installed"
     elif said=$("$builder" info 2>&1 >/dev/null); then
