@@ -109,6 +109,7 @@ const RESOURCES: Readonly<Record<string, readonly Case[]>> = {
     ["a period that CloudWatch does not have", { retention_in_days: 31 }],
     ["a space in the name", { name: "a b" }],
   ],
+  aws_ecr_repository: [["an unknown kind of tags", { name: "web", image_tag_mutability: "SOMETIMES" }]],
   aws_flow_log: [
     ["an unknown kind of traffic", { traffic_type: "SOME", vpc_id: VPC }],
     ["no source", { traffic_type: "ALL" }],

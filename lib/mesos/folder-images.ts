@@ -4,6 +4,8 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { BuildFiles } from "./images/build-files";
 import { type ImagePlan, imagePlan } from "./images/image-plan";
+import { ImageRepository } from "./images/image-repository";
+import { ImageStore } from "./images/image-store";
 import type { ImageFolder } from "./images/task-image";
 import { launcherTriggers, withLaunchers } from "./installation";
 import type { Launcher } from "./launcher";
@@ -17,6 +19,14 @@ export interface DeployedImage {
   /** With its tag. */
   readonly image: string;
   readonly resource: ITerraformDependable;
+}
+
+/** The place of an image, and the script that builds the image and brings it there. */
+interface Store {
+  /** Name of the image, without a tag. */
+  readonly url: string;
+  readonly script: string;
+  readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
@@ -39,8 +49,15 @@ export class FolderImages extends Construct {
    */
   public add(task: Construct, source: ImageFolder): string {
     const plan = this.plans.get(source) ?? imagePlan(task, source);
-    const known = this.byName.get(plan.name) ?? { ...this.onMasters(plan), plan };
-    if (known.plan.tag !== plan.tag) {
+    if (plan.store === ImageStore.ECR && !this.launcher.hasAgentRoles) {
+      throw new ValidationError(
+        task,
+        "'image.store' must be ImageStore.MASTERS on hosts of your own, got ImageStore.ECR; leave it out or, if the cluster is on AWS, " +
+          "give 'agentRoleArns' to MesosCluster.fromAttributes",
+      );
+    }
+    const known = this.byName.get(plan.name) ?? { ...this.deploy(plan), plan };
+    if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
       throw new ValidationError(
         task,
         `'image' must have a name of its own, got ${JSON.stringify(plan.name)}, like another image from ` +
@@ -57,20 +74,29 @@ export class FolderImages extends Construct {
     return [...this.byName.values()].filter((one) => one.image === image).map(({ resource }) => resource);
   }
 
-  /** A new master and a repair replace the resource too. It builds only if no master has the image. */
-  private onMasters(plan: ImagePlan): DeployedImage {
+  /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
+  private deploy(plan: ImagePlan): DeployedImage {
     const { launcher } = this;
     const scope = new Construct(this, plan.name);
     const files = new BuildFiles(scope, "Files", plan);
-    const image = `${MASTERS}/${plan.name}:${plan.tag}`;
+    const { script, url, environment } = this.storeFor(scope, plan);
+    const image = `${url}:${plan.tag}`;
+    const run = withLaunchers(scope, launcher, script, `${image} "\${path.module}/${files.path}"`);
     const resource = new NullResource(scope, "Resource", {
       triggers: { image, ...launcherTriggers(launcher) },
       dependsOn: launcher.upload(),
       provisioners: [
         checkHostKeys(scope, launcher.ssh, launcher.hosts),
-        withLaunchers(scope, launcher, "deploy-image", `${image} "\${path.module}/${files.path}"`),
+        { ...run, environment: { ...run.environment, ...environment } },
       ],
     });
     return { image, resource };
+  }
+
+  private storeFor(scope: Construct, { name, store }: ImagePlan): Store {
+    if (store === ImageStore.MASTERS) return { script: "deploy-image", url: `${MASTERS}/${name}` };
+    const { clusterName } = this.launcher;
+    const { url, environment } = new ImageRepository(scope, "Repository", { clusterName, imageName: name });
+    return { script: "push-image", url, environment };
   }
 }

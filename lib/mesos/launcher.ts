@@ -196,6 +196,16 @@ export class Launcher extends Construct {
     return this.folderImages.add(task, folder);
   }
 
+  /** Name of the cluster. */
+  public get clusterName(): string {
+    return this.props.clusterName;
+  }
+
+  /** Whether the agents have IAM roles, which can get rights. */
+  public get hasAgentRoles(): boolean {
+    return (this.props.agentRoleArns?.() ?? []).length > 0;
+  }
+
   /** The resource that builds the image of a task, if it is from a folder. */
   public builtImage({ image }: TaskSpec): ITerraformDependable[] {
     return this.folderImages?.resourcesOf(image) ?? [];

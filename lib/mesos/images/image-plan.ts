@@ -8,11 +8,13 @@ import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "
 import { validateTaskName } from "../task-properties/text-checks";
 import { type ContextEntry, contextHash, listContext, MOST_FILES, MOST_GIB } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
+import { ImageStore } from "./image-store";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 
 /** All that a build needs, and the name of its result. */
 export interface ImagePlan {
   readonly name: string;
+  readonly store: ImageStore;
   /** Hash of everything below but the place of the folder. */
   readonly tag: string;
   readonly folder: string;
@@ -25,7 +27,7 @@ export interface ImagePlan {
 
 const OPTIONS: PropertyKinds<FolderImageOptions> = {
   ...{ name: "text", dockerfile: "text", target: "text" },
-  ...{ buildArgs: "object", version: "text" },
+  ...{ buildArgs: "object", version: "text", store: "text" },
 };
 
 /** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */
@@ -51,6 +53,7 @@ const IGNORED = [
 export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   validateOptions(scope, source);
   const { options } = source;
+  const store = storeOf(scope, options);
   const folder = findFolder(scope, source);
   const name = options.name ?? defaultName(source);
   validateTaskName(scope, name, "image.name");
@@ -60,7 +63,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     const dockerfile = readText(file);
     const entries = listFiles(scope, folder, file);
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
-    return { name, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
+    return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
     if (error instanceof ValidationError) throw error;
     throw new ValidationError(
@@ -91,6 +94,14 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
       `'image.buildArgs' must have names like NODE_VERSION, got ${JSON.stringify(wrong)}`,
     );
   }
+}
+
+function storeOf(scope: Construct, { store = ImageStore.MASTERS }: FolderImageOptions): ImageStore {
+  if (Object.values(ImageStore).includes(store)) return store;
+  throw new ValidationError(
+    scope,
+    `'image.store' must be ImageStore.MASTERS or ImageStore.ECR, got ${JSON.stringify(store)}`,
+  );
 }
 
 function findFolder(scope: Construct, { project, folder }: ImageFolder): string {

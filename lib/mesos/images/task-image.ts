@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { type IResolvable, type IResolveContext, Token, Tokenization } from "cdktf";
 import { ValidationError } from "../../errors";
+import type { ImageStore } from "./image-store";
 
 /** Options for `TaskImage.fromFolder`. */
 export interface FolderImageOptions {
@@ -35,6 +36,12 @@ export interface FolderImageOptions {
    * @default - none: a build takes the base images that your computer has
    */
   readonly version?: string;
+  /**
+   * Place that keeps the image. `ImageStore.ECR` needs a cluster on AWS.
+   *
+   * @default ImageStore.MASTERS
+   */
+  readonly store?: ImageStore;
 }
 
 /** Values for the `image` of a task or a job. */

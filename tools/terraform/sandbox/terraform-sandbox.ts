@@ -8,6 +8,7 @@ import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
 import { terraformProgram } from "../provide-terraform";
 import type { RealProvider } from "../real-provider/real-provider";
 import { addressesIn } from "./connections";
+import { keepImagesOnMasters } from "./ecr-images";
 import { type ExistingCluster, existingClusters } from "./existing-clusters";
 import { type Evaluate, evaluate } from "./expressions";
 import { fillHome, placeKey } from "./key-files";
@@ -162,6 +163,7 @@ export class TerraformSandbox {
     const isMachine = (host: string) => account.sshServerAt(this.addressFor(host)) !== undefined;
     const evaluateTexts: Evaluate = (texts) =>
       evaluate(texts, { stack: configuration, env, terraform, directory });
+    keepImagesOnMasters(configuration);
     await this.options.realProvider?.prepare(configuration, evaluateTexts, variables);
     const made = new Set([...stacks.values()].flatMap((one) => [...addressesIn(one)]));
     for (const cluster of await existingClusters(configuration, evaluateTexts)) {

@@ -50,6 +50,7 @@ describe("ids", () => {
     ["aws_key_pair", { key_name: "key", public_key: "ssh-rsa AAAA me" }, /^key$/],
     ["aws_flow_log", { vpc_id: "vpc-1" }, /^fl-[0-9a-f]{17}$/],
     ["aws_cloudwatch_log_group", { name: "flow" }, /^flow$/],
+    ["aws_ecr_repository", { name: "demo/web" }, /^demo\/web$/],
     ["aws_iam_role_policy", { role: "node", name: "rights", policy: "{}" }, /^node:rights$/],
     [
       "aws_lb",

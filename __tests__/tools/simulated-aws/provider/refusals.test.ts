@@ -388,6 +388,7 @@ describe("a name is refused a second time", () => {
       "already exists",
     ],
     ["aws_cloudwatch_log_group", { name: "flow" }, "ResourceAlreadyExistsException"],
+    ["aws_ecr_repository", { name: "demo/web" }, "RepositoryAlreadyExistsException"],
   ])("%s", async (type, config, message) => {
     await aws.create(type, config);
 

@@ -10,6 +10,7 @@ import { completeAwsPlan } from "./common-plan";
 import { DATA_SOURCES } from "./data-sources";
 import { DNS_RECORD } from "./dns-record";
 import { EBS_SNAPSHOT, EBS_VOLUME, VOLUME_ATTACHMENT } from "./ebs";
+import { ECR_REPOSITORY } from "./ecr-repository";
 import { ELASTIC_IP } from "./elastic-ip";
 import { FLOW_LOG } from "./flow-log";
 import { genericIdentity } from "./generic";
@@ -35,6 +36,7 @@ export const AWS_RULES: Readonly<Record<string, Rules>> = {
   aws_default_security_group: DEFAULT_SECURITY_GROUP,
   aws_ebs_snapshot: EBS_SNAPSHOT,
   aws_ebs_volume: EBS_VOLUME,
+  aws_ecr_repository: ECR_REPOSITORY,
   aws_eip: ELASTIC_IP,
   aws_flow_log: FLOW_LOG,
   aws_iam_instance_profile: IAM_INSTANCE_PROFILE,
