@@ -47,8 +47,8 @@ describe("TaskImage.fromFolder", () => {
     fs.chmodSync(join(executable, "src/main.js"), 0o700);
     const unseen = { "node_modules/a": "", "logs/a.log": "", ".git/HEAD": "", "terraform.web.tfstate": "" };
     const others = [
-      ...[{ "src/main.js": "2" }, { "src/node_modules": "" }, { Dockerfile: "FROM other" }].map((files) =>
-        imageOf(folderWith({ ...APP, ...files })),
+      ...["src/main.js", "src/node_modules", "Dockerfile"].map((path) =>
+        imageOf(folderWith({ ...APP, [path]: "2" })),
       ),
       ...[{ buildArgs: { A: "1" } }, { buildArgs: { A: "2" } }, { version: "1" }, { version: "2" }].map(
         (options) => imageOf(folderWith(APP), options),

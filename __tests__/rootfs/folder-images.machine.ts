@@ -115,7 +115,9 @@ describe("an image from a folder", () => {
     fs.rmSync(computer.path("broken"));
 
     expect(
-      masters.flatMap((master) => fs.readdirSync(master.path("launcher/images"), { recursive: true })),
+      masters.flatMap((master) =>
+        fs.readdirSync(master.path("launcher/images"), { recursive: true, encoding: "utf8" }),
+      ),
     ).toHaveLength(4);
   });
 

@@ -45,6 +45,7 @@ export interface FolderImageOptions {
 }
 
 /** Values for the `image` of a task or a job. */
+// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- jsii exports no functions
 export class TaskImage {
   /**
    * An image that a deploy builds with Docker, podman or buildah, and uploads to the masters. It needs no registry.
