@@ -254,7 +254,7 @@ describe("the stack mesos", () => {
       master_addresses: { description: "Addresses of the masters", value: [master] },
       agent_addresses: { description: "Addresses of the agents", value: agents },
       "mesos_volumes_sock-shop": {
-        description: "Volumes of the cluster, for the command sock-shop",
+        description: "Volumes of the cluster, for the command cdktf-mesos",
         value: Object.fromEntries(
           ["carts-db", "orders-db", "user-db"].map((name) => [
             name,

@@ -62,6 +62,19 @@ describe("Teardown", () => {
     });
   });
 
+  it("names the variable with the key's path and its default, as a destroy cannot refer to it", () => {
+    const stack = testStack();
+    const privateKeyFile = new TerraformVariable(stack, "key", { default: "~/.ssh/demo" }).stringValue;
+    importedCluster(stack, { ssh: { privateKeyFile } });
+    const { provisioner } =
+      configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24;
+
+    expect(provisioner[0]["local-exec"].environment).toMatchObject({
+      SSH_KEY_VARIABLE: "TF_VAR_key",
+      SSH_KEY_DECLARED: "~/.ssh/demo",
+    });
+  });
+
   it("removes the launcher from the masters", () => {
     expect(teardown({}).launcher).toEqual({
       input: { ...INPUT, service: "" },

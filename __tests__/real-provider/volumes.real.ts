@@ -109,7 +109,7 @@ describe("volumes, deployed with the real provider and the documented permission
     const errors = refused(await terraform("plan", stack.replaceAgent));
 
     expect(errors).toContain("'sizeGiB' must be at least 3, the size of its disk, got 2");
-    expect(errors).toContain("npx sock-shop replace agent-1");
+    expect(errors).toContain("npx cdktf-mesos replace agent-1");
   });
 
   it("refuses a plan that restores an unknown snapshot", async () => {

@@ -319,6 +319,18 @@ describe("on-masters", () => {
     },
   );
 
+  it("takes the key that the stack declares now if that of the last deploy is on another computer", async () => {
+    sshEnds({ "10.0.0.4": 0, "10.0.0.5": 0 });
+    const key = env.SSH_KEY_FILE as string;
+    const moved = { ...env, SSH_KEY_FILE: "/home/runner/key", SSH_KEY_VARIABLE: "TF_VAR_key" };
+    const codeWith = async (more: Record<string, string>) =>
+      (await sandbox.run(SCRIPT, ["stop-task", "web"], { ...moved, ...more })).code;
+
+    expect(await codeWith({ SSH_KEY_DECLARED: key })).toBe(0);
+    expect(await codeWith({ SSH_KEY_DECLARED: "~/default", TF_VAR_key: key })).toBe(0);
+    expect(await codeWith({ SSH_KEY_DECLARED: "" })).toBe(1);
+  });
+
   it("fails when there is no key, which is not a master out of reach, and contacts nothing", async () => {
     sshEnds({});
 

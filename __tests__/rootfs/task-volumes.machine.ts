@@ -109,7 +109,7 @@ describe("run-task, for a task with a volume,", () => {
 
   it.each([
     [65, "is a file or a symbolic link in the image, or lies behind one; name the real folder"],
-    [97, "has lost its data or its disk, so its agent lacks /volumes/data/data; see: npx sock-shop status"],
+    [97, "has lost its data or its disk, so its agent lacks /volumes/data/data; see: npx cdktf-mesos status"],
   ])("does not start it if the fill exits with %s, and a deploy says why at once", async (code, why) => {
     prints(
       started(

@@ -229,7 +229,7 @@ describe("wait-service", () => {
     expect((await wait("0")).stderr).toContain(
       `end of what web-1 wrote to its standard output:\n  no disk\nlast failed health check of web-1:\n  ${failed}\n` +
         "the agent at 10.0.1.5 was set up by an earlier release: it cannot pull OCI images, and runs every image as root. " +
-        "If this image needs more, renew the agents: npx sock-shop renew\nto see",
+        "If this image needs more, renew the agents: npx cdktf-mesos renew\nto see",
     );
   });
 

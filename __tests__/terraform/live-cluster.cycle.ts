@@ -282,7 +282,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
       expect(await plan(fewer)).toEqual(
         refusedWith(
           "moved/Network: these agents are in subnets that the network no longer has: moved-agent-2, moved-agent-4. " +
-            "Move them first, one after another: npx sock-shop renew.",
+            "Move them first, one after another: npx cdktf-mesos renew.",
         ),
       );
       const { plan: renewed } = await replacing(fewer);

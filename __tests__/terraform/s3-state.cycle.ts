@@ -107,6 +107,23 @@ describeTerraform("a state in S3", () => {
     );
   });
 
+  it("is read by the command in a folder where Terraform has never run, without the providers", async () => {
+    const state = JSON.parse(MESOS_STATE);
+    state.outputs.agent_addresses = { value: ["203.0.113.6"], type: ["list", "string"] };
+    state.outputs.exports = { value: "KEY=/key SSH_PORT=22", type: "string" };
+    s3.objects.set("/states/demo/mesos.tfstate", JSON.stringify(state));
+    const { env } = sockShop({ AWS_ACCESS_KEY_ID: "ASIAKEY", AWS_SECRET_ACCESS_KEY: "x" });
+    const open = () =>
+      project.sockShop(["open"], { ...env, TF_REATTACH_PROVIDERS: "", TF_CLI_CONFIG_FILE: "/dev/null" });
+
+    expect(await open()).toEqual({
+      code: 0,
+      output: "connecting to the state of the stack mesos\nhttp://203.0.113.6\n",
+    });
+    expect(await open()).toEqual({ code: 0, output: "http://203.0.113.6\n" });
+    s3.objects.set("/states/demo/mesos.tfstate", MESOS_STATE);
+  });
+
   it("leaves a cluster of an earlier release its task defaults, and a newer one those that it has", async () => {
     const keys = { AWS_ACCESS_KEY_ID: "ASIAKEY", AWS_SECRET_ACCESS_KEY: "x" };
     const file = join(project.stack("sock-shop").directory, "cdk.tf.json");

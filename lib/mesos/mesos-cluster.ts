@@ -273,7 +273,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   /**
    * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
-   * `sock-shop renew` replaces them.
+   * `cdktf-mesos renew` replaces them.
    */
   public get outdatedMachines(): string[] {
     return outdatedMachines(this.nodes.machines, this.nodes.outdatedInGroups);

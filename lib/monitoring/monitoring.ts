@@ -23,7 +23,7 @@ const NODE_EXPORTER = "prom/node-exporter-linux-amd64:v1.5.0";
 const PROMETHEUS_PORT = 9090;
 const NODE_EXPORTER_PORT = 9100;
 
-/** Name of the task that runs Prometheus. The command `sock-shop` finds it by this name. */
+/** Name of the task that runs Prometheus. The command `cdktf-mesos` finds it by this name. */
 const PAGE_TASK = "monitoring";
 
 /** Name of the task that measures the agents. */
@@ -67,7 +67,7 @@ export interface MonitoringProps {
 
 /**
  * Prometheus as a task of the cluster, with a page that shows all tasks and agents, and alerts for tasks that do not run as
- * declared. `npx sock-shop open --monitoring` opens the page. It is closed to other networks.
+ * declared. `npx cdktf-mesos open --monitoring` opens the page. It is closed to other networks.
  *
  * Each agent also runs a small task that measures it, if the number of agents is known.
  */

@@ -30,7 +30,7 @@ const SCRIPT = `${VolumeHost.ROOT}/backups/bin/back-up-volume`;
 const CREATION_SEC = 30;
 
 /**
- * A job that backs up a volume with restic on a schedule, and keeps a number of backups. `sock-shop restore` puts one back.
+ * A job that backs up a volume with restic on a schedule, and keeps a number of backups. `cdktf-mesos restore` puts one back.
  *
  * The volume's task pauses while its agent writes a local copy, so each backup has the data of one moment.
  */

@@ -9,7 +9,7 @@ import { TerraformData } from "../../private/terraform-data";
  * Stops a plan that would remove a subnet while agents are in it, which stay there until they are renewed. AWS would keep the
  * subnet, but without its route to the internet.
  *
- * `sock-shop renew` leaves this check out of its plans, by its construct id.
+ * `cdktf-mesos renew` leaves this check out of its plans, by its construct id.
  */
 export function keepSubnets(scope: Construct, network: INetwork, machines: readonly Machine[]): void {
   // a network in another stack is deployed before this one
@@ -37,7 +37,7 @@ export function keepSubnets(scope: Construct, network: INetwork, machines: reado
           condition: `\${length(${names}) == 0}`,
           errorMessage:
             `${network.node.path}: these agents are in subnets that the network no longer has: \${join(", ", ${names})}. ` +
-            "Move them first, one after another: npx sock-shop renew. Or undo the change of 'zones' or 'privateSubnets'.",
+            "Move them first, one after another: npx cdktf-mesos renew. Or undo the change of 'zones' or 'privateSubnets'.",
         },
       ],
     },

@@ -64,7 +64,7 @@ export function refusalOfMasters(
 
 function oneByOne(machines: string, address: string): string {
   return (
-    `To change it, run: npx sock-shop renew. Or replace the ${machines} one at a time, beginning with the first:\n\n` +
+    `To change it, run: npx cdktf-mesos renew. Or replace the ${machines} one at a time, beginning with the first:\n\n` +
     `  terraform apply -replace='${address}'`
   );
 }

@@ -75,7 +75,7 @@ export class CloudVolumes extends Volumes {
         `this deploy would replace ${machine.name}, or that machine is gone. The volume is a folder on its disk. ` +
         "This command replaces the machine, and copies the folder if it still can:\n" +
         // Terraform wraps lines that are not indented.
-        `  npx sock-shop replace ${machine.declared.part}`,
+        `  npx cdktf-mesos replace ${machine.declared.part}`,
     });
     agent.add(volume);
     return { record, fate: "delete", kept: "", mount: "" };
@@ -103,7 +103,7 @@ export class CloudVolumes extends Volumes {
       checks: disk.checks(IS_NEW),
       loss:
         "its disk is gone, or this deploy would replace it with an empty one. To make it again from a snapshot, run:\n" +
-        `  npx sock-shop restore ${volumeName} SNAPSHOT\n` +
+        `  npx cdktf-mesos restore ${volumeName} SNAPSHOT\n` +
         "For an empty volume, remove it from the code, deploy, and declare it again.",
     });
     agent.add(volume, `${device}:${props.sizeGiB}`);
@@ -171,7 +171,8 @@ function declareSources(stack: TerraformStack): void {
     type: "map(string)",
     default: {},
     nullable: false,
-    description: "Set by sock-shop renew, replace and restore, for the volumes whose data they take care of",
+    description:
+      "Set by cdktf-mesos renew, replace and restore, for the volumes whose data they take care of",
   }).overrideLogicalId(SOURCES);
 }
 
@@ -198,6 +199,6 @@ function guardDestroy({ node }: IVolume, record: TerraformData, isKept: boolean)
 function movedFrom({ node, _place: { host } }: IVolume, kind: string, live: string): string {
   return (
     `${node.path}: the volume is declared as ${kind} on ${host}, but it is ${live}, and a deploy does not move its data. ` +
-    "Undo the change. To move the data, add another volume, and copy it with sock-shop backup and restore."
+    "Undo the change. To move the data, add another volume, and copy it with cdktf-mesos backup and restore."
   );
 }

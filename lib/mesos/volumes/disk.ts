@@ -17,7 +17,7 @@ export interface DiskProps extends VolumeOptions {
   readonly sizeGiB: number;
   readonly deviceName: string;
   readonly machine: Machine;
-  /** Expression for the id of a snapshot from which `sock-shop restore` makes the disk again; otherwise it is empty. */
+  /** Expression for the id of a snapshot from which `cdktf-mesos restore` makes the disk again; otherwise it is empty. */
   readonly restored: string;
   /** Resources that are destroyed after the disk. */
   readonly dependsOn: ITerraformDependable[];
@@ -84,7 +84,7 @@ export class Disk extends Construct {
       this.check(
         `${liveSize} <= ${sizeGiB}`,
         `'sizeGiB' must be at least \${${liveSize}}, the size of its disk, got ${sizeGiB}. AWS cannot shrink a disk. ` +
-          "For a smaller one, add another volume, and copy the data with sock-shop backup --to and restore --from.",
+          "For a smaller one, add another volume, and copy the data with cdktf-mesos backup --to and restore --from.",
       ),
       this.check(
         `${zone} == ${liveZone}`,

@@ -23,7 +23,7 @@ export interface VolumesProps {
   readonly forget: boolean;
 }
 
-/** A volume, with what its removal and the command `sock-shop` need to know. */
+/** A volume, with what its removal and the command `cdktf-mesos` need to know. */
 export interface RegisteredVolume {
   readonly volume: IVolume;
   readonly machine: MesosHost;
@@ -157,7 +157,7 @@ export abstract class Volumes extends Construct {
       { id: record.getStringAttribute("id"), agent: volume._place.host, host: machine.host, ...facts },
     ];
     new TerraformOutput(this, "Output", {
-      description: "Volumes of the cluster, for the command sock-shop",
+      description: "Volumes of the cluster, for the command cdktf-mesos",
       value: Lazy.anyValue({ produce: () => Object.fromEntries(this.volumes.map(entry)) }),
     }).overrideLogicalId(`${OUTPUT}${this.common.clusterName}`);
   }

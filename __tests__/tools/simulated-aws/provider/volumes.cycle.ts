@@ -114,7 +114,7 @@ describeTerraform("volumes in the simulated cloud", () => {
     declare({ data: { sizeGiB: 3 } });
     const { id } = newest("aws_ebs_snapshot");
 
-    expect(refused(await terraform.plan())).toContain("npx sock-shop restore data SNAPSHOT");
+    expect(refused(await terraform.plan())).toContain("npx cdktf-mesos restore data SNAPSHOT");
     succeeded(await terraform.apply(stack.replaceDisk, source("data", id)));
     expect(newest("aws_ebs_volume").snapshot_id).toBe(id);
     expect(succeeded(await terraform.plan())).toContain("No changes.");

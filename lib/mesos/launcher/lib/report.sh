@@ -84,7 +84,7 @@ report_older_agents() {
       and (.launcher_dir | startswith("/run/cdktf-mesos") | not)' 2>/dev/null) || continue
     if [[ $older == true ]]; then
       echo "the agent at ${address%:*} was set up by an earlier release: it cannot pull OCI images, and runs every image as root." \
-        "If this image needs more, renew the agents: npx sock-shop renew"
+        "If this image needs more, renew the agents: npx cdktf-mesos renew"
     fi
   done < <(cut -f 3 <<<"$1" | sort --unique)
 }

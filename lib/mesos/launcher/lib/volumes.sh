@@ -75,5 +75,5 @@ volumes_refusal() {
   [[ $2 =~ ^"  message: 'Command exited with status "([0-9]+)"'"$ ]] && ((BASH_REMATCH[1] > 64 && BASH_REMATCH[1] <= 128)) || return 1
   jq --raw-output --argjson code "${BASH_REMATCH[1]}" '.container.volumes[($code - 65) % 32] | "the volume at \(.container_path | tojson) "
     + if $code <= 96 then "is a file or a symbolic link in the image, or lies behind one; name the real folder"
-      else "has lost its data or its disk, so its agent lacks \(.host_path); see: npx sock-shop status" end' "$LAUNCHER_TASKS/$1.json"
+      else "has lost its data or its disk, so its agent lacks \(.host_path); see: npx cdktf-mesos status" end' "$LAUNCHER_TASKS/$1.json"
 }
