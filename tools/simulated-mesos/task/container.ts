@@ -10,8 +10,8 @@ const SOCK_SHOP = "weaveworksdemos/";
 
 const PLACEHOLDER = "placeholder";
 
-/** Name of the task of `sock-shop run IMAGE`. */
-const RUN_BY_HAND = "sock-shop-run";
+/** Names of the task of `run IMAGE`, in each of the two commands. */
+const RUN_BY_HAND = ["cdktf-mesos-run", "sock-shop-run"];
 
 /** Where a container with an image has its sandbox. */
 const SANDBOX = "/mnt/mesos/sandbox";
@@ -78,7 +78,7 @@ export function containerProgram(
 
 /** In place of an unknown image, a service only waits. A task that is meant to end succeeds, and says that nothing was run. */
 function placeholderCommand({ max_completion_time: limit, name }: TaskInfo): CommandInfo {
-  if (limit === undefined && name !== RUN_BY_HAND) return { shell: false };
+  if (limit === undefined && !RUN_BY_HAND.includes(name)) return { shell: false };
   return {
     shell: true,
     value: "echo 'this image is simulated, so its command was not run; to run it, give the image by --image'",
