@@ -72,7 +72,8 @@ export function runLab(
 ): Promise<boolean> {
   const { source, build = true, print } = options;
   return inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    const context = { artifacts: standIns.routes };
+    // the app reads the first key, and the clusters of other programs the second
+    const context = { artifacts: standIns.routes, "cdktf-mesos:labArtifacts": standIns.routes };
     const folderImages = { build, print };
     const project = await SimulatedProject.start(lab, { source, directory, context, folderImages });
     try {

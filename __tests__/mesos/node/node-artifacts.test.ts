@@ -1,4 +1,4 @@
-import { TerraformVariable } from "cdktf";
+import { TerraformVariable, Testing } from "cdktf";
 
 import { type AptPackage, ArtifactSource } from "../../../lib/machine/artifact-source";
 import { ARTIFACTS } from "../../../lib/machine/artifacts";
@@ -237,4 +237,11 @@ describe("artifactsFile", () => {
       new Error("test: 'artifacts.weave[0]' must be known at synth, got a token; give the string itself"),
     );
   });
+});
+
+it("takes the lab's sources in place of the default ones", () => {
+  const weave = [{ kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) }];
+  const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { weave } } });
+
+  expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), weave });
 });

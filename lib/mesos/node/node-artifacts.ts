@@ -51,6 +51,9 @@ export interface NodeArtifacts {
   readonly docker?: ArtifactSource[];
 }
 
+/** Key of the context in which the lab replaces the default sources, which its machines cannot reach. */
+const LAB_ROUTES = "cdktf-mesos:labArtifacts";
+
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
  *
@@ -64,9 +67,14 @@ export function artifactsFile(
 ): MachineFile {
   if (mirror !== undefined) validateMirror(scope, mirror);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
+  const inLab = (scope.node.tryGetContext(LAB_ROUTES) ?? {}) as Partial<
+    Record<ArtifactName, ArtifactRoute[]>
+  >;
   const routes = names.map((name) => {
     const all =
-      given[name] === undefined ? defaultRoutes(name, mirror) : givenRoutes(scope, name, given[name], mirror);
+      given[name] === undefined
+        ? (inLab[name] ?? defaultRoutes(name, mirror))
+        : givenRoutes(scope, name, given[name], mirror);
     return [name, tls ? all.map(withTls) : all];
   });
   return {
