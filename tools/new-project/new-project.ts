@@ -40,7 +40,7 @@ export async function newProject({ folder, kind, print, signal }: NewProjectOpti
     writeTemplate(project, kind);
     step(`${origin.isClone ? "compiling and " : ""}packing cdktf-mesos and its tools into vendor/`);
     const ours = await vendorPackages(project, origin, signal);
-    step("installing packages with npm, which can take a minute or two");
+    step("installing packages with npm, which can take a few minutes");
     await install(project, origin, ours, signal);
   } catch (error) {
     undo();

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import * as path from "node:path";
 import { ImageStore } from "../../../tools/lab/programs/mesos/agent/image-store";
 import { type Curl, DockerFetcher } from "../../../tools/simulated-mesos/registry/docker-fetcher";
-import { addImageArchive } from "../../../tools/simulated-mesos/registry/image-archive";
+import { addImageArchive, hasImage } from "../../../tools/simulated-mesos/registry/image-archive";
 import {
   parseImageName,
   registryHost,
@@ -183,6 +183,9 @@ describe("an image of one's own", () => {
 
     await expect(addImageArchive(unnamed, registries)).rejects.toThrow("docker save --output FILE NAME:TAG");
     expect(await addImageArchive(unnamed, registries, NAME)).toEqual([NAME]);
+    // as podman saves it
+    await addImageArchive(unnamed, registries, "docker.io/library/postgres:17");
+    expect(hasImage(registries, "postgres:17")).toBe(true);
     await expect(addImageArchive(unnamed, registries, "localhost/app:1")).rejects.toThrow(
       'got "localhost/app:1"; give the image another name',
     );

@@ -138,7 +138,7 @@ export function hasImage(registries: string, name: string): boolean {
 function addImage({ manifest, blobs }: FoundImage, name: string, registries: string): void {
   const image = parseImageName(name);
   const host = registryHost(image);
-  if (image.registry !== undefined && (image.registry !== host || host === "localhost")) {
+  if (image.registry?.includes(":") === true || host === "localhost") {
     throw new Error(
       `image: the name must have a registry that machines can reach at port 443, got ${JSON.stringify(name)}; ` +
         "give the image another name, such as registry.example.com/app:1",
