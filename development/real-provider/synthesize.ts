@@ -22,6 +22,10 @@ const EVERYTHING = {
   accessLogBucket: "my-logs",
   flowLogDays: 30,
   taskLogDays: 30,
+  outbound: [
+    { port: 587, cidrs: ["0.0.0.0/0"] },
+    { port: 8125, lastPort: 8126, protocol: "udp", cidrs: ["192.0.2.0/24"] },
+  ],
 };
 
 function synthesize(folder: string, program: string, context: object): void {
