@@ -67,6 +67,7 @@ jobs:
         env:
           # one line for each secret variable of your program
           TF_VAR_database_password: ${{ secrets.DATABASE_PASSWORD }}
+          TF_VAR_backup_password: ${{ secrets.BACKUP_PASSWORD }}
         run: npx cdktf deploy '*' --auto-approve
 
       - name: Check the services
