@@ -81,8 +81,8 @@ describe("TaskImage.fromFolder", () => {
       const stack = new TerraformStack(app, "web");
       const cluster = importedCluster(stack, { agentCount: 1 });
       const image = () => TaskImage.fromFolder(folder, { target: "run", buildArgs: { A: "$(a) ${b}\n" } });
+      new MesosJob(stack, "Job", { cluster, jobName: "job", image: image(), runOnDeploy: false });
       new MesosTask(stack, "Web", { cluster, taskName: "web", image: image() });
-      new MesosJob(stack, "Job", { cluster, jobName: "job", image: image() });
       return Object.entries<Block>((JSON.parse(Testing.synth(stack)) as Block).resource.null_resource);
     };
     const resources = synth();
@@ -93,6 +93,7 @@ describe("TaskImage.fromFolder", () => {
     const waiting = resources.filter(([, block]) => block.depends_on?.includes(`null_resource.${id}`));
     expect([more.length, waiting.length]).toEqual([0, 2]);
     expect(JSON.stringify(waiting)).toContain(build.triggers.image);
+    expect(waiting[0]?.[1].depends_on).toContain(`null_resource.${waiting[1]?.[0]}`);
     expect(synth()).toEqual(resources);
     const [, path = ""] =
       /"\$\{path.module}\/([^"]+)"$/.exec(build.provisioner[1]["local-exec"].command) ?? [];

@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 
+import { spreadNeeded } from "../../lib/mesos/task-definitions/spread";
 import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulated-mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
@@ -95,9 +96,10 @@ describe("an image from a folder", () => {
   async function install(version: number): Promise<void> {
     const [master] = masters;
     const container = { mesos: { image: { docker: { name: imageOf(version) } } } };
+    const resources = [spreadNeeded(container)];
     const upload = master.write(
       "web.json",
-      JSON.stringify({ name: "web", task_id: { value: "web-1" }, container }),
+      JSON.stringify({ name: "web", task_id: { value: "web-1" }, container, resources }),
     );
     expect(await launcher(master, "install-service", "web", upload, `2026010${version}000000`)).toMatchObject(
       { code: 0 },
@@ -183,7 +185,13 @@ describe("an image from a folder", () => {
 
   it("returns to an earlier version and to the declared one, and removes all that it has made", async () => {
     const [master] = masters;
-    const wanted = () => master.read("launcher/tasks/web-1.wanted").split(" ")[1];
+    const wanted = () => {
+      const [task, hash] = master.read("launcher/tasks/web-1.wanted").split(" ");
+      return {
+        hash,
+        spread: /"begin":(\d+),"end":\1\b/.exec(master.read(`launcher/tasks/${task}.json`))?.[1],
+      };
+    };
     const declared = wanted();
 
     expect(await launcher(master, "set-image", "web", imageOf(3), "20250101000000")).toMatchObject(
@@ -192,12 +200,13 @@ describe("an image from a folder", () => {
     expect(await launcher(master, "set-image", "web", imageOf(3), "20260201000000")).toMatchObject({
       code: 0,
     });
-    expect(wanted()).not.toBe(declared);
+    expect(wanted().hash).not.toBe(declared.hash);
+    expect([declared.spread, undefined]).not.toContain(wanted().spread);
     expect((await launcher(master, "list-images")).stdout).toContain(
       `earlier ${imageOf(2)} 20260102000000\nservice ${imageOf(3)} 20260201000000 web ${imageOf(6)}\n`,
     );
     await launcher(master, "set-image", "web", imageOf(6), "20260202000000");
-    expect(wanted()).toBe(declared);
+    expect(wanted()).toEqual(declared);
 
     await launcher(master, "keep-images", "remove");
     expect(["usr", "launcher/images"].filter((path) => fs.existsSync(master.path(path)))).toEqual([]);

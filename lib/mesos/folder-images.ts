@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import type { ITerraformDependable } from "cdktf";
+import { dependable, type ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { BuildFiles } from "./images/build-files";
@@ -21,6 +21,12 @@ export interface DeployedImage {
   readonly resource: ITerraformDependable;
 }
 
+/** The resources that install an image in services, and in jobs that do not run in a deploy. */
+export interface ImageUsers {
+  readonly services: NullResource[];
+  readonly jobs: NullResource[];
+}
+
 /** The place of an image, and the script that builds the image and brings it there. */
 interface Store {
   /** Name of the image, without a tag. */
@@ -31,6 +37,7 @@ interface Store {
 
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
 export class FolderImages extends Construct {
+  private readonly users = new Map<string, ImageUsers>();
   private readonly plans = new Map<ImageFolder, ImagePlan>();
   private readonly byName = new Map<string, DeployedImage & { readonly plan: ImagePlan }>();
 
@@ -74,6 +81,18 @@ export class FolderImages extends Construct {
     return [...this.byName.values()].filter((one) => one.image === image).map(({ resource }) => resource);
   }
 
+  /**
+   * Orders the resources that install one of these images. A job that runs later gets a version only after the services have, so a version
+   * that they refuse does not run at night.
+   */
+  public order(image: string, resource: NullResource, kind: keyof ImageUsers): void {
+    const users = this.users.get(image);
+    if (users === undefined) return;
+    users[kind].push(resource);
+    const [jobs, services] = kind === "jobs" ? [[resource], users.services] : [users.jobs, [resource]];
+    for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
+  }
+
   /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
   private deploy(plan: ImagePlan): DeployedImage {
     const { launcher } = this;
@@ -90,6 +109,7 @@ export class FolderImages extends Construct {
         { ...run, environment: { ...run.environment, ...environment } },
       ],
     });
+    this.users.set(image, { services: [], jobs: [] });
     return { image, resource };
   }
 

@@ -40,7 +40,7 @@ export function launcherTriggers({ hosts, repair }: Launcher): Record<string, st
 /** The resources that a task needs before it can start: its image, the rights to that and to its secrets, and its volumes. */
 export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
   return [
-    ...launcher.builtImage(spec),
+    ...(launcher.folderImages?.resourcesOf(spec.image) ?? []),
     ...launcher.allowImage(spec),
     ...secretRights(scope, launcher, spec),
     ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),

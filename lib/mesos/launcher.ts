@@ -106,10 +106,11 @@ export class Launcher extends Construct {
   public readonly servedPorts = new Set<number>();
   /** The output for the command `cdktf-mesos`. */
   public readonly output: ClusterOutput;
+  /** The images from folders, once a task has one. */
+  public folderImages?: FolderImages;
   private readonly tasks: DeclaredTasks;
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
-  private folderImages?: FolderImages;
   private imageRights?: ImageRights;
   private files?: NullResource[];
 
@@ -204,11 +205,6 @@ export class Launcher extends Construct {
   /** Whether the agents have IAM roles, which can get rights. */
   public get hasAgentRoles(): boolean {
     return (this.props.agentRoleArns?.() ?? []).length > 0;
-  }
-
-  /** The resource that builds the image of a task, if it is from a folder. */
-  public builtImage({ image }: TaskSpec): ITerraformDependable[] {
-    return this.folderImages?.resourcesOf(image) ?? [];
   }
 
   /**

@@ -70,6 +70,7 @@ export class MesosTask extends Construct {
       ],
     });
     launcher.startOrder.add(taskName, resource, awaitedBy(spec));
+    launcher.folderImages?.order(spec.image, resource, "services");
   }
 }
 

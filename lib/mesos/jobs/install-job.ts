@@ -63,4 +63,5 @@ export function installJob(
       })
     : installed;
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
+  if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
 }

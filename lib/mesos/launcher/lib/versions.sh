@@ -8,7 +8,7 @@ VERSIONS=$LAUNCHER_ROOT/etc/versions
 VERSIONS_KEPT=3
 # The tag of an image from a folder is a hash.
 VERSIONS_IMAGE='^[a-z0-9][a-z0-9./_-]*:[0-9a-f]{16}$'
-# A definition that set-image has changed has this label, followed by the declared image and the declared hash.
+# A definition that set-image has changed has this label, followed by the declared image, hash and number of "spread".
 VERSIONS_LABEL='{"key":"cdktf-mesos:declared","value":"'
 
 # The image of a definition, or nothing: versions_image_of DEFINITION
