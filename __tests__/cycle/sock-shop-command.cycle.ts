@@ -144,8 +144,8 @@ ${answerOf(folder)}`,
     ],
     [
       "runs by another definition than the declared one",
-      [{ ...running, declared: false }],
-      "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         :0.4.8",
+      [{ ...running, declared: false, image: "weaveworksdemos/carts:0.4.7" }],
+      "carts-1  other (running)  well    10.0.0.4  10.32.0.1  0         :0.4.7",
     ],
     [
       "is on an agent that does not answer",

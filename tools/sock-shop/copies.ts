@@ -30,6 +30,8 @@ export interface CopyStatus {
     readonly state: string;
     /** False if it runs another definition than that of the last deploy. */
     readonly declared?: boolean;
+    /** The image that it runs, if it is not as declared. Absent if an older release set up the master. */
+    readonly image?: string;
     /** Absent if it has no health check. */
     readonly healthy?: boolean | null;
     readonly agent: string;

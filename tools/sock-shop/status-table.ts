@@ -23,7 +23,12 @@ export function statusLines(
   );
   const copies = [...new Map(sorted.map((copy) => [copyName(copy), copy])).values()];
   const well = copies.filter(isWell).length;
-  const rows = copies.flatMap((copy) => rowsOf(copy).map((cells) => ({ cells, image: shortImage(copy) })));
+  const rows = copies.flatMap((copy) =>
+    rowsOf(copy).map((cells, index) => ({
+      cells,
+      image: shortImage(copy.service, copy.mesos[index]?.image ?? copy.image),
+    })),
+  );
   const rest = Math.max(
     ...textTable(
       head,
@@ -91,7 +96,7 @@ function stateOf({ declared, reachable, state }: TaskStatus): string {
 }
 
 /** An image without its registry and folders, and without its name if that is the service's. */
-function shortImage({ service, image }: CopyStatus): string {
+function shortImage(service: string, image: string | null): string {
   const name = image?.replace(/^.*\//, "") ?? "-";
   return /^[:@]/.test(name.slice(service.length)) && name.startsWith(service)
     ? name.slice(service.length)
