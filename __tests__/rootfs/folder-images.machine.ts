@@ -68,10 +68,7 @@ describe("an image from a folder", () => {
 
   const DOCKERFILE = "FROM scratch\nCOPY library /\nARG TEXT\nENV TEXT=$TEXT\nCOPY version /\n";
 
-  function deploy(
-    version: number,
-    { builder = "docker buildah", dockerfile = DOCKERFILE } = {},
-  ): Promise<Run> {
+  function deploy(version: number, { builder = "buildah", dockerfile = DOCKERFILE } = {}): Promise<Run> {
     computer.write("files/Dockerfile", dockerfile);
     computer.write("files/context/version", `version ${version}`);
     return computer.run(
@@ -108,8 +105,8 @@ describe("an image from a folder", () => {
   }
 
   it("says why it cannot be built or uploaded, and leaves no half image", async () => {
-    expect(await deploy(1, { builder: "docker none" })).toMatchObject(
-      failed("docker does not work: Cannot connect to the Docker daemon\n  none is not installed"),
+    expect(await deploy(1, { builder: "docker" })).toMatchObject(
+      failed("docker does not work: Cannot connect to the Docker daemon"),
     );
     expect(await deploy(1, { dockerfile: "FROM scratch\nCOPY absent /\n" })).toMatchObject(failed("/absent"));
     computer.write("broken", "");

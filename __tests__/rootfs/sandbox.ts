@@ -171,8 +171,14 @@ export class Sandbox {
         // nothing of it is left
       }
     }
-    // a script that was ended may still be writing
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 300 });
+    const remove = () =>
+      rmSync(this.directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 300 });
+    try {
+      remove();
+    } catch {
+      // A script that was ended may still have been writing, and Node's own retries do not look for new files.
+      remove();
+    }
   }
 }
 
