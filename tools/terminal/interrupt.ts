@@ -33,7 +33,8 @@ export function abortOnInterrupt(): AbortSignal {
   const interrupt = new AbortController();
   const listener = () => {
     interrupt.abort();
-    setTimeout(() => process.off("SIGINT", listener), SAME_INTERRUPT_MS).unref();
+    // The timer also delays the exit, during which the same interrupt would change the exit code.
+    setTimeout(() => process.off("SIGINT", listener), SAME_INTERRUPT_MS);
   };
   process.on("SIGINT", listener);
   return interrupt.signal;
