@@ -19,6 +19,8 @@ export interface DeployedImage {
   /** With its tag. */
   readonly image: string;
   readonly resource: ITerraformDependable;
+  readonly plan: ImagePlan;
+  readonly users: ImageUsers;
 }
 
 /** The resources that install an image in services, and in jobs that do not run in a deploy. */
@@ -37,9 +39,8 @@ interface Store {
 
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
 export class FolderImages extends Construct {
-  private readonly users = new Map<string, ImageUsers>();
   private readonly plans = new Map<ImageFolder, ImagePlan>();
-  private readonly byName = new Map<string, DeployedImage & { readonly plan: ImagePlan }>();
+  private readonly byName = new Map<string, DeployedImage>();
 
   constructor(
     private readonly launcher: Launcher,
@@ -63,7 +64,7 @@ export class FolderImages extends Construct {
           "give 'agentRoleArns' to MesosCluster.fromAttributes",
       );
     }
-    const known = this.byName.get(plan.name) ?? { ...this.deploy(plan), plan };
+    const known = this.byName.get(plan.name) ?? this.deploy(plan);
     if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
       throw new ValidationError(
         task,
@@ -78,7 +79,8 @@ export class FolderImages extends Construct {
 
   /** The resource that a task with this image must wait for, if it is one of these. */
   public resourcesOf(image: string): ITerraformDependable[] {
-    return [...this.byName.values()].filter((one) => one.image === image).map(({ resource }) => resource);
+    const found = this.find(image);
+    return found === undefined ? [] : [found.resource];
   }
 
   /**
@@ -86,11 +88,15 @@ export class FolderImages extends Construct {
    * that they refuse does not run at night.
    */
   public order(image: string, resource: NullResource, kind: keyof ImageUsers): void {
-    const users = this.users.get(image);
+    const users = this.find(image)?.users;
     if (users === undefined) return;
     users[kind].push(resource);
     const [jobs, services] = kind === "jobs" ? [[resource], users.services] : [users.jobs, [resource]];
     for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
+  }
+
+  private find(image: string): DeployedImage | undefined {
+    return [...this.byName.values()].find((one) => one.image === image);
   }
 
   /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
@@ -109,8 +115,7 @@ export class FolderImages extends Construct {
         { ...run, environment: { ...run.environment, ...environment } },
       ],
     });
-    this.users.set(image, { services: [], jobs: [] });
-    return { image, resource };
+    return { image, resource, plan, users: { services: [], jobs: [] } };
   }
 
   private storeFor(scope: Construct, { name, store }: ImagePlan): Store {
