@@ -44,7 +44,7 @@ export interface LabOptions {
   readonly print: (line: string) => void;
 }
 
-/** What a lab deploys. */
+/** Options for the deploy in a lab. */
 export interface DeployOptions {
   /**
    * Stacks, in the order they are deployed.

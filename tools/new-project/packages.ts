@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { runStep } from "./run-step";
 import { stageLibrary, stageTools } from "./stage";
 
-/** Where the library and the tools come from. */
+/** The source of the library and the tools. */
 export interface Origin {
   /** Folder of the library: a clone of the repository, or an installed package. */
   readonly library: string;

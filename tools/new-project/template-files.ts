@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 
-/** Where the cluster of a new project runs. Each has a folder in the template. */
+/** The kinds of cluster for a new project. Each has a folder in the template. */
 export type ClusterKind = "aws" | "hosts";
 
 const TEMPLATE = path.join(__dirname, "template");

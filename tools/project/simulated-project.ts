@@ -45,7 +45,7 @@ export interface SimulatedProjectOptions {
    */
   readonly realProvider?: { readonly print: (line: string) => void };
   /**
-   * How images from folders are built.
+   * Options for building images from folders.
    *
    * @default - Terraform's scripts look for a builder themselves, without the user's home and network
    */

@@ -12,9 +12,9 @@ export interface ExistingMaster {
   readonly mesosAddress: string;
 }
 
-/** How the machines of an account run real images. */
+/** Support for real images on the machines of an account. */
 export interface ImageHost {
-  /** What this computer lacks to run them, if anything. */
+  /** The reason why this computer cannot run them, if there is one. */
   readonly lacks?: string;
   /** Makes the agents run the images from folders that the masters get. Call it before the first machine starts. */
   runFolderImages(): void;
