@@ -135,10 +135,10 @@ describe("sock-shop run IMAGE", () => {
 
 describe("sock-shop connect", () => {
   it("forwards to the only port of a service, and asks if there are several", () => {
-    const web = sockShop("", "connect", "web", "--port", "39092");
+    const web = sockShop("", "connect", "web", "--port", "29092");
 
-    expect(web).toMatchObject({ status: 0, stdout: "localhost:39092\nuntil Ctrl-C\n" });
-    expect(web.read("calls")).toContain("-L localhost:39092:web.mesos-executeinstance.weave.local:80 ");
+    expect(web).toMatchObject({ status: 0, stdout: "localhost:29092\nuntil Ctrl-C\n" });
+    expect(web.read("calls")).toContain("-L localhost:29092:web.mesos-executeinstance.weave.local:80 ");
     expect(sockShop("", "connect", "queue")).toMatchObject({
       status: 2,
       stderr: "sock-shop: queue declares the ports 5672, 15672; name one: npx sock-shop connect queue PORT\n",

@@ -44,11 +44,11 @@ const SERVICES = { carts: "TASK_RUNNING", monitoring: "TASK_RUNNING" };
 
 describe("the command sock-shop open --monitoring", () => {
   it("prints the URL of the page, and forwards its port to Prometheus", () => {
-    expect(openMonitoring(SERVICES, "--port", "39091")).toEqual({
+    expect(openMonitoring(SERVICES, "--port", "29091")).toEqual({
       status: 0,
       stdout:
-        "http://localhost:39091/consoles/services.html\nuntil Ctrl-C\n" +
-        "forwards localhost:39091:monitoring.mesos-executeinstance.weave.local:9090\n",
+        "http://localhost:29091/consoles/services.html\nuntil Ctrl-C\n" +
+        "forwards localhost:29091:monitoring.mesos-executeinstance.weave.local:9090\n",
       stderr: "",
     });
   });
