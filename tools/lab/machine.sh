@@ -9,6 +9,9 @@ set -euo pipefail
 # Exit code of systemd-nspawn when the machine wants to reboot.
 readonly REBOOT=133
 
+# Exit codes when systemd-nspawn cannot set the machine up, and when its systemd cannot start.
+readonly NOT_STARTED='^(1|255)$'
+
 # Its /dev/disk, into which attach-disk.sh puts devices.
 readonly DISKS=/run/disks/$MACHINE_NAME
 
@@ -127,7 +130,7 @@ boot() {
 }
 
 main() {
-  local status=$REBOOT
+  local status=$REBOOT tries=1
   join_control_groups
   mount_disk
   mount_var
@@ -137,6 +140,9 @@ main() {
     rename_disks
     status=0
     boot || status=$?
+    echo "lab: systemd-nspawn has ended with exit code $status"
+    # The machine counts as started once it has a first process, so nobody would notice that it is off.
+    if [[ $status =~ $NOT_STARTED ]] && ((tries++ < 3)); then status=$REBOOT; fi
   done
   return "$status"
 }

@@ -4,6 +4,7 @@ import { within } from "../../../tools/lab/within";
 import { mustSucceed } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
 import { sendLogs } from "./sent-logs";
+import { whyMissing } from "./why-missing";
 
 /** A change of the machines that nobody must notice. */
 export interface Change {
@@ -92,17 +93,23 @@ export const CHANGES: readonly Change[] = [
 
 /** Waits until so many machines of the group are agents, and no machine that is gone is one any more. */
 async function registered({ cluster }: ChangingShop, lab: Lab, count: number): Promise<void> {
-  await within(JOINING_SEC, "the group", async () => {
-    const { slaves } = (await cluster.leading()).state;
-    const there = lab.machines().filter(({ name }) => name.includes("-burst"));
-    const agents = cluster.agents.map(({ address }) => address).sort();
-    const known = slaves.map(({ hostname }) => hostname).sort();
-    if (there.length !== count || known.join() !== agents.join()) {
-      throw new Error(
-        `${there.length} of ${count} machines, agents ${agents.join(" ")}, registered ${known.join(" ")}`,
-      );
-    }
-  });
+  let missing: LabMachine[] = [];
+  try {
+    await within(JOINING_SEC, "the group", async () => {
+      const known = (await cluster.leading()).state.slaves.map(({ hostname }) => hostname).sort();
+      const there = lab.machines().filter(({ name }) => name.includes("-burst"));
+      const agents = cluster.agents.map(({ address }) => address).sort();
+      missing = cluster.agents.filter(({ address }) => !known.includes(address));
+      if (there.length !== count || known.join() !== agents.join()) {
+        throw new Error(
+          `${there.length} of ${count} machines, agents ${agents.join(" ")}, registered ${known.join(" ")}`,
+        );
+      }
+    });
+  } catch (error) {
+    const reasons = await Promise.all(missing.map(whyMissing));
+    throw new Error([...reasons, (error as Error).message].join("; "), { cause: error });
+  }
 }
 
 function spotMachine(lab: Lab): LabMachine {

@@ -1,11 +1,15 @@
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import * as zookeeper from "node-zookeeper-client";
 import type { ZkUrl } from "./zk-url";
 
 /** Mesos' own `--zk_session_timeout`, in seconds. */
 export const SESSION_SEC = 10;
+
+/** Pause before a request is repeated, in milliseconds. */
+const RETRY_MS = 200;
 
 /** Permissions of a node that is created without a password: everyone may do everything. */
 const OPEN: zookeeper.ACL[] = [
@@ -97,10 +101,20 @@ export class Zoo extends EventEmitter<ZooEvents> {
     );
   }
 
-  /** The content of a node. */
+  /**
+   * The content of a node. If the connection breaks but the session goes on, it asks again, as Mesos does: no watch would report the
+   * node a second time.
+   */
   public async read(name: string): Promise<string> {
     const getData = promisify<string, Buffer>((path, done) => this.client.getData(path, done));
-    return String(await getData(`${this.path}/${name}`));
+    for (;;) {
+      try {
+        return String(await getData(`${this.path}/${name}`));
+      } catch (error) {
+        if (this.closed || codeOf(error as Error) !== zookeeper.Exception.CONNECTION_LOSS) throw error;
+      }
+      await sleep(RETRY_MS);
+    }
   }
 
   /** Replaces the content of a node. */
