@@ -59,8 +59,8 @@ describe("readArtifacts", () => {
   });
 
   it("leaves values to the cluster", () => {
-    expect(() => told({ weave: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
-      "mesos/Cluster: 'artifacts.weave[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
+    expect(() => told({ mesosDns: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
+      "mesos/Cluster: 'artifacts.mesosDns[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
         'change it, got "http://10.0.0.2/weave"; give its sha256, or set allowUnverified',
     );
   });

@@ -9,14 +9,7 @@ const routes: { name: ArtifactName; route: ArtifactRoute }[] = artifacts.flatMap
 
 describe("the table of artifacts", () => {
   it("holds what a node needs", () => {
-    expect(artifacts.map(([name]) => name)).toEqual([
-      "mesos",
-      "mesosDns",
-      "weave",
-      "weaveImages",
-      "zooKeeper",
-      "docker",
-    ]);
+    expect(artifacts.map(([name]) => name)).toEqual(["mesos", "mesosDns", "weaveImages", "zooKeeper"]);
   });
 
   it.each(artifacts)(

@@ -194,13 +194,6 @@ describe("an existing VPC", () => {
     expect(warnings(attributes)).toEqual([]);
   });
 
-  it("has a warning when machines cannot reach a part of it", () => {
-    expect(warnings({ secondaryCidrs: ["198.51.100.0/25"] })).toEqual([
-      'the network has the range "198.51.100.0/25", but on the machines 198.51.100.0/24 belongs to Docker; ' +
-        "use only subnets outside of that",
-    ]);
-  });
-
   it("fails when a secondary range overlaps the network of the tasks", () => {
     expect(() => warnings({ secondaryCidrs: ["100.64.0.0/16", "10.47.255.0/24"] })).toThrow(
       `test/Cluster/Weave: 'ipRange' must not overlap the VPC's "10.47.255.0/24", got "10.32.0.0/12"`,
@@ -254,8 +247,8 @@ describe("validateStartTimeout", () => {
 
 describe("artifactsFile", () => {
   it("fails by the path of the cluster", () => {
-    expect(refusal({ artifacts: { weave: [] } })).toBe(
-      "test/Cluster: 'artifacts.weave' must hold at least one source, got []; leave it out for the default",
+    expect(refusal({ artifacts: { mesosDns: [] } })).toBe(
+      "test/Cluster: 'artifacts.mesosDns' must hold at least one source, got []; leave it out for the default",
     );
     expect(refusal({ artifactMirror: "mirror" })).toBe(
       `test/Cluster: 'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got "mirror"`,

@@ -145,13 +145,13 @@ describe("user-data", () => {
   });
 
   it("knows where a machine gets what it is made of", () => {
-    const artifacts = { weave: [ArtifactSource.onImage()] };
+    const artifacts = { zooKeeper: [ArtifactSource.onImage()] };
     const { "agent-1": agent = "" } = userData({ artifacts, artifactMirror: "https://mirror.example" });
     const file = files(agent)["/etc/cdktf-mesos/artifacts.json"];
 
     expect(file?.permissions).toBe("0644");
     expect(JSON.parse(file?.content ?? "")).toMatchObject({
-      weave: [{ kind: "onImage" }],
+      zooKeeper: [{ kind: "onImage" }],
       mesos: [{ kind: "apt", url: expect.stringMatching(/^https:\/\/mirror\.example\//) }, {}, {}, {}],
     });
   });

@@ -115,14 +115,12 @@ describe("adopt-host", () => {
     expect((await adopt()).code).toBe(0);
   });
 
-  it.each([false, true])("uses the proxy of the host; Docker was here before: %s", async (hasDocker) => {
-    const DROP_IN = "etc/systemd/system/docker.service.d/cdktf-mesos.conf";
+  it("uses the proxy of the host", async () => {
     sandbox.write(
       "etc/environment",
       `PATH="/bin"\nexport HTTP_PROXY="http://me:it's%20@proxy:3128"\nno_proxy='.lan, x'`,
     );
     sandbox.program("opt/cdktf-mesos/bin/boot-node", 'printf "%s\\n" "$http_proxy" "$NO_PROXY"');
-    sandbox.write(`var/lib/cdktf-mesos/host/${hasDocker ? "docker" : "sysctl"}`, "");
     const proxy = "http://me:it's%20@proxy:3128";
 
     expect(await adopt()).toEqual({ code: 0, stdout: `${proxy}\n.lan, x\n`, stderr: "" });
@@ -130,7 +128,6 @@ describe("adopt-host", () => {
       `http_proxy=${proxy}\nHTTP_PROXY=${proxy}\nno_proxy=.lan, x\nNO_PROXY=.lan, x\n`,
     );
     expect(sandbox.mode("etc/cdktf-mesos/proxy.env")).toBe("600");
-    expect(existsSync(sandbox.path(DROP_IN))).toBe(!hasDocker);
   });
 
   it("keeps the name servers and search domains of a host whose resolver is new", async () => {

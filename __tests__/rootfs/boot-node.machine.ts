@@ -12,7 +12,7 @@ describe("boot-node", () => {
     sandbox = new NodeSandbox("agent");
     sandbox.settings();
     for (const name of STEPS) step(name, `echo ${name} >>'${sandbox.path("order")}'`);
-    for (const name of ["docker", "weaveImages", "weave", "mesosDns", "mesos"])
+    for (const name of ["weaveImages", "mesosDns", "mesos"])
       sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
   });
 
@@ -36,7 +36,7 @@ describe("boot-node", () => {
       "ok check-image went well",
       "ok install-node went well",
       "ok configure-node went well",
-      "ok artifacts docker by onImage;weaveImages by onImage;weave by onImage;mesosDns by onImage;mesos by onImage",
+      "ok artifacts weaveImages by onImage;mesosDns by onImage;mesos by onImage",
       "waiting secrets not handed over yet; Terraform does it, by join-node",
       "",
     ]);

@@ -1,10 +1,6 @@
 import { NodeSandbox } from "./node-sandbox";
 
-const INSTALLED = [
-  "usr/local/bin/weave",
-  "var/lib/cdktf-mesos/artifacts/mesos",
-  "var/lib/docker/image/overlay2/x",
-];
+const INSTALLED = ["opt/weave/home/weave/weaver", "var/lib/cdktf-mesos/artifacts/mesos"];
 
 const OF_THIS_NODE = [
   "etc/apt/apt.conf.d/60cdktf-mesos",
@@ -16,7 +12,6 @@ const OF_THIS_NODE = [
   "etc/cdktf-mesos/cni/weave.conf",
   "etc/cdktf-mesos/secrets/joined",
   "etc/cdktf-mesos/secrets/zk-url",
-  "etc/docker/key.json",
   "etc/ssh/ssh_host_ed25519_key",
   "etc/ssh/sshd_config.d/10-cdktf-mesos.conf",
   "etc/sysctl.d/60-cdktf-mesos.conf",
@@ -39,6 +34,7 @@ const OF_THIS_NODE = [
   "var/lib/cdktf-mesos/verdict.json",
   "var/lib/dbus/machine-id",
   "var/lib/mesos/agent/meta/slaves/latest",
+  "var/lib/weave/weavedata.db",
   "var/lib/zookeeper/myid",
   "var/lib/zookeeper/version-2/log.1",
   "var/log/journal/0123.mesos-tasks/system.journal",
@@ -49,7 +45,6 @@ describe("forget-identity", () => {
 
   beforeEach(() => {
     sandbox = new NodeSandbox("master");
-    sandbox.command("docker", '[[ $1 == ps ]] && printf "c1\\nc2\\n"; true');
     sandbox.command("cloud-init", "");
     sandbox.write("etc/machine-id", "0123");
     for (const file of [...INSTALLED, ...OF_THIS_NODE]) sandbox.write(file, "x");
@@ -88,16 +83,6 @@ describe("forget-identity", () => {
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
       ["stop", ...units, "*@mesos-tasks.*"],
       ["disable", "--quiet", ...units],
-      ["stop", "docker.service", "docker.socket"],
-    ]);
-  });
-
-  it("removes Weave's containers with their data, and no image", async () => {
-    await sandbox.node("forget-identity");
-
-    expect(sandbox.calls("docker")).toEqual([
-      ["ps", "--all", "--quiet"],
-      ["rm", "--force", "--volumes", "c1", "c2"],
     ]);
   });
 

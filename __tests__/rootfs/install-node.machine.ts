@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, readlinkSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 
-import { PRIVATE_ADDRESS } from "../../tools/sock-shop/nodes";
 import { NodeSandbox } from "./node-sandbox";
 
 const NOTES = "var/lib/cdktf-mesos/artifacts";
@@ -15,14 +13,14 @@ const APT = {
   keyUrl: "https://repo.example.com/key.asc",
   keyFingerprint: FINGERPRINT,
 };
-const WEAVE = { kind: "download", url: "https://example.com/weave" };
+const DOWNLOAD = { kind: "download", url: "https://example.com/dns" };
+const UNPACK = "opt/cdktf-mesos/bin/unpack-image";
+const UNPACKS = 'install -D /bin/true "$2/home/weave/weaver"';
 const ROUTES = {
-  docker: [{ kind: "distribution", package: "docker.io" }],
   weaveImages: [
-    { kind: "image", image: "avhost/weave:3.0.2" },
     { kind: "image", image: "avhost/weavedb:3.0.2" },
+    { kind: "image", image: "avhost/weave:3.0.2" },
   ],
-  weave: [WEAVE],
   mesosDns: [{ kind: "distribution", package: "mesos-dns" }],
   mesos: [{ kind: "distribution", package: "mesos" }],
   zooKeeper: [{ kind: "distribution", package: "zookeeper" }],
@@ -38,12 +36,13 @@ describe("install-node", () => {
     sandbox.write("lib/systemd/system/systemd-resolved.service", "");
     sandbox.write("usr/local/bin/x", "");
     routes({});
-    serve("https://example.com/weave", "#!/bin/sh\n");
+    serve(DOWNLOAD.url, "#!/bin/sh\n");
+    sandbox.program(UNPACK, UNPACKS);
     sandbox.command("dpkg-query", "printf 'install ok installed '");
     sandbox.command("apt-get", "");
     sandbox.command("sync", "");
     sandbox.command("curl", downloads());
-    for (const command of ["docker", "mesos-agent", "mesos-dns", "weave"]) sandbox.command(command, "");
+    for (const command of ["docker", "mesos-agent", "mesos-dns"]) sandbox.command(command, "");
     sandbox.command("ldd", "echo 'libc.so.6 => /lib/libc.so.6 (0x0)'");
   });
 
@@ -95,15 +94,12 @@ describe("install-node", () => {
     expect(existsSync(sandbox.path("etc/cdktf-mesos/node.env"))).toBe(false);
     expect(await sandbox.node("install-node")).toEqual({ code: 0, stdout: "", stderr: "" });
 
-    expect(installed()).toEqual([
-      ["--yes", "--no-install-recommends", "docker.io", "mesos", "mesos-dns", "zstd"],
-    ]);
-    expect(note("docker")).toBe("distribution docker.io\n");
-    expect(note("weave")).toBe("download https://example.com/weave\n");
-    expect(note("weaveImages")).toBe("image avhost/weave:3.0.2, image avhost/weavedb:3.0.2\n");
+    expect(installed()).toEqual([["--yes", "--no-install-recommends", "mesos", "mesos-dns", "zstd"]]);
+    expect(note("mesos")).toBe("distribution mesos\n");
+    expect(note("weaveImages")).toBe("image avhost/weave:3.0.2\n");
     expect(existsSync(sandbox.path(NOTES, "zooKeeper"))).toBe(false);
-    expect(sandbox.read("usr/local/bin/weave")).toBe("#!/bin/sh\n");
-    expect(sandbox.mode("usr/local/bin/weave")).toBe("755");
+    expect(sandbox.mode("opt/weave")).toBe("700");
+    expect(sandbox.calls("docker")).toEqual([]);
     // it waits for others at work with dpkg, and updates the index once
     expect(sandbox.calls("apt-get").every((args) => args.includes("DPkg::Lock::Timeout=300"))).toBe(true);
     expect(aptCalls("update")).toHaveLength(1);
@@ -125,7 +121,7 @@ describe("install-node", () => {
     await sandbox.node("install-node", "zooKeeper");
 
     const [packages] = installed();
-    expect(packages).toEqual(expect.arrayContaining(["docker.io", "mesos", "zookeeper"]));
+    expect(packages).toEqual(expect.arrayContaining(["mesos", "zookeeper"]));
     expect(packages?.at(-1)).toMatch(/\/cdktf-mesos-headless-java\.deb$/);
   });
 
@@ -154,7 +150,7 @@ describe("install-node", () => {
 
       expect(installed()[0]).toEqual([
         ...["--yes", "--no-install-recommends", "libsvn1"],
-        ...["docker.io", "mesos", "mesos-dns", "zstd"],
+        ...["mesos", "mesos-dns", "zstd"],
       ]);
     });
 
@@ -165,9 +161,9 @@ describe("install-node", () => {
       await sandbox.node("install-node");
 
       expect(installed()[0]).toEqual([
-        ...["--yes", "--no-install-recommends", "curl", "jq", "ca-certificates"],
+        ...["--yes", "--no-install-recommends", "curl", "jq", "ca-certificates", "iptables"],
         ...["libapr1", "libcurl4", "libsasl2-modules", "libsvn1", "libunwind8", "systemd-resolved"],
-        ...["unattended-upgrades", "docker.io", "mesos", "mesos-dns", "zstd"],
+        ...["unattended-upgrades", "mesos", "mesos-dns", "zstd"],
       ]);
     });
 
@@ -180,7 +176,7 @@ describe("install-node", () => {
       );
 
       expect(await refusal()).toBe(
-        "install-node: cannot install curl jq ca-certificates libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8 " +
+        "install-node: cannot install curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8 " +
           "unattended-upgrades: " +
           "E: Temporary failure resolving 'archive.example.com'; " +
           "a machine needs a way to its distribution's repositories, DNS and a right clock",
@@ -204,14 +200,14 @@ describe("install-node", () => {
 
     it("stops the boot when it is not, though another route would do", async () => {
       const wanted = "0".repeat(64);
-      routes({ weave: [{ ...WEAVE, sha256: wanted }, WEAVE] });
+      routes({ mesosDns: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
 
       expect(await refusal()).toBe(
-        "install-node: 'artifacts.weave' must be what its sha256 says, got another file from https://example.com/weave; " +
+        "install-node: 'artifacts.mesosDns' must be what its sha256 says, got another file from https://example.com/dns; " +
           `wanted ${wanted}, got ${sha256}`,
       );
-      expect(existsSync(sandbox.path("usr/local/bin/weave"))).toBe(false);
-      expect(existsSync(sandbox.path(NOTES, "weave"))).toBe(false);
+      expect(existsSync(sandbox.path("usr/local/bin/mesos-dns"))).toBe(false);
+      expect(existsSync(sandbox.path(NOTES, "mesosDns"))).toBe(false);
     });
 
     test.each([
@@ -220,8 +216,8 @@ describe("install-node", () => {
     ])(
       "over %s that is what its checksum says is taken; it may redirect to %s only, and must go on",
       async (scheme, redirects) => {
-        const url = `${scheme}://example.com/weave`;
-        routes({ weave: [{ ...WEAVE, url, sha256 }] });
+        const url = `${scheme}://example.com/dns`;
+        routes({ mesosDns: [{ ...DOWNLOAD, url, sha256 }] });
         serve(url, content);
 
         expect((await sandbox.node("install-node")).code).toBe(0);
@@ -233,19 +229,19 @@ describe("install-node", () => {
     );
 
     it("over plain HTTP without a checksum is not even asked for", async () => {
-      routes({ weave: [{ ...WEAVE, url: "http://example.com/weave" }] });
-      serve("http://example.com/weave", content);
+      routes({ mesosDns: [{ ...DOWNLOAD, url: "http://example.com/dns" }] });
+      serve("http://example.com/dns", content);
 
       expect(await refusal()).toBe(
-        "install-node: 'artifacts.weave' must name a way that works, got download http://example.com/weave " +
+        "install-node: 'artifacts.mesosDns' must name a way that works, got download http://example.com/dns " +
           "(plain http without 'sha256' or 'allowUnverified')",
       );
       expect(sandbox.calls("curl")).toEqual([]);
     });
 
     it("over plain HTTP is taken unverified when that is allowed", async () => {
-      routes({ weave: [{ ...WEAVE, url: "http://example.com/weave", allowUnverified: true }] });
-      serve("http://example.com/weave", content);
+      routes({ mesosDns: [{ ...DOWNLOAD, url: "http://example.com/dns", allowUnverified: true }] });
+      serve("http://example.com/dns", content);
 
       expect((await sandbox.node("install-node")).code).toBe(0);
     });
@@ -380,49 +376,6 @@ describe("install-node", () => {
     );
   });
 
-  describe("Docker's bridge", () => {
-    const SETTINGS = "etc/docker/daemon.json";
-
-    it.each([
-      [undefined, { bip: "198.51.100.1/24" }],
-      [
-        '{"registry-mirrors":["https://m.example"]}',
-        { "registry-mirrors": ["https://m.example"], bip: "198.51.100.1/24" },
-      ],
-      ['{"bip":"10.9.0.1/24"}', { bip: "10.9.0.1/24" }],
-      ['{"bridge":"br0"}', { bridge: "br0" }],
-    ])("keeps clear of anybody's network, with settings %j", async (before, after) => {
-      if (before !== undefined) sandbox.write(SETTINGS, before);
-      await sandbox.node("install-node");
-
-      expect(JSON.parse(sandbox.read(SETTINGS))).toEqual(after);
-    });
-
-    it("leaves alone the range by whose route a machine finds its own address", async () => {
-      await sandbox.node("install-node");
-
-      const { bip } = JSON.parse(sandbox.read(SETTINGS)) as { readonly bip: string };
-      const launcher = readFileSync(join(__dirname, "../../lib/mesos/launcher/lib/launcher.sh"), "utf8");
-      for (const script of [launcher, PRIVATE_ADDRESS]) {
-        const [, asked = ""] = /ip -4 -oneline route get ([\d.]+)/.exec(script) ?? [];
-        expect(asked).not.toBe("");
-        expect(asked.split(".").slice(0, 3)).not.toEqual(bip.split(".").slice(0, 3));
-      }
-    });
-  });
-
-  it.each([
-    ["restarts a Docker that runs", 0, 1],
-    ["leaves Docker to its installation where there is none", 5, 0],
-  ])("%s, for its new settings", async (_, isThere, times) => {
-    // as systemd: try-restart of a unit that does not exist fails
-    sandbox.command("systemctl", `[[ $* != *is-active* && $1 != try-restart ]] || exit ${isThere}`);
-    expect(await sandbox.node("install-node")).toMatchObject({ code: 0 });
-
-    const restarts = sandbox.calls("systemctl").filter(([verb]) => /restart/.test(verb ?? ""));
-    expect(restarts).toHaveLength(times);
-  });
-
   describe("the kernel's openvswitch", () => {
     const kernel = () => installed().filter((args) => args.at(-1)?.startsWith("linux-modules-extra-"));
     const without = (id: string) => {
@@ -450,28 +403,40 @@ describe("install-node", () => {
     );
   });
 
-  describe("images", () => {
-    it("are all needed", async () => {
-      sandbox.command("docker", `[[ $* != *weavedb* ]] || { echo 'toomanyrequests: limit' >&2; exit 1; }`);
+  describe("Weave's image", () => {
+    it.each([
+      ["echo 'curl: (22) error: 429' >&2; exit 1", "curl: (22) error: 429"],
+      ["", "it has no /home/weave/weaver"],
+    ])("is not installed in part, and the cause is named: %s", async (unpack, cause) => {
+      sandbox.program(UNPACK, unpack);
 
       expect(await refusal()).toBe(
-        "install-node: 'artifacts.weaveImages' must name a way that works, " +
-          "got image avhost/weavedb:3.0.2 (toomanyrequests: limit)",
+        `install-node: 'artifacts.weaveImages' must name a way that works, got image avhost/weave:3.0.2 (${cause})`,
       );
+      expect(readdirSync(sandbox.path("opt"))).toEqual(["cdktf-mesos"]);
     });
 
-    it("say so when their registry falls silent", async () => {
-      sandbox.command("timeout", `[[ $* != '600 docker pull'* ]] || exit 124`);
+    it("comes from the Docker of an earlier release's machine image, without a registry", async () => {
+      routes({ weaveImages: [{ kind: "onImage" }] });
+      sandbox.program("container/home/weave/weaver", "");
+      sandbox.command(
+        "docker",
+        `case $1 in images) echo me/weave:3 ;; create) echo c1 ;; export) tar -c -C '${sandbox.path("container")}' . ;; esac`,
+      );
 
-      expect(await refusal()).toContain("avhost/weave:3.0.2 (its registry did not end within 10 minutes)");
+      expect((await sandbox.node("install-node")).code).toBe(0);
+      expect(sandbox.mode("opt/weave/home/weave/weaver")).toBe("755");
+      expect(sandbox.calls("docker").slice(1)).toEqual([
+        ["create", "--pull", "never", "me/weave:3"],
+        ["export", "c1"],
+        ["rm", "--volumes", "c1"],
+      ]);
     });
   });
 
   describe("what is said to be on the image", () => {
     it("is used", async () => {
       routes({
-        docker: [{ kind: "onImage" }],
-        weaveImages: [{ kind: "onImage" }],
         mesos: [{ kind: "onImage" }],
       });
 
@@ -484,13 +449,10 @@ describe("install-node", () => {
       sandbox.remove();
       sandbox = new NodeSandbox("master");
       routes({
-        docker: [{ kind: "onImage" }],
-        weaveImages: [{ kind: "onImage" }],
         zooKeeper: [{ kind: "onImage" }],
       });
-      serve("https://example.com/weave", "");
+      sandbox.program(UNPACK, UNPACKS);
       sandbox.command("dpkg-query", "printf 'install ok installed '");
-      sandbox.command("docker", "");
       sandbox.command("curl", downloads());
       sandbox.write("usr/local/bin/x", "");
 
@@ -548,9 +510,9 @@ describe("install-node", () => {
   });
 
   it("says so where an artifact has no route", async () => {
-    routes({ docker: [] });
+    routes({ mesos: [] });
 
-    expect(await refusal()).toBe("install-node: 'artifacts.docker' must name a way that works, got none");
+    expect(await refusal()).toBe("install-node: 'artifacts.mesos' must name a way that works, got none");
   });
 
   it("ends where Mesos' package brings no agent", async () => {

@@ -22,7 +22,7 @@ describe("node-status", () => {
     for (const step of ["check-image", "install-node", "configure-node"])
       sandbox.write(`${STATE}/steps/${step}`, "");
     sandbox.write(`${STATE}/artifacts/mesos`, "apt https://repo.example.com/Ubuntu aventer-mesos\n");
-    for (const name of ["docker", "weave", "weaveImages", role === "master" ? "zooKeeper" : "mesosDns"])
+    for (const name of ["weaveImages", role === "master" ? "zooKeeper" : "mesosDns"])
       sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
     sandbox.write("etc/cdktf-mesos/secrets/joined", "");
     sandbox.write("etc/cdktf-mesos/secrets/curl", "");
@@ -64,7 +64,7 @@ describe("node-status", () => {
       "ok check-image went well",
       "ok install-node went well",
       "ok configure-node went well",
-      "ok artifacts docker by onImage;weaveImages by onImage;weave by onImage;zooKeeper by onImage;" +
+      "ok artifacts weaveImages by onImage;zooKeeper by onImage;" +
         "mesos by apt https://repo.example.com/Ubuntu aventer-mesos",
       "ok ensemble no master says otherwise",
       "ok secrets handed over",

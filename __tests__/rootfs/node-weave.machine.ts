@@ -1,50 +1,65 @@
-import { NodeSandbox } from "./node-sandbox";
+import { readlinkSync } from "node:fs";
 
-const FLAGS = [
-  ...["launch", "--no-dns", "--no-restart", "--proxy=false", "--plugin=false"],
-  ...["--conn-limit", "0", "--ipalloc-range", "10.32.0.0/12"],
-];
+import { NodeSandbox } from "./node-sandbox";
 
 describe("node-weave", () => {
   let sandbox: NodeSandbox;
 
   afterEach(() => sandbox.remove());
 
-  function machine(role: "master" | "agent", settings: Record<string, string> = {}, api = "1.44"): void {
+  function machine(role: "master" | "agent", settings: Record<string, string> = {}): void {
     sandbox = new NodeSandbox(role);
     sandbox.settings(settings);
-    sandbox.write("etc/cdktf-mesos/secrets/joined", "");
-    sandbox.write("etc/cdktf-mesos/artifacts.json", '{"weaveImages":[{"kind":"onImage"}]}');
-    sandbox.command("docker", `echo ${api}`);
-    sandbox.command("weave", `env >'${sandbox.path("env")}'`);
+    for (const file of ["etc/cdktf-mesos/secrets/joined", "etc/hosts", "etc/resolv.conf", "usr/local/bin/x"])
+      sandbox.write(file, "");
+    for (const program of ["home/weave/weaver", "usr/bin/weaveutil"])
+      sandbox.program(`opt/weave/${program}`, "");
+    sandbox.command("chroot", `env >'${sandbox.path("env")}'`);
+    sandbox.command("mount", "");
+    sandbox.command("iptables", "[[ $2 != --check ]]");
+    sandbox.command("curl", "[[ $* != */ip/weave:expose ]] || echo 10.32.0.1/12");
   }
 
   const weave = (...args: string[]) =>
-    sandbox.run(sandbox.path("opt/cdktf-mesos/bin/node-weave"), args, { WEAVE_PASSWORD: "s3cret" });
-  const environment = () => sandbox.read("env").split("\n");
+    sandbox.run(sandbox.path("opt/cdktf-mesos/bin/node-weave"), args, {
+      WEAVE_PASSWORD: "s3cret",
+      INVOCATION_ID: "1",
+    });
+  const options = () => sandbox.calls("chroot").flat().join(" ");
+  /** What changes something in the router. */
+  const requests = () =>
+    sandbox
+      .calls("curl")
+      .filter((args) => args.includes("--request") && !args.includes("GET"))
+      .map((args) => args.slice(4).join(" ").replace("http://127.0.0.1:6784", ""));
 
-  it("has masters agree on addresses under names that stay, and connects to all but itself", async () => {
+  it("has masters agree on addresses under names that stay, and keeps the password out of arguments", async () => {
     machine("master");
 
-    expect(await weave("launch")).toEqual({ code: 0, stdout: "", stderr: "" });
-    const own = ["--name", "0a:57:0a:00:00:14", "--ipalloc-init", "consensus=3"];
-    expect(sandbox.calls("weave")).toEqual([[...FLAGS, ...own, "10.0.0.4", "10.0.0.36"]]);
+    expect(await weave("router")).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(options()).toMatch(
+      / --mtu 8916 --conn-limit 0 --ipalloc-range 10.32.0.0\/12 --name 0a:57:0a:00:00:14 --ipalloc-init consensus=3 10.0.0.4 10.0.0.36$/,
+    );
+    expect(options()).not.toContain("s3cret");
+    expect(sandbox.read("env").split("\n")).toEqual(
+      expect.arrayContaining(["WEAVE_PASSWORD=s3cret", "CHECKPOINT_DISABLE=1"]),
+    );
+    expect(sandbox.mode("opt/cni/bin/weave-net")).toBe("755");
+    expect(readlinkSync(sandbox.path("usr/local/bin/weave"))).toMatch(/node-weave$/);
   });
 
-  it("has agents ask for theirs, and connects to all masters", async () => {
-    machine("agent");
-    await weave("launch");
+  it.each([
+    ["", ""],
+    ["0a:57:0a:00:01:07", " --name 0a:57:0a:00:01:07"],
+  ])("has agents ask all masters, under the name with which they joined: %j", async (name, option) => {
+    machine("agent", { WEAVE_ENCRYPTED: "false" });
+    sandbox.write("etc/cdktf-mesos/secrets/joined", name);
+    await weave("router");
 
-    const masters = ["10.0.0.4", "10.0.0.20", "10.0.0.36"];
-    expect(sandbox.calls("weave")).toEqual([[...FLAGS, "--ipalloc-init", "observer", ...masters]]);
-  });
-
-  it("keeps the name that an agent got when it joined", async () => {
-    machine("agent");
-    sandbox.write("etc/cdktf-mesos/secrets/joined", "0a:57:0a:00:01:07");
-    await weave("launch");
-
-    expect(sandbox.calls("weave")[0]?.join(" ")).toContain(" --name 0a:57:0a:00:01:07 ");
+    expect(options().split("/12").at(-1)).toBe(
+      `${option} --ipalloc-init observer 10.0.0.4 10.0.0.20 10.0.0.36`,
+    );
+    expect(sandbox.read("env")).not.toContain("s3cret");
   });
 
   it.each([
@@ -56,86 +71,21 @@ describe("node-weave", () => {
     machine("agent");
     sandbox.command("modprobe", modprobe);
     for (const link of links) sandbox.write(`sys/class/net/${link}/mtu`, "");
-    await weave("launch");
+    await weave("router");
 
-    expect(environment().includes("WEAVE_NO_FASTDP=1")).toBe(isSlow);
+    expect(options().includes("--no-fastdp")).toBe(isSlow);
   });
 
   it.each([
-    ["INFO: one\\nFATA: 2026/12/01 the cause\\nINFO: last", "FATA: 2026/12/01 the cause"],
-    ["INFO: one\\nlast", "last"],
-  ])("says why the router does not start", async (log, cause) => {
+    ["0", ["--check", "--append"]],
+    ["1", []],
+  ])("forwards only for Weave unless the machine forwarded before: %s", async (before, changes) => {
     machine("agent");
-    sandbox.command("docker", `[[ $1 != logs ]] || { printf '${log}\\n' >&2; exit; }; echo 1.44`);
-    sandbox.command("weave", "echo 'The weave container has died.' >&2; exit 1");
+    sandbox.command("sysctl", `[[ $1 != --values ]] || echo ${before}`);
+    await weave("router");
 
-    expect(await weave("launch")).toMatchObject({
-      code: 1,
-      stderr: `The weave container has died.\nnode-weave: Weave's router does not start: ${cause}\n`,
-    });
-  });
-
-  it("says nothing of a router that has ended when it stops it: the cause must be the last word", async () => {
-    machine("agent");
-    sandbox.command("weave", "echo 'Weave is not running' >&2");
-
-    expect(await weave("stop")).toEqual({ code: 0, stdout: "", stderr: "" });
-  });
-
-  it("hands Weave its MTU and password by its environment", async () => {
-    machine("agent");
-    await weave("launch");
-
-    expect(environment()).toEqual(
-      expect.arrayContaining(["WEAVE_MTU=8916", "WEAVE_PASSWORD=s3cret", "CHECKPOINT_DISABLE=1"]),
-    );
-  });
-
-  it("leaves the password out where nothing is to be encrypted", async () => {
-    machine("agent", { WEAVE_ENCRYPTED: "false" });
-    await weave("launch");
-
-    expect(environment().join("\n")).not.toContain("s3cret");
-  });
-
-  it.each([
-    ["1.41", "1.41"],
-    ["1.44", "1.44"],
-    ["1.52", "1.44"],
-  ])("speaks to a Docker of API %s with %s, and so does the router", async (api, spoken) => {
-    machine("agent", {}, api);
-    await weave("expose");
-
-    expect(environment()).toEqual(
-      expect.arrayContaining([
-        `DOCKER_API_VERSION=${spoken}`,
-        `WEAVE_DOCKER_ARGS=-e DOCKER_API_VERSION=${spoken}`,
-      ]),
-    );
-  });
-
-  it("ends where Docker does not tell its version", async () => {
-    machine("agent", {}, "''");
-
-    expect(await weave("stop")).toMatchObject({
-      code: 1,
-      stderr: "node-weave: docker must tell its API version, got ''\n",
-    });
-    expect(sandbox.calls("weave")).toEqual([]);
-  });
-
-  it.each([
-    ["registry.example.com/team/weave:3.0.2", "DOCKERHUB_USER=registry.example.com/team"],
-    ["avhost/weave:3.0.2", "DOCKERHUB_USER=avhost"],
-  ])("runs the images that were pulled: %s", async (image, user) => {
-    machine("agent");
-    sandbox.write(
-      "etc/cdktf-mesos/artifacts.json",
-      JSON.stringify({ weaveImages: [{ kind: "image", image }] }),
-    );
-    await weave("launch");
-
-    expect(environment()).toContain(user);
+    expect(sandbox.calls("iptables").map(([, change]) => change)).toEqual(changes);
+    expect(sandbox.calls("sysctl").flat().includes("net.ipv4.ip_forward=1")).toBe(before === "0");
   });
 
   it("says what an address is waited for, before it blocks", async () => {
@@ -144,42 +94,47 @@ describe("node-weave", () => {
     expect((await weave("expose")).stderr).toBe(
       "node-weave: asking for an address; it comes when the masters have agreed on who owns which\n",
     );
-    expect(sandbox.calls("weave")).toEqual([["expose"]]);
+    expect(requests()).toEqual(["POST /ip/weave:expose", "POST /expose/10.32.0.1/12"]);
   });
 
-  describe("on a master that replaces another", () => {
-    /** Agents that answer are on loopback; the ring is known once the router is connected to them. */
-    const replace = (agents: string, entries = "[]") => {
-      machine("master");
-      sandbox.write("run/cdktf-mesos-agents", `${agents}\n`);
-      sandbox.write("entries", entries);
-      sandbox.command("curl", `echo "{\\"IPAM\\":{\\"Entries\\":$(<'${sandbox.path("entries")}')}}"`);
-      sandbox.command("weave", `[[ $1 != connect ]] || echo '[{}]' >'${sandbox.path("entries")}'`);
-      sandbox.command("timeout", "[[ $* == *127.0.0.1 ]]");
-    };
+  it("says nothing if the router has ended: its cause must be the last word", async () => {
+    machine("agent");
+    sandbox.command("curl", "echo refused >&2; exit 7");
+    const script = sandbox.path("opt/cdktf-mesos/bin/node-weave");
 
-    it("takes over the ring of addresses that the agents know, before it asks for one", async () => {
-      replace("127.0.0.2 127.0.0.1");
-
-      expect(await weave("expose")).toMatchObject({ code: 0 });
-      expect(sandbox.calls("weave")).toEqual([["connect", "127.0.0.1"], ["forget", "127.0.0.1"], ["expose"]]);
-    });
-
-    it.each([
-      ["no agent answers", "127.0.0.2", "[]"],
-      ["it knows the ring", "127.0.0.1", "[{}]"],
-    ])("asks for an address at once when %s", async (_, agents, entries) => {
-      replace(agents, entries);
-      await weave("expose");
-
-      expect(sandbox.calls("weave")).toEqual([["expose"]]);
+    expect(await sandbox.run(script, ["expose"], { MAINPID: "99999999" })).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: "",
     });
   });
 
-  it("passes other commands on", async () => {
+  it.each([
+    ["takes over the ring that the agents know", "127.0.0.2 127.0.0.1", "[]", ["connect", "forget"]],
+    ["goes on at once if no agent answers", "127.0.0.2", "[]", []],
+    ["goes on at once if it knows the ring", "127.0.0.1", "[{}]", []],
+  ])("on a master that replaces another, %s", async (_, agents, entries, commands) => {
+    machine("master");
+    sandbox.write("run/cdktf-mesos-agents", `${agents}\n`);
+    const file = sandbox.write("entries", entries);
+    sandbox.command(
+      "curl",
+      `case $* in */connect) echo '[{}]' >'${file}' ;; */report) echo "{\\"IPAM\\":{\\"Entries\\":$(<'${file}')}}" ;; esac`,
+    );
+    sandbox.command("timeout", "[[ $* == *127.0.0.1 ]]");
+
+    expect(await weave("expose")).toMatchObject({ code: 0 });
+    expect(requests().slice(0, -1)).toEqual([
+      ...commands.map((command) => `POST -dpeer=127.0.0.1 /${command}`),
+      "POST /ip/weave:expose",
+    ]);
+  });
+
+  it("passes commands to the router, and refuses others", async () => {
     machine("master");
     await weave("rmpeer", "de:ad");
 
-    expect(sandbox.calls("weave")).toEqual([["rmpeer", "de:ad"]]);
+    expect(requests()).toEqual(["DELETE /peer/de:ad"]);
+    expect(await weave("launch")).toMatchObject({ code: 2, stderr: expect.stringContaining("usage: ") });
   });
 });

@@ -11,6 +11,7 @@ const OF_NODE = [
   "etc/systemd/system/mesos-agent.service",
   "etc/systemd/system/zookeeper.service.d/host.conf",
   "opt/cni/bin/weave-net",
+  "opt/weave/home/weave/weaver",
   "usr/local/bin/weave",
   "var/lib/mesos/agent/meta/slaves/latest",
 ];
@@ -33,6 +34,8 @@ describe("remove-node", () => {
       "docker",
       "iptables",
       "iptables-save",
+      "iptables-nft-save",
+      "iptables-legacy-save",
       "iptables-restore",
       "ip6tables-save",
       "ip6tables-restore",

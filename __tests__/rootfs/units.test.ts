@@ -124,10 +124,9 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
     for (const name of ["sysinit", "basic", "shutdown", "network-online", "multi-user"]) {
       sandbox.write(`${SYSTEMD}/${name}.target`, "[Unit]\n");
     }
-    sandbox.write(`${SYSTEMD}/docker.service`, "[Service]\nExecStart=/usr/bin/docker\n");
     for (const name of ["journald", "journald-varlink"])
       sandbox.write(`${SYSTEMD}/systemd-${name}@.socket`, "[Socket]\nListenStream=/run/%i\nAccept=yes\n");
-    const called = ["docker", "mesos-agent", "mesos-dns", "mesos-master", "systemd-socket-activate"];
+    const called = ["mesos-agent", "mesos-dns", "mesos-master", "systemd-socket-activate"];
     const programs = called.map((name) => `usr/bin/${name}`);
     for (const path of [...programs, "usr/share/zookeeper/bin/zkServer.sh"]) sandbox.program(path, "");
 

@@ -40,7 +40,7 @@ export interface DownloadOptions {
 }
 
 /**
- * A source from which machines install a component, such as Mesos or Docker.
+ * A source from which machines install a component, such as Mesos or ZooKeeper.
  *
  * Machines reach hosts outside the cluster on ports 80 and 443 only.
  */

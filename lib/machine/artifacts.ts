@@ -1,4 +1,4 @@
-import type { AptRoute, ArtifactRoute, ImageRoute } from "./artifact-route";
+import type { AptRoute, ArtifactRoute } from "./artifact-route";
 
 /** A component that machines download. */
 export interface Artifact {
@@ -6,12 +6,12 @@ export interface Artifact {
   readonly version?: string;
   /** SPDX identifier. */
   readonly licence: string;
-  /** Sources, tried in this order until one works; of container images, all are needed. */
+  /** Sources, tried in this order until one works. */
   readonly routes: readonly ArtifactRoute[];
 }
 
 /** Components of machines, by the names used in properties, in settings and on the machines. */
-export type ArtifactName = "mesos" | "mesosDns" | "weave" | "weaveImages" | "zooKeeper" | "docker";
+export type ArtifactName = "mesos" | "mesosDns" | "weaveImages" | "zooKeeper";
 
 const AVENTER_KEY = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
 
@@ -26,8 +26,6 @@ const COPY =
  */
 export const MESOSPHERE_DNS_URL =
   "https://github.com/mesosphere/mesos-dns/releases/download/v0.6.0/mesos-dns-v0.6.0-linux-amd64";
-
-const WEAVE_IMAGES = ["weave", "weaveexec", "weavedb"];
 
 /**
  * Everything that machines download, with fixed versions. This is the only table of downloads in the library.
@@ -54,24 +52,12 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
     licence: "Apache-2.0",
     routes: [...aventer("mesos-dns", "0.9.0*"), { kind: "download", url: MESOSPHERE_DNS_URL }],
   },
-  weave: {
-    version: "3.0.2",
-    licence: "Apache-2.0",
-    routes: [
-      {
-        kind: "download",
-        url: "https://raw.githubusercontent.com/AVENTER-UG/weave/4a6a54168bf78d43b8ae61214ea24d454afc608d/weave",
-        sha256: "9e6207ab67434c0cff4cebb0f96772674c72da0675f547650b222daed1471c79",
-      },
-    ],
-  },
   weaveImages: {
     version: "3.0.2",
     licence: "Apache-2.0",
-    routes: WEAVE_IMAGES.map((name): ImageRoute => ({ kind: "image", image: `avhost/${name}:3.0.2` })),
+    routes: [{ kind: "image", image: "avhost/weave:3.0.2" }],
   },
   zooKeeper: { licence: "Apache-2.0", routes: [{ kind: "distribution", package: "zookeeper" }] },
-  docker: { licence: "Apache-2.0", routes: [{ kind: "distribution", package: "docker.io" }] },
 };
 
 /**

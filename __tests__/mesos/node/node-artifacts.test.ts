@@ -44,7 +44,7 @@ describe("artifactsFile", () => {
     }
   });
 
-  it("holds the given sources in their order, and the table's of all else", () => {
+  it("holds the given sources in their order, the table's of all else, and none of Docker", () => {
     const artifacts = rendered({
       mesos: [apt({ ...REPOSITORY, version: "1.11.0-0.9.0" }), apt(REPOSITORY), onImage()],
       mesosDns: [
@@ -57,7 +57,7 @@ describe("artifactsFile", () => {
     });
 
     const { packageName, ...repository } = REPOSITORY;
-    const { mesos, mesosDns, weaveImages, docker, ...rest } = artifacts;
+    const { mesos, mesosDns, weaveImages, ...rest } = artifacts;
     expect(mesos).toEqual([
       { kind: "apt", package: packageName, version: "1.11.0-0.9.0", ...repository },
       { kind: "apt", package: packageName, ...repository },
@@ -72,8 +72,7 @@ describe("artifactsFile", () => {
       { kind: "image", image: "registry.example:5000/avhost/weave:3.0.2" },
       { kind: "onImage" },
     ]);
-    expect(docker).toEqual([{ kind: "distribution", package: "docker-ce" }]);
-    expect(rest).toEqual({ weave: ARTIFACTS.weave.routes, zooKeeper: ARTIFACTS.zooKeeper.routes });
+    expect(rest).toEqual({ zooKeeper: ARTIFACTS.zooKeeper.routes });
   });
 
   it("takes a fingerprint as people copy it", () => {
@@ -88,7 +87,7 @@ describe("artifactsFile", () => {
     it.each(["https://mirror.example/files", "https://mirror.example/files/"])(
       "%s has it in every URL",
       (mirror) => {
-        const { mesos, weave, docker } = rendered(
+        const { mesos, mesosDns, zooKeeper } = rendered(
           { mesos: [apt(REPOSITORY), download("https://files.example:8443/a/b.deb")] },
           mirror,
         );
@@ -100,10 +99,8 @@ describe("artifactsFile", () => {
           ],
           ["https://mirror.example/files/files.example:8443/a/b.deb", undefined],
         ]);
-        expect(weave[0].url).toMatch(
-          /^https:\/\/mirror\.example\/files\/raw\.githubusercontent\.com\/AVENTER-UG/,
-        );
-        expect(docker).toEqual([{ kind: "distribution", package: "docker.io" }]);
+        expect(mesosDns.at(-1).url).toMatch(/^https:\/\/mirror\.example\/files\/github\.com\/mesosphere/);
+        expect(zooKeeper).toEqual([{ kind: "distribution", package: "zookeeper" }]);
       },
     );
 
@@ -161,8 +158,8 @@ describe("artifactsFile", () => {
   it.each<[string, NodeArtifacts, string]>([
     [
       "no source",
-      { weave: [] },
-      "'artifacts.weave' must hold at least one source, got []; leave it out for the default",
+      { mesosDns: [] },
+      "'artifacts.mesosDns' must hold at least one source, got []; leave it out for the default",
     ],
     [
       "HTTP without a proof",
@@ -172,13 +169,13 @@ describe("artifactsFile", () => {
     ],
     [
       "a package that is none",
-      { docker: [distribution("docker io")] },
-      '\'artifacts.docker[0]\' must name a package like "docker.io", got "docker io"',
+      { zooKeeper: [distribution("zoo keeper")] },
+      '\'artifacts.zooKeeper[0]\' must name a package like "zookeeper", got "zoo keeper"',
     ],
     [
       "an option in place of a package",
-      { docker: [apt({ ...REPOSITORY, packageName: "-o=x" })] },
-      '\'artifacts.docker[0]\' must name a package like "docker.io", got "-o=x"',
+      { zooKeeper: [apt({ ...REPOSITORY, packageName: "-o=x" })] },
+      '\'artifacts.zooKeeper[0]\' must name a package like "zookeeper", got "-o=x"',
     ],
     [
       "a version that is none",
@@ -197,18 +194,18 @@ describe("artifactsFile", () => {
     ],
     [
       "a URL that is none",
-      { weave: [download("weave")] },
-      '\'artifacts.weave[0]\' must have a URL like "https://example.com/mesos.deb", got "weave"',
+      { mesosDns: [download("weave")] },
+      '\'artifacts.mesosDns[0]\' must have a URL like "https://example.com/mesos.deb", got "weave"',
     ],
     [
       "a URL that a shell would read otherwise",
-      { weave: [download("https://example.com/$(x)")] },
-      '\'artifacts.weave[0]\' must have a URL like "https://example.com/mesos.deb", got "https://example.com/$(x)"',
+      { mesosDns: [download("https://example.com/$(x)")] },
+      '\'artifacts.mesosDns[0]\' must have a URL like "https://example.com/mesos.deb", got "https://example.com/$(x)"',
     ],
     [
       "a checksum of another kind",
-      { weave: [download("https://example.com/weave", { sha256: "d41d8cd98f00b204e9800998ecf8427e" })] },
-      "'artifacts.weave[0]' must have a sha256 of 64 hexadecimal digits, got \"d41d8cd98f00b204e9800998ecf8427e\"",
+      { mesosDns: [download("https://example.com/weave", { sha256: "d41d8cd98f00b204e9800998ecf8427e" })] },
+      "'artifacts.mesosDns[0]' must have a sha256 of 64 hexadecimal digits, got \"d41d8cd98f00b204e9800998ecf8427e\"",
     ],
     [
       "an image where a program is needed",
@@ -233,8 +230,8 @@ describe("artifactsFile", () => {
     const stack = testStack();
     const url = new TerraformVariable(stack, "url", { type: "string" }).stringValue;
 
-    expect(() => artifactsFile(stack, { weave: [download(url)] })).toThrow(
-      new Error("test: 'artifacts.weave[0]' must be known at synth, got a token; give the string itself"),
+    expect(() => artifactsFile(stack, { mesosDns: [download(url)] })).toThrow(
+      new Error("test: 'artifacts.mesosDns[0]' must be known at synth, got a token; give the string itself"),
     );
   });
 });

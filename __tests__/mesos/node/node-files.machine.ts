@@ -52,7 +52,7 @@ describe.each(ROLES)("the files of a(n) %s", (role) => {
     removeAllButBoot();
     sandbox.settings();
     sandbox.command("curl", METADATA);
-    for (const command of ["docker", "cloud-init", "findmnt"]) sandbox.command(command, "");
+    for (const command of ["cloud-init", "findmnt"]) sandbox.command(command, "");
 
     expect(await sandbox.node("configure-node")).toMatchObject({ code: 0, stderr: "" });
     const status = await sandbox.node("node-status");

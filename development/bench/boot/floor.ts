@@ -5,7 +5,7 @@ import type { PlannedMachine } from "../../lab/refusals/planned-machines";
 import { RefusedMachine } from "../../lab/refusals/refused-machine";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
-const PACKAGES = "jq libapr1 libsasl2-modules libsvn1 libunwind8 docker.io gpg";
+const PACKAGES = "jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
 
 /**
  * Boots as many plain machines as a cluster has, which do nothing but install the same packages of Debian with one command.

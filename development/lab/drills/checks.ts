@@ -15,7 +15,7 @@ const CLOSED = ["5050/state", "5050/api/v1", "5050/teardown", "5050/master/flags
 const FOOTPRINT = `
 find /etc /opt/cdktf-mesos /var/lib/cdktf-mesos -xdev -type f ! -path '/var/lib/cdktf-mesos/verdict.json' \\
   -exec sha256sum {} + | sort -k 2 | sha256sum
-for unit in docker weave zookeeper mesos-master mesos-dns mesos-agent; do
+for unit in weave zookeeper mesos-master mesos-dns mesos-agent; do
   systemctl show --property=Id,ExecMainStartTimestampMonotonic "$unit"
 done`;
 

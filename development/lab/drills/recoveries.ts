@@ -14,11 +14,9 @@ const PROCESSES = [
   ["master", "mesos-master"],
   ["master", "zookeeper"],
   ["master", "weave"],
-  ["master", "docker"],
   ["agent", "mesos-agent"],
   ["agent", "mesos-dns"],
   ["agent", "weave"],
-  ["agent", "docker"],
 ] as const;
 
 /** A service without data. */

@@ -97,12 +97,13 @@ const SCRIPTS: readonly FileCase[] = [
   named(JOIN, `${OPT}/lib/tls.sh`),
   unit(`${OPT}/bin/node-weave`, "weave"),
   unit(`${OPT}/lib/ring.sh`, "weave"),
+  unit(`${OPT}/lib/weave-links.sh`, "weave"),
 ];
 
 const SETTINGS: readonly FileCase[] = [
   named(STATUS, `${ETC}/node.env`),
   { file: `${ETC}/facts.env`, check: STATUS, words: "NODE_ADDRESS" },
-  unit(`${ETC}/artifacts.json`, "weave"),
+  step(`${ETC}/artifacts.json`, "install-node"),
 ];
 
 const UPDATES: readonly FileCase[] = [
@@ -125,16 +126,10 @@ const UNITS: readonly FileCase[] = [
   },
   wanted(`${SYSTEMD}/weave.service`, "weave"),
   wanted(`${SYSTEMD}/cdktf-mesos.target.wants/weave.service`, "weave"),
-  {
-    file: "/usr/local/bin/weave",
-    read: restart("weave"),
-    check: STATUS,
-    words: "^waiting +weave +(activating|failed)",
-  },
 ];
 
 const NOTES: readonly FileCase[] = [
-  ...["docker", "weave", "weaveImages", "mesos"].map((name) => note(name)),
+  ...["weaveImages", "mesos"].map((name) => note(name)),
   ...["check-image", "install-node", "configure-node"].map((name) => ({
     file: `${STATE}/steps/${name}`,
     check: STATUS,
@@ -387,8 +382,8 @@ const ANSWERS = {
   [`${OPT}/bin/receive-files`]: "is only needed until the machine has its secrets",
   [`${OPT}/lib/forget.sh`]: "is only needed by forget-identity, and when a host leaves the cluster",
   [`${OPT}/bin/forget-identity`]: "is for images: at the end of the drill it removes all the others",
-  "/etc/docker/daemon.json":
-    "sets the range of Docker's bridge, which keeps its address until the machine reboots",
+  [`${OPT}/bin/unpack-image`]: "is only needed until the machine has Weave's image",
+  "/usr/local/bin/weave": "is for people, and each start of Weave creates it again",
   "/etc/ssh/sshd_config.d/10-cdktf-mesos.conf":
     "forbids what the lab's image, like those on AWS, forbids already",
   "/etc/needrestart/conf.d/cdktf-mesos.conf": "is read on Ubuntu, and the lab's machines are Debian",

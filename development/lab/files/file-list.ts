@@ -7,13 +7,13 @@ const PLACES = "/etc /opt /root /home /usr/local /var/lib/cdktf-mesos /var/lib/z
 const SYSTEMS_OWN = [
   /^\/etc\/(alternatives|fonts|java|\.java|netplan|rc[0-6S]\.d|ssl|zookeeper)\//,
   /^\/etc\/(group|gshadow|passwd|shadow|subgid|subuid)-?$/,
-  /^\/etc\/(ca-certificates\.conf|default\/locale|docker\/key\.json|hostname|hosts|ld\.so\.cache|networks)$/,
+  /^\/etc\/(ca-certificates\.conf|default\/locale|hostname|hosts|ld\.so\.cache|networks)$/,
   /^\/etc\/(ssh\/ssh_host_.*|sudoers\.d\/90-cloud-init-users)$/,
-  /^\/etc\/systemd\/system\/(multi-user|sockets)\.target\.wants\/(containerd|docker|unattended-upgrades)\./,
+  /^\/etc\/systemd\/system\/multi-user\.target\.wants\/unattended-upgrades\./,
   /\/\.ssh\/authorized_keys$/,
   // data of ZooKeeper, and files that Weave's image unpacks for itself
   /^\/var\/lib\/zookeeper\/version-2\//,
-  /^\/opt\/cni\/weave\//,
+  /^\/opt\/(cni\/)?weave\//,
 ];
 
 /**

@@ -90,12 +90,12 @@ export const REFUSALS: readonly Refusal[] = [
     name: "wrong-checksum",
     title: "a file that differs from its checksum",
     sources: () => ({
-      weave: [ArtifactSource.download(`https://${ARTIFACTS}/weave`, { sha256: "0".repeat(64) })],
+      mesos: [ArtifactSource.download(`https://${ARTIFACTS}/weave`, { sha256: "0".repeat(64) })],
     }),
     check: "install-node",
     short: true,
     says: [
-      /^'artifacts\.weave' must be what its sha256 says, got another file from https:\/\/artifacts\.lab\.internal\/weave;/,
+      /^'artifacts\.mesos' must be what its sha256 says, got another file from https:\/\/artifacts\.lab\.internal\/weave;/,
       /wanted 0{64}, got [0-9a-f]{64}$/,
     ],
   }),
@@ -105,7 +105,7 @@ export const REFUSALS: readonly Refusal[] = [
     circumstances: { hostsGone: [ARTIFACTS] },
     check: "install-node",
     says: [
-      /^'artifacts\.weave' must name a way that works, got download https:.*\/weave \(curl: \(\d+\) .+\)$/,
+      /^'artifacts\.mesos' must name a way that works, got apt https:.*; download https:.*\.deb \(curl: \(\d+\) .+\)$/,
     ],
   }),
   refusedBoot({
@@ -114,7 +114,7 @@ export const REFUSALS: readonly Refusal[] = [
     circumstances: { hostsSilent: [ARTIFACTS] },
     check: "install-node",
     says: [
-      /^'artifacts\.weave' must name a way that works, got download https:.*\/weave \(curl: \(28\) Operation too slow/,
+      /^'artifacts\.mesos' must name a way that works, got apt https:.* \(curl: \(28\) Operation too slow/,
     ],
   }),
   refusedBoot({
@@ -135,7 +135,7 @@ export const REFUSALS: readonly Refusal[] = [
       await machine.until("systemctl --quiet is-active sshd || systemctl --quiet is-active ssh", 120);
       await sleep(AWAY_SEC * 1000);
       await machine.setCircumstances({ hostsGone: [ARTIFACTS] });
-      await machine.until("systemctl --quiet is-active docker", 300);
+      await machine.until("command -v jq", 300);
       await sleep(AWAY_SEC * 1000);
       await machine.setCircumstances({});
     },
@@ -208,7 +208,7 @@ export const REFUSALS: readonly Refusal[] = [
     meanwhile: async (machine) => {
       // the brackets keep pgrep from finding itself; while apt writes, the requested size may already be too small
       const shrink = "mount -o remount,size=$(df --output=used --block-size=1K /var | tail -n 1)k /var";
-      await machine.until(`pgrep -f '[a]pt-get .*docker.io' && ${shrink}`, 300);
+      await machine.until(`pgrep -f '[a]pt-get .*zookeeper' && ${shrink}`, 300);
     },
     check: "install-node",
     says: [/^\/var has only \d+ MiB left; take a larger volume/],

@@ -1,10 +1,8 @@
-import { Annotations } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import type { MachineFile } from "../../machine/cloud-config";
 import type { MachineSize } from "../../machine/instance-type";
 import { MachineImage } from "../../machine/machine-image";
-import { type Cidr, cidrsOverlap, parseCidr } from "../../network/cidr";
 import { ImportedNetwork } from "../../network/imported-network";
 import type { INetwork } from "../../network/network";
 import { WeaveNetwork } from "../../weave/weave-network";
@@ -49,10 +47,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   const masterCount = props.masterCount ?? DEFAULTS.masterCount;
   const image = props.image ?? MachineImage.ubuntu2404();
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave");
-  for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) {
-    weave._validateAgainst(cidr);
-    warnOfDockerRange(scope, cidr);
-  }
+  for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) weave._validateAgainst(cidr);
   weave._warnOfAdministrators(props.adminCidrs);
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   return {
@@ -68,18 +63,6 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror, tls: props.tls }),
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
   };
-}
-
-/** Range of Docker's bridge on the machines, as in `network.sh` there. */
-const DOCKER_RANGE = "198.51.100.0/24";
-
-/** Warns of a VPC with public addresses that machines cannot reach. */
-function warnOfDockerRange(scope: Construct, vpcCidr: string): void {
-  if (!cidrsOverlap(parseCidr(DOCKER_RANGE) as Cidr, parseCidr(vpcCidr) as Cidr)) return;
-  Annotations.of(scope).addWarning(
-    `the network has the range ${JSON.stringify(vpcCidr)}, but on the machines ${DOCKER_RANGE} belongs to Docker; ` +
-      "use only subnets outside of that",
-  );
 }
 
 function placeMasters(

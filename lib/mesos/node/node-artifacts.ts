@@ -24,17 +24,17 @@ export interface NodeArtifacts {
    */
   readonly mesosDns?: ArtifactSource[];
   /**
-   * The script `weave`, which runs Weave Net.
+   * Has no effect: machines need no script to run Weave. It is accepted so that existing programs keep working.
    *
-   * @default - 3.0.2 of AVENTER's fork
-   * @see https://github.com/AVENTER-UG/weave
+   * @default - none
    */
   readonly weave?: ArtifactSource[];
   /**
-   * Container images that the script `weave` runs; all of them are pulled. They must be below the same path, and have the tag
-   * that the script expects.
+   * Container image of Weave's router, which machines unpack and run as a service. Images named `weaveexec` and `weavedb` are
+   * skipped. Name it by its digest to be sure of its content.
    *
-   * @default - those of 3.0.2, from Docker Hub
+   * @default - `avhost/weave:3.0.2`, AVENTER's fork, from Docker Hub
+   * @see https://github.com/AVENTER-UG/weave
    */
   readonly weaveImages?: ArtifactSource[];
   /**
@@ -44,9 +44,9 @@ export interface NodeArtifacts {
    */
   readonly zooKeeper?: ArtifactSource[];
   /**
-   * Docker, which runs Weave and nothing else.
+   * Has no effect: machines need no Docker. It is accepted so that existing programs keep working.
    *
-   * @default - the distribution's `docker.io`
+   * @default - none
    */
   readonly docker?: ArtifactSource[];
 }

@@ -30,6 +30,7 @@ const BOOT_FILES: ReadonlySet<string> = new Set([
     "install-node",
     "node-status",
     "receive-files",
+    "unpack-image",
   ].map((name) => `/opt/cdktf-mesos/bin/${name}`),
   ...[
     "apt.sh",

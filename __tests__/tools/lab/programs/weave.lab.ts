@@ -18,8 +18,9 @@ function launch(machine: TestMachine, options: Launch) {
   const { peers = [], init = "observer", password, mtu, range: cidr = "10.32.0.0/12", extra = [] } = options;
   const own = ["--no-dns", "--no-restart", "--proxy=false", "--plugin=false", "--no-fastdp", ...extra];
   const range = ["--ipalloc-range", cidr, "--ipalloc-init", init];
-  const args = [...own, ...range, ...peers.map(({ address }) => address)];
-  const env = { WEAVE_PASSWORD: password, WEAVE_MTU: mtu, WEAVEDB: "/var/lib/weavedb" };
+  const files = ["--db-prefix", "/var/lib/weavedb/weave", "--mtu", mtu ?? "0"];
+  const args = [...own, ...range, ...files, ...peers.map(({ address }) => address)];
+  const env = { WEAVE_PASSWORD: password };
   return machine.start("/usr/lib/weave/router/weaver", args, env);
 }
 
@@ -40,7 +41,9 @@ async function meshBecomes(machine: TestMachine, wanted: Record<string, string[]
 
 /** Gives the machine itself an address, within a time in seconds. */
 const expose = (machine: TestMachine, seconds = 20) =>
-  machine.shell(`curl --silent --max-time ${seconds} --request POST ${API}/expose || echo none`);
+  machine.shell(
+    `cidr=$(curl -s --max-time ${seconds} -X POST ${API}/ip/weave:expose) && curl -s -X POST ${API}/expose/$cidr && echo $cidr || echo none`,
+  );
 
 /** Puts a network namespace of this name on the network, as an agent does. */
 const attach = (machine: TestMachine, name: string, config: object) =>

@@ -37,6 +37,7 @@ const CODENAME = "bookworm";
 const MESOS_HOME = "usr/libexec/mesos-stand-in";
 const WEAVE_IMAGE_NAMES = ["avhost/weave", "avhost/weaveexec", "avhost/weavedb"];
 const WEAVE_TAG = "3.0.2";
+const WEAVER = "/home/weave/weaver";
 
 /** Dependencies of the real package, and Node.js for its stand-in. */
 const MESOS_DEPENDS = [
@@ -158,11 +159,9 @@ async function buildWeaveImages({ directory, cache }: StandInPlace): Promise<str
     const busybox = await debianFiles("busybox-static", cache);
     fs.mkdirSync(path.join(root, "bin"));
     fs.copyFileSync(path.join(busybox, "bin/busybox"), path.join(root, "bin/busybox"));
-    fs.copyFileSync(path.join(__dirname, "../weave/image/entrypoint"), path.join(root, "entrypoint"));
-    await buildRegistry(
-      { names: WEAVE_IMAGE_NAMES, tag: WEAVE_TAG, root, entrypoint: ["/entrypoint"] },
-      directory,
-    );
+    fs.cpSync(path.join(__dirname, "../weave/image/entrypoint"), path.join(root, WEAVER));
+    fs.cpSync(path.join(router, "weave-net"), path.join(root, "usr/bin/weaveutil"));
+    await buildRegistry({ names: WEAVE_IMAGE_NAMES, tag: WEAVE_TAG, root, entrypoint: [WEAVER] }, directory);
     return WEAVE_IMAGE_NAMES.map((name) => `${name}:${WEAVE_TAG}`);
   } finally {
     fs.rmSync(root, { recursive: true, force: true });

@@ -6,9 +6,6 @@ import { report, RouterView, status } from "./report";
 /** Address of the API for the `weave` script and the plugin. */
 export const API = { host: "127.0.0.1", port: 6784 } as const;
 
-/** Id under which the machine's own address is allocated. */
-const EXPOSED = "weave:expose";
-
 /** Server that answers the `weave` script, the plugin, and requests for status or reports. */
 export function apiServer(view: RouterView, overlay: Overlay): http.Server {
   return http.createServer((request, response) => {
@@ -37,12 +34,12 @@ async function answer(
       return void response
         .setHeader("Content-Type", headers.accept?.includes("json") ? "application/json" : "text/plain")
         .end(JSON.stringify(report(view), null, 2));
-    case "POST /expose": {
-      if (second !== "") ipam.claim(EXPOSED, second);
-      const address = await ipam.allocate(EXPOSED, gone.signal);
-      overlay.expose(full(address, third));
-      return void response.end(`${address}\n`);
-    }
+    case "POST /expose":
+      overlay.expose(full(second, third));
+      return void response.writeHead(204).end();
+    case "PUT /ip":
+      ipam.claim(second, third ?? "");
+      return void response.writeHead(204).end();
     case "POST /ip":
       return void response.end(full(await ipam.allocate(second, gone.signal)));
     case "DELETE /ip":

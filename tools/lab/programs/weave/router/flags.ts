@@ -2,7 +2,9 @@ import { parseArgs } from "node:util";
 import type { IpamInit } from "./ipam";
 import { parseRange, Range } from "./ring";
 
-/** Options of `weave launch`. */
+const DEFAULT_MTU = 1376;
+
+/** Options of the router. */
 export interface RouterFlags {
   readonly range: Range;
   /** The subnet of all containers, of which the range may be a part. The rest is for addresses that users choose. */
@@ -17,12 +19,23 @@ export interface RouterFlags {
   readonly noFastdp: boolean;
   /** Docker's bridge, which must have an address. */
   readonly dockerBridge?: string;
+  /** Largest packet on the bridge, in bytes. */
+  readonly mtu: number;
+  /** File in which it keeps its addresses. */
+  readonly database: string;
 }
 
 /** Flags of the real router that a user may give, with a value or without. */
 const FLAGS = {
   "conn-limit": { type: "string", default: "200" },
+  datapath: { type: "string" },
+  "db-prefix": { type: "string", default: "/weavedb/weave" },
+  "docker-api": { type: "string" },
   "docker-bridge": { type: "string" },
+  "host-root": { type: "string" },
+  "http-addr": { type: "string" },
+  "status-addr": { type: "string" },
+  mtu: { type: "string" },
   "no-fastdp": { type: "boolean", default: false },
   name: { type: "string" },
   "ipalloc-init": { type: "string" },
@@ -38,7 +51,7 @@ const FLAGS = {
 } as const;
 
 /**
- * Reads the command line of `weave launch`.
+ * Reads the command line of the router.
  *
  * @throws Error for an unknown or invalid option
  */
@@ -53,6 +66,8 @@ export function routerFlags(args: readonly string[]): RouterFlags {
     connLimit: Number(values["conn-limit"]),
     noFastdp: values["no-fastdp"],
     dockerBridge: values["docker-bridge"],
+    mtu: Number(values.mtu) || DEFAULT_MTU,
+    database: `${values["db-prefix"]}data.db`,
   };
 }
 

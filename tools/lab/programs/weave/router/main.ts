@@ -7,8 +7,6 @@ import { Ipam } from "./ipam";
 import { Mesh } from "./mesh";
 import { checkBridges, Overlay, peerName } from "./overlay";
 
-const DEFAULT_MTU = 1376;
-
 /** Time between two heartbeats, in milliseconds, as in the real router. */
 const HEARTBEAT_MS = 10_000;
 
@@ -16,20 +14,20 @@ const HEARTBEAT_MS = 10_000;
 const PLUGINS = "/opt/cni/bin";
 const OWN_PLUGINS = "/opt/cni/weave";
 
-/** Simulates Weave's router. It runs on the machine itself, started by the container named `weave`. */
+/** Simulates Weave's router. It runs on the machine itself, started from its unpacked image, or in earlier releases by the container `weave`. */
 function main(): void {
   const flags = routerFlags(process.argv.slice(2));
-  const { range, subnetText, init, peers, connLimit, name = peerName() } = flags;
-  const { WEAVE_PASSWORD: password = "", WEAVE_MTU: mtu, WEAVEDB: database = "/var/lib/weave" } = process.env;
+  const { range, subnetText, init, peers, connLimit, mtu, database, name = peerName() } = flags;
+  const { WEAVE_PASSWORD: password = "" } = process.env;
   checkBridges(flags.noFastdp, flags.dockerBridge);
-  const overlay = new Overlay(name, Number(mtu ?? DEFAULT_MTU), subnetText);
+  const overlay = new Overlay(name, mtu, subnetText);
   installPlugin();
-  fs.mkdirSync(database, { recursive: true });
+  fs.mkdirSync(path.dirname(database), { recursive: true });
   const nick = os.hostname();
   const mesh = new Mesh({ name, nick, password, elects: init.kind === "consensus", connLimit });
   mesh.on("linked", (address) => overlay.link(address));
   mesh.on("unlinked", (address) => overlay.unlink(address));
-  const ipam = new Ipam(name, range, init, mesh, path.join(database, "ipam.json"));
+  const ipam = new Ipam(name, range, init, mesh, database);
   for (const peer of peers) mesh.connect(peer);
   setInterval(() => overlay.beat(), HEARTBEAT_MS);
   const view = { name, nick, encrypted: password !== "", mesh, ipam, subnet: subnetText };

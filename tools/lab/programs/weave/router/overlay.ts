@@ -41,11 +41,12 @@ export class Overlay {
     );
     ip("link", "set", TUNNEL, "master", BRIDGE, "up");
     ip("link", "set", BRIDGE, "up");
-    fs.writeFileSync("/proc/sys/net/ipv4/ip_forward", "1");
     // Docker forwards no packets of networks that it does not know
     rule("filter", "FORWARD", "-i", BRIDGE, "-j", "ACCEPT");
     rule("filter", "FORWARD", "-o", BRIDGE, "-j", "ACCEPT");
-    rule("nat", "POSTROUTING", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
+    if (!run("iptables-save").includes(":WEAVE ")) run("iptables", "--wait", "-t", "nat", "-N", "WEAVE");
+    rule("nat", "POSTROUTING", "-j", "WEAVE");
+    rule("nat", "WEAVE", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
   }
 
   /** Adds a peer to the tunnel. */

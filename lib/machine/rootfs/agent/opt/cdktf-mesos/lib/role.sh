@@ -3,10 +3,10 @@
 # What an agent is made of: its artifacts, units, files and secrets. Sourced after node.sh.
 
 ROLE_SETTINGS=(MESOS_RESOURCES)
-ROLE_PACKAGES=(curl jq ca-certificates libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
+ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
 # Debian has it as a package of its own, and not on every image.
 if [[ ! -e /lib/systemd/system/systemd-resolved.service ]]; then ROLE_PACKAGES+=(systemd-resolved); fi
-ROLE_ARTIFACTS=(weave mesosDns mesos)
+ROLE_ARTIFACTS=(mesosDns mesos)
 ROLE_PROGRAMS=(mesos-agent)
 ROLE_UNITS=(weave mesos-dns mesos-agent mesos-logs mesos-metrics)
 ROLE_OTHER_UNIT=mesos-master.service

@@ -12,27 +12,24 @@ artifact_install() {
   wait_until 90 artifact_try_routes "$name" || node_die "'artifacts.$name' must name a way that works, got${failures:- none}"
 }
 
-# Of images, all are needed; of other routes, one.
 artifact_try_routes() {
-  local name=$1 words used=
+  local name=$1 words
   failures=
   # shellcheck disable=SC2034 # used by download.sh
   while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_UNVERIFIED \
     ROUTE_KEY_URL ROUTE_KEY ROUTE_REASON; do
     if artifact_try "$name"; then
-      used+="${used:+, }$words"
-      [[ $name == weaveImages ]] || break
-    else
-      failures+="${failures:+;} $words ($artifact_reason)"
-      [[ $name != weaveImages ]] || return 1
+      node_write "$NODE_STATE/artifacts/$name" 0644 echo "$words"
+      return
     fi
+    failures+="${failures:+;} $words ($artifact_reason)"
   done < <(artifact_routes "$name")
-  [[ -n $used ]] || return 1
-  node_write "$NODE_STATE/artifacts/$name" 0644 echo "$used"
+  return 1
 }
 
+# Of Weave's images, only that of the router is needed.
 artifact_routes() {
-  jq --raw-output --arg name "$1" '.[$name][]
+  jq --raw-output --arg name "$1" '.[$name][] | select(.image // "" | test("weave(exec|db)([:@][^/]*)?$") | not)
     | [([.kind, .url, .package, .image] | map(values) | join(" ")), .kind, .url, .package, .image, .version, .sha256,
       .allowUnverified, .keyUrl, .keyFingerprint, .reason] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
 }
@@ -57,8 +54,8 @@ artifact_try() {
     distribution) [[ " ${artifact_packages[*]} " == *" $ROUTE_PACKAGE "* ]] || apt_install "$ROUTE_PACKAGE" || status=$? ;;
     apt) artifact_from_repository || status=$? ;;
     download) artifact_download "$name" || status=$? ;;
-    image) artifact_pull || status=$? ;;
-    onImage) artifact_is_there "$name" || status=$? ;;
+    image) artifact_unpack || status=$? ;;
+    onImage) artifact_is_there "$name" || { [[ $name == weaveImages ]] && artifact_unpack; } || status=$? ;;
     unusable) artifact_reason=$ROUTE_REASON status=1 ;;
   esac
   artifact_reason=${artifact_reason:-${apt_reason:-it is not there}}
@@ -67,23 +64,39 @@ artifact_try() {
 
 artifact_is_there() {
   case $1 in
-    docker | weave) command -v "$1" ;;
     mesosDns) command -v mesos-dns ;;
     zooKeeper) [[ -x /usr/share/zookeeper/bin/zkServer.sh ]] ;;
     mesos) command -v "${ROLE_PROGRAMS[@]}" ;;
-    weaveImages) artifact_images | xargs --no-run-if-empty docker image inspect ;;
+    weaveImages) [[ -x /opt/weave/home/weave/weaver ]] ;;
   esac >/dev/null 2>&1
 }
 
-artifact_images() {
-  jq --raw-output '.weaveImages[].image // empty' "$NODE_ETC/artifacts.json"
+# Unpacks Weave's image to /opt/weave, which is never there in part.
+artifact_unpack() {
+  local new=/opt/weave.new words
+  rm -rf "$new"
+  mkdir -p "$new"
+  if ! artifact_from_docker "$new" &>/dev/null </dev/null; then
+    if [[ -z $ROUTE_IMAGE ]] || ! words=$("$ROOT/bin/unpack-image" "$ROUTE_IMAGE" "$new" 2>&1 </dev/null); then
+      artifact_reason=${words:+${words##*$'\n'}}
+      rm -rf "$new"
+      return 1
+    fi
+  fi
+  if [[ ! -x $new/home/weave/weaver ]]; then
+    artifact_reason="it has no /home/weave/weaver"
+    rm -rf "$new"
+    return 1
+  fi
+  chmod 0700 "$new" && rm -rf /opt/weave && mv "$new" /opt/weave
 }
 
-# Docker waits without end for a registry that says nothing.
-artifact_pull() {
-  local words
-  words=$(timeout 600 docker pull --quiet "$ROUTE_IMAGE" 2>&1 </dev/null) && return
-  artifact_reason=${words##*$'\n'}
-  artifact_reason=${artifact_reason:-its registry did not end within 10 minutes}
-  return 1
+# A machine image of an earlier release has Weave in its Docker, and may be in a network without a registry.
+artifact_from_docker() {
+  local container status=0
+  [[ -s $NODE_STATE/artifacts/docker || -z $ROUTE_IMAGE ]] && systemctl --quiet is-active docker.service || return
+  container=$(docker create --pull never "${ROUTE_IMAGE:-$(docker images --format '{{.Repository}}:{{.Tag}}' | grep -m 1 /weave:)}") || return
+  docker export "$container" | tar --extract --directory "$1" || status=$?
+  docker rm --volumes "$container"
+  return "$status"
 }

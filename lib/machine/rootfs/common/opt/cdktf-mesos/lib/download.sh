@@ -33,7 +33,6 @@ artifact_fetch() {
       "wanted $ROUTE_SHA256, got ${sum%% *}"
   case $file,$name in
     *.deb,*) apt_install "$file" ;;
-    *,weave) install -m 0755 "$file" /usr/local/bin/weave ;;
     *,mesosDns) install -m 0755 "$file" /usr/local/bin/mesos-dns ;;
     *) artifact_reason="only a .deb can be installed" && return 1 ;;
   esac

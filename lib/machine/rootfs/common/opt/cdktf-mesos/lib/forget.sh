@@ -34,7 +34,8 @@ forget_files() {
   rm -rf "$NODE_STATE"/{steps,verdict.json} /etc/sysctl.d/60-cdktf-mesos.conf
   rm -f /etc/apt/apt.conf.d/60cdktf-mesos /etc/needrestart/conf.d/cdktf-mesos.conf
   rm -f /etc/ssh/sshd_config.d/10-cdktf-mesos.conf
-  forget_directories /var/lib/mesos
+  forget_directories /var/lib/{mesos,weave}
+  rm -f /usr/local/bin/weave
   rm -rf /var/lib/zookeeper/{myid,version-2} /opt/cni/bin /etc/systemd/resolved.conf.d/cdktf-mesos.conf
   rm -rf /etc/systemd/journald@mesos-tasks.conf /var/log/journal/*.mesos-tasks
 }

@@ -29,6 +29,12 @@ ring_routers() {
   wait
 }
 
+# Has the router connect to other machines, or no longer: ring_peers connect|forget HOST…
+ring_peers() {
+  local hosts=("${@:2}")
+  weave_ask POST "/$1" "${hosts[@]/#/-dpeer=}"
+}
+
 ring_take_over() {
   local agents=() routers=()
   if [[ ! -s $RING_AGENTS ]] || ring_is_known; then return; fi
@@ -36,7 +42,7 @@ ring_take_over() {
   mapfile -t routers < <(ring_routers "${agents[@]}")
   if ((${#routers[@]} == 0)); then return; fi
   node_log "asking ${routers[*]} for the ring of addresses"
-  weave connect "${routers[@]}"
+  ring_peers connect "${routers[@]}"
   wait_until 60 ring_is_known || node_log "no agent knows a ring"
-  weave forget "${routers[@]}"
+  ring_peers forget "${routers[@]}"
 }

@@ -34,6 +34,11 @@ mesos_refuses_strangers() {
   return 1
 }
 
+# A request to Weave's router, which may take as long as the masters need to agree: weave_ask METHOD PATH [CURL_OPTION]…
+weave_ask() {
+  curl --fail-with-body --silent --show-error --request "$1" "${@:3}" "http://127.0.0.1:6784$2"
+}
+
 weave_report() {
   curl --fail --silent --max-time 5 --header 'Accept: application/json' http://127.0.0.1:6784/report
 }

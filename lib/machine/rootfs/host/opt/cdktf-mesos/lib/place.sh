@@ -11,9 +11,6 @@ PLACE_NAME_SERVER=127.0.0.53
 # Memory that the system, Mesos and Weave need on an agent, besides an eighth of all.
 PLACE_OWN_MIB=1024
 
-# If Docker was here before, its settings stay as they are: network_docker changes no file that is in this list.
-if [[ -e $NODE_STATE/host/docker ]]; then NODE_CHANGED+=(/etc/docker/daemon.json); fi
-
 # Sets the address, the zone and the type of this host. Nodes reach each other on Weave's network, also if they are in different
 # networks or behind a router. An agent without declared CPUs and memory offers those it finds; count-resources updates them.
 place_facts() {
@@ -53,7 +50,7 @@ place_proxies() {
   done < <(cat /etc/environment 2>/dev/null)
 }
 
-# Downloads of the node go through the proxy. Docker and Mesos, which pull images, read a file with it.
+# Downloads of the node go through the proxy. Mesos, which pulls images, reads a file with it.
 while IFS= read -r line; do export "${line?}"; done < <(place_proxies)
 
 # There is no other clock to compare with.

@@ -3,8 +3,8 @@
 # What a master is made of: its artifacts, units, files and secrets. Sourced after node.sh.
 
 ROLE_SETTINGS=(MASTER_ID)
-ROLE_PACKAGES=(curl jq ca-certificates libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
-ROLE_ARTIFACTS=(weave zooKeeper mesos)
+ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
+ROLE_ARTIFACTS=(zooKeeper mesos)
 ROLE_PROGRAMS=(mesos-master mesos-execute)
 ROLE_UNITS=(weave zookeeper mesos-master)
 ROLE_OTHER_UNIT=mesos-agent.service
