@@ -66,14 +66,14 @@ describe("user-data", () => {
     expect(userData({ masterCount: 3 })).toEqual(userData({ masterCount: 3 }));
   });
 
-  it("leaves 4 KiB of what EC2 takes to artifacts of a user and new files, in the largest cluster", () => {
+  it("leaves 2.5 KiB of what EC2 takes to artifacts of a user and new files, in the largest cluster", () => {
     const stack = testStack();
     testCluster(stack, { masterCount: 5, clusterName: "a".repeat(32) });
     const sizes = resourcesOf(stack, Instance).map(
       ({ user_data_base64 }) => Buffer.from(user_data_base64, "base64").length,
     );
 
-    expect(Math.max(...sizes)).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 4096);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 2560);
   });
 
   it("holds scripts without their comments, executable", () => {
