@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Argument, Command, InvalidArgumentError } from "commander";
-import { programsOption } from "../../tools/cli/lab";
+import { programsOption, systemOption } from "../../tools/cli/lab";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";
@@ -66,7 +66,7 @@ Examples:
   $ sudo npm run drills -- drills --programs ~/mesos-programs      # with a real Mesos
   $ sudo npm run drills -- --masters 1 --agents 2 --only traffic agent-reboots`;
 
-interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "programs"> {
+interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "system" | "programs"> {
   readonly keep?: boolean;
   readonly list?: boolean;
   readonly write?: boolean;
@@ -88,6 +88,7 @@ function command(): Command {
       ...names,
       FORMER_NAMES[name] ?? name,
     ])
+    .addOption(systemOption())
     .addOption(programsOption())
     .option("--list", "list the drills")
     .option("--write", "put the results into docs/contributing/lab.md")

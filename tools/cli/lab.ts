@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../lab/systems";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { noBuildOption } from "./build-option";
 import { imageOption } from "./image-option";
@@ -26,9 +27,17 @@ interface Options {
   readonly masters: number;
   readonly agents: number;
   readonly keep?: boolean;
+  readonly system: SystemName;
   readonly programs?: string;
   readonly image: readonly string[];
   readonly build: boolean;
+}
+
+/** The option that chooses the system of the machines. */
+export function systemOption(): Option {
+  return new Option("--system <name>", "operating system of the machines")
+    .choices(Object.keys(SYSTEMS))
+    .default(DEFAULT_SYSTEM);
 }
 
 /** The option with which machines install real programs. */
@@ -50,6 +59,7 @@ export function labCommand(): Command {
     .option("--project <directory>", "folder of the cdktf.json", ".")
     .option("--masters <number>", "number of masters of the Sock Shop app", wholeNumber, 1)
     .option("--agents <number>", "number of agents of the Sock Shop app", wholeNumber, 2)
+    .addOption(systemOption())
     .addOption(programsOption())
     .addOption(imageOption())
     .addOption(noBuildOption())

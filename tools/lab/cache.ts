@@ -4,9 +4,12 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
+import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "./systems";
 
 /** Folders that the lab keeps between runs, outside of any project. */
 export interface Cached {
+  /** The system that they hold. */
+  readonly system: SystemName;
   /** The tree of files machines start from. */
   readonly tree: string;
   /** The repository nodes install packages from: a folder whose `debian/` an HTTP server serves. */
@@ -38,18 +41,21 @@ const TOLD = /^(?:I: (?<step>.*?)(?:\.\.\.)?|(?<fetched>Fetched .*))$/;
  * @param print takes a line for each step
  * @throws Error with the last lines of a build that failed
  */
-export async function prepareCache(print: (line: string) => void): Promise<Cached> {
-  const cache = cacheDirectory(process.env);
+export async function prepareCache(
+  print: (line: string) => void,
+  system: SystemName = DEFAULT_SYSTEM,
+): Promise<Cached> {
+  const cache = systemDirectory(system);
   const treeKey = keyOf(TREE_SOURCES);
   const tree = path.join(cache, `tree-${treeKey}`);
-  await build(tree, "build-tree", [], print);
+  await build(tree, "build-tree", [], print, system);
   const repository = path.join(cache, `repository-${treeKey}-${keyOf(REPOSITORY_SOURCES)}`);
-  await build(repository, "build-repository", [tree], print);
+  await build(repository, "build-repository", [tree], print, system);
   const { LAB_JQ: jq } = process.env;
-  if (jq === undefined) return { tree, repository };
+  if (jq === undefined) return { system, tree, repository };
   const other = `${repository}-${path.basename(jq)}-${keyOf(JQ_SOURCES)}`;
   await build(other, "build-jq-repository", [repository, jq], print);
-  return { tree, repository: other };
+  return { system, tree, repository: other };
 }
 
 /**
@@ -61,13 +67,13 @@ export async function prepareCache(print: (line: string) => void): Promise<Cache
  */
 export async function prepareRepositoryFor(
   files: readonly string[],
-  { tree, repository }: Cached,
+  { system, tree, repository }: Cached,
   print: (line: string) => void,
 ): Promise<string> {
   const key = createHash("sha256").update([repository, keyOf(PROGRAM_SOURCES)].join());
   for (const file of files) key.update(fs.readFileSync(file));
-  const target = path.join(cacheDirectory(process.env), `programs-${key.digest("hex").slice(0, 12)}`);
-  await build(target, "build-program-repository", [tree, repository, ...files], print);
+  const target = path.join(systemDirectory(system), `programs-${key.digest("hex").slice(0, 12)}`);
+  await build(target, "build-program-repository", [tree, repository, ...files], print, system);
   return target;
 }
 
@@ -87,6 +93,11 @@ export function cacheDirectory({ XDG_CACHE_HOME: cacheHome = "" }: NodeJS.Proces
   // the specification says to ignore relative paths
   const home = path.isAbsolute(cacheHome) ? cacheHome : path.join(os.homedir(), ".cache");
   return path.join(home, "cdktf-mesos-lab");
+}
+
+/** Folder of the cache for one system. Each has its own, so that a build for one does not wait for a build for another. */
+function systemDirectory(system: SystemName): string {
+  return path.join(cacheDirectory(process.env), system === DEFAULT_SYSTEM ? "" : system);
 }
 
 /** Hash over the contents of some files and folders of the lab. */
@@ -125,6 +136,7 @@ const ISOLATED = [
  * Fills a folder of the cache, unless it is there.
  *
  * @param script takes the folder and the arguments; its path starts here
+ * @param system whose packages the script downloads
  * @throws Error with the last lines of a build that failed
  */
 export async function build(
@@ -132,11 +144,13 @@ export async function build(
   script: string,
   args: readonly string[],
   print: (line: string) => void,
+  system: SystemName = DEFAULT_SYSTEM,
 ): Promise<void> {
   if (fs.existsSync(target)) return;
   print(`building ${target}, once`);
   const once = [path.join(__dirname, "build-once"), target, path.resolve(__dirname, script), ...args];
-  const child = spawn("setpriv", [...ISOLATED, "bash", ...once], { stdio: ["ignore", "pipe", "pipe"] });
+  const env = { ...process.env, LAB_RELEASE: SYSTEMS[system].release, LAB_SYSTEM: SYSTEMS[system].title };
+  const child = spawn("setpriv", [...ISOLATED, "bash", ...once], { env, stdio: ["ignore", "pipe", "pipe"] });
   const heard: string[] = [];
   const hear = (line: string) => {
     heard.push(line);

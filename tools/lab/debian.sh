@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # What the lab knows of Debian, to be sourced: where this machine gets its packages from.
 
-readonly DEBIAN_RELEASE=bookworm
+# Machines boot the release in LAB_RELEASE. Images of tasks are always made of the default one.
+readonly DEBIAN_RELEASE=${LAB_RELEASE:-bookworm}
 
 # Prints the line of a sources.list by which the lab's release comes from the mirror this machine uses.
 debian_source() {

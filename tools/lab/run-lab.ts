@@ -14,6 +14,7 @@ import { describePrograms, readProgramFolder } from "./real-programs/program-fol
 import { providePrograms } from "./real-programs/provide-programs";
 import { type StandInArtifacts, standInArtifacts } from "./stand-in-artifacts";
 import { sweepKilledLab } from "./sweep-lab";
+import type { SystemName } from "./systems";
 
 /** A running lab, and its surroundings. */
 export interface LabPlace {
@@ -28,6 +29,12 @@ export interface LabPlace {
 export interface LabOptions {
   /** Folder of the cdktf project. */
   readonly source: string;
+  /**
+   * The system that machines boot.
+   *
+   * @default "debian-12"
+   */
+  readonly system?: SystemName;
   /**
    * Folder with real programs, which machines install instead of the simulated ones.
    *
@@ -107,18 +114,18 @@ export async function inLab(
 
 async function labUntil(
   interrupt: Interrupt,
-  { source, programs, images = [], print }: LabOptions,
+  { source, system, programs, images = [], print }: LabOptions,
   use: (place: LabPlace) => Promise<boolean>,
 ): Promise<boolean> {
   prepareHost(print);
   const found = programs === undefined ? {} : await readProgramFolder(programs);
-  const real = await providePrograms(found, await prepareCache(print), print);
+  const real = await providePrograms(found, await prepareCache(print, system), print);
   const directory = await makeRunDirectory(path.join(source, ".lab"), sweepKilledLab);
   let succeeded = false;
   let sshPort: number;
   try {
     print(`building what machines install. ${describePrograms(real.programs)}`);
-    const standIns = await standInArtifacts(path.join(directory, "artifacts"), real.programs);
+    const standIns = await standInArtifacts(path.join(directory, "artifacts"), real.programs, system);
     for (const archive of images)
       print(
         `images that run as they are: ${(await addImageArchive(archive, standIns.artifacts)).join(", ")}`,

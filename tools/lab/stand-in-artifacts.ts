@@ -5,6 +5,7 @@ import { blobOf } from "./programs/package/image-registry";
 import { buildStandIns, StandInRoutes } from "./programs/package/stand-ins";
 import type { ProvidedPrograms } from "./real-programs/provide-programs";
 import { buildTaskImages, DOCKER_HUB } from "./real-programs/task-images";
+import type { SystemName } from "./systems";
 
 /** Host from which machines download the stand-ins. */
 const HOST = "artifacts.lab.internal";
@@ -22,15 +23,18 @@ export interface StandInArtifacts {
  *
  * @param directory folder for the stand-ins alone
  * @param real programs to take instead of stand-ins
+ * @param system of the machines that install them
  */
 export async function standInArtifacts(
   directory: string,
   real: ProvidedPrograms = {},
+  system?: SystemName,
 ): Promise<StandInArtifacts> {
   const place = {
     directory: path.join(directory, HOST),
     baseUrl: `https://${HOST}`,
     cache: path.join(cacheDirectory(process.env), "files"),
+    system,
   };
   const routes = await buildStandIns(place, real);
   if (real.taskBase !== undefined) {

@@ -73,7 +73,7 @@ async function checkArchitecture(file: string): Promise<void> {
   throw refusal(
     file,
     `must be a package for amd64, got ${architecture.trim()}`,
-    "take the one for Debian 12 on amd64",
+    "take the one for the machines' system on amd64",
   );
 }
 

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { IMAGES } from "../../../simulated-mesos/image";
 import { addWeaveImages } from "./docker-archive";
 import type { RealPrograms } from "../../real-programs/program-folder";
+import { DEFAULT_SYSTEM, type MesosBuild, type SystemName, SYSTEMS } from "../../systems";
 import { buildRepository, KEY_FILE } from "./apt-repository";
 import { bundle, MESOS_DNS, MESOS_PROGRAMS, WEAVE_ROUTER } from "./bundle";
 import { buildDeb, type Deb, describeDeb, withDependency } from "./deb";
@@ -29,25 +30,21 @@ export interface StandInPlace {
   readonly baseUrl: string;
   /** Folder for the files of Debian packages, which are downloaded only once. */
   readonly cache: string;
+  /**
+   * System of the machines that install the packages.
+   *
+   * @default "debian-12"
+   */
+  readonly system?: SystemName;
 }
-
-/** Debian release of the lab's machines. */
-const CODENAME = "bookworm";
 
 const MESOS_HOME = "usr/libexec/mesos-stand-in";
 const WEAVE_IMAGE_NAMES = ["avhost/weave", "avhost/weaveexec", "avhost/weavedb"];
 const WEAVE_TAG = "3.0.2";
 const WEAVER = "/home/weave/weaver";
 
-/** Dependencies of the real package, and Node.js for its stand-in. */
-const MESOS_DEPENDS = [
-  "nodejs",
-  "jq",
-  "libapr1",
-  "libsvn1",
-  "libevent-openssl-2.1-7",
-  "libevent-pthreads-2.1-7",
-];
+/** Dependencies of the real package besides libevent, and Node.js for its stand-in. */
+const MESOS_DEPENDS = ["nodejs", "jq", "libapr1", "libsvn1"];
 
 /**
  * Builds what no registry has: packages of Mesos and Mesos-DNS, an apt repository for them, the `weave` script and its images.
@@ -55,16 +52,17 @@ const MESOS_DEPENDS = [
  * @param real programs to take instead of stand-ins
  */
 export async function buildStandIns(place: StandInPlace, real: RealPrograms = {}): Promise<StandInRoutes> {
-  const { directory, baseUrl } = place;
+  const { directory, baseUrl, system = DEFAULT_SYSTEM } = place;
+  const build = SYSTEMS[system].mesos;
   fs.rmSync(directory, { recursive: true, force: true });
   fs.mkdirSync(directory, { recursive: true });
   // the other stand-ins run on Node.js, which a real package does not bring
   const mesos = real.mesos
     ? await withDependency(real.mesos, "nodejs", directory)
-    : await buildDeb(mesosDeb(), directory);
+    : await buildDeb(mesosDeb(build), directory);
   const dns = real.mesosDns ? copyTo(directory, real.mesosDns) : await buildDeb(mesosDnsDeb(), directory);
   const debs = [mesos, dns].filter(isDeb);
-  const { fingerprint } = await buildRepository(debs, CODENAME, path.join(directory, "repository"));
+  const { fingerprint } = await buildRepository(debs, build.codename, path.join(directory, "repository"));
   const weave = copyTo(directory, real.weave?.script ?? path.join(__dirname, "../weave/image/weave"));
   const images = real.weave
     ? await addWeaveImages(real.weave.images, directory)
@@ -105,12 +103,12 @@ function copyTo(directory: string, file: string): string {
   return target;
 }
 
-function mesosDeb(): Deb {
+function mesosDeb({ suffix, libevent }: MesosBuild): Deb {
   return {
     name: "aventer-mesos",
     version: "1.11.0-0.7.1",
-    build: ".debian12",
-    depends: MESOS_DEPENDS,
+    build: suffix,
+    depends: [...MESOS_DEPENDS, ...libevent],
     description: "stands in for Mesos in the lab",
     async fill(root) {
       const home = path.join(root, MESOS_HOME);
