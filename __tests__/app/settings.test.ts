@@ -19,6 +19,7 @@ const DEFAULTS = {
   monitoring: false,
   clusterMetrics: false,
   machineImage: "",
+  machineSystem: "ubuntu-24.04",
   tls: false,
   loadBalancer: false,
   domainName: "",
@@ -50,6 +51,7 @@ const OTHERS = {
   monitoring: true,
   clusterMetrics: true,
   machineImage: "ami-1",
+  machineSystem: "debian-13",
   tls: true,
   loadBalancer: true,
   domainName: "shop.example.com",
@@ -91,7 +93,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(27);
+    expect(Object.keys(env)).toHaveLength(28);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
@@ -114,6 +116,7 @@ describe("readSettings", () => {
         CDKTF_MESOS_MONITORING: "true",
         CDKTF_MESOS_CLUSTER_METRICS: "true",
         CDKTF_MESOS_MACHINE_IMAGE: "ami-1",
+        CDKTF_MESOS_MACHINE_SYSTEM: "debian-13",
         CDKTF_MESOS_TLS: "true",
         CDKTF_MESOS_LOAD_BALANCER: "true",
         CDKTF_MESOS_DOMAIN_NAME: "shop.example.com",

@@ -58,6 +58,7 @@ const VARIABLES = {
   monitoring: false,
   cluster_metrics: false,
   machine_image: "",
+  machine_system: "ubuntu-24.04",
   tls: false,
   load_balancer: false,
   domain_name: "",
@@ -340,6 +341,28 @@ describe("the stack mesos", () => {
 
     expect(new Set(resourcesOf(mesos, Instance).map(({ ami }) => ami))).toEqual(
       new Set(["ami-0123456789abcdef0"]),
+    );
+  });
+
+  it("looks up the image of its system, and logs in as its user", () => {
+    const { data, output } = configurationOf(appStacks({ CDKTF_MESOS_MACHINE_SYSTEM: "debian-13" }).mesos);
+
+    expect(JSON.stringify(data.aws_ami)).toContain('"debian-13-amd64-*"');
+    expect(output.cluster.value.ssh_user).toBe("admin");
+  });
+
+  it("logs in to an image of your own as the user of its system", () => {
+    const env = {
+      CDKTF_MESOS_MACHINE_SYSTEM: "debian-12",
+      CDKTF_MESOS_MACHINE_IMAGE: "ami-0123456789abcdef0",
+    };
+
+    expect(configurationOf(appStacks(env).mesos).output.cluster.value.ssh_user).toBe("admin");
+  });
+
+  it("refuses a system that it does not know", () => {
+    expect(() => appStacks({ CDKTF_MESOS_MACHINE_SYSTEM: "debian-11" })).toThrow(
+      'one of ubuntu-24.04, ubuntu-26.04, debian-12, debian-13, got "debian-11"',
     );
   });
 

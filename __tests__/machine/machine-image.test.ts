@@ -15,6 +15,14 @@ describe("MachineImage", () => {
       "ubuntu/images/hvm-ssd-gp3/ubuntu-noble-24.04-amd64-server-*",
     ],
     ["debian12", MachineImage.debian12(), "admin", '{"aws" = "136693071363"}', "debian-12-amd64-*"],
+    [
+      "ubuntu2604",
+      MachineImage.ubuntu2604(),
+      "ubuntu",
+      '{"aws" = "099720109477", "aws-us-gov" = "513442679011", "aws-cn" = "837727238323"}',
+      "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-*",
+    ],
+    ["debian13", MachineImage.debian13(), "admin", '{"aws" = "136693071363"}', "debian-13-amd64-*"],
   ])("%s is looked up, newest first, amd64 only", (_, image, user, owners, name) => {
     const stack = testStack();
     new TerraformOutput(stack, "image", { value: image._imageId(stack) });

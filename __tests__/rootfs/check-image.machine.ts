@@ -36,7 +36,9 @@ describe("check-image", () => {
   test.each([
     ["ubuntu", "22.04"],
     ["ubuntu", "24.04"],
+    ["ubuntu", "26.04"],
     ["debian", "12"],
+    ["debian", "13"],
   ])("takes %s %s", async (id, version) => {
     distribution(id, version);
 
@@ -45,13 +47,14 @@ describe("check-image", () => {
 
   test.each([
     ["ubuntu", "20.04"],
+    ["ubuntu", "25.10"],
     ["debian", "11"],
     ["amzn", "2023"],
   ])("refuses %s %s", async (id, version) => {
     distribution(id, version);
 
     expect(await refusal()).toBe(
-      `check-image: 'image' must be Ubuntu 22.04 or 24.04, or Debian 12, got ${id} ${version}\n`,
+      `check-image: 'image' must be Ubuntu 22.04, 24.04 or 26.04, or Debian 12 or 13, got ${id} ${version}\n`,
     );
   });
 

@@ -359,6 +359,38 @@ describe("install-node", () => {
       );
     });
 
+    describe("without a package for every system", () => {
+      /** Runs on a system, with a repository that has packages for one code name, and returns the code names that were tried. */
+      async function tried(system: string, published: string): Promise<string[]> {
+        const [list, log] = [sandbox.path("etc/apt/sources.list.d/cdktf-mesos.list"), sandbox.path("tried")];
+        sandbox.write("etc/os-release", `VERSION_CODENAME=${system}\n`);
+        routes({ mesos: [APT, { kind: "onImage" }] });
+        sandbox.command(
+          "apt-get",
+          `[[ $* == *cdktf-mesos.list* ]] || exit 0
+          read -r _ _ _ url codename _ <'${list}'
+          echo "\${url##*/} $codename" >>'${log}'
+          [[ $codename == ${published} ]] || { echo "E: no $codename"; exit 100; }`,
+        );
+        expect((await sandbox.node("install-node")).code).toBe(0);
+        return sandbox.read("tried").trimEnd().split("\n");
+      }
+
+      it.each(["trixie", "resolute"])("gives %s the package for Ubuntu 24.04", async (system) => {
+        expect(await tried(system, "noble")).toEqual([`${system} ${system}`, "noble noble"]);
+        expect(note("mesos")).toBe("apt https://repo.example.com/Ubuntu aventer-mesos\n");
+      });
+
+      it("gives a system its own package if there is one", async () => {
+        expect(await tried("trixie", "trixie")).toEqual(["trixie trixie"]);
+      });
+
+      it("gives an older system none, because its libraries differ", async () => {
+        expect(await tried("bookworm", "noble")).toEqual(["bookworm bookworm"]);
+        expect(note("mesos")).toBe("onImage\n");
+      });
+    });
+
     it("whose key cannot be had is not used", async () => {
       routes({ mesos: [{ ...APT, keyUrl: "https://repo.example.com/gone.asc" }] });
 

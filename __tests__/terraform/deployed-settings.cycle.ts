@@ -98,6 +98,17 @@ describeTerraform("a cluster of the first release, whose settings were in the en
     expect(project.cloud.objects()).toEqual(before);
   });
 
+  it("does not move to Debian, whose machines have another user", async () => {
+    synth({ ...SHAPE, machineSystem: "debian-13" });
+
+    expect(oneLine(await stack.plan())).toEqual({
+      code: 1,
+      output: expect.stringContaining(
+        "SSH user is admin, but the machines of the cluster have the user ubuntu.",
+      ),
+    });
+  });
+
   it("keeps everything with the settings in cdktf.json, and its region before and after they are recorded", async () => {
     synth(SHAPE);
     const moved = async () => oneLine(await stack.plan("-var=aws_region=us-east-1"));

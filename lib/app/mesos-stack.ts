@@ -3,7 +3,6 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { CostReport } from "../guard/cost-report";
 import { SecurityGuard } from "../guard/security-guard";
-import { MachineImage } from "../machine/machine-image";
 import type { OutboundRule } from "../mesos/cluster/outbound-rule";
 import { LoadBalancer } from "../mesos/load-balancer";
 import { MesosCluster } from "../mesos/mesos-cluster";
@@ -26,6 +25,7 @@ import {
 import { type DeployedSettings, readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { keepNetwork, recordWithNetwork } from "./live-cluster-rules/kept-network";
 import { keepRegion } from "./live-cluster-rules/kept-region";
+import { keepSshUser } from "./live-cluster-rules/kept-ssh-user";
 import { refuseSecondCluster } from "./live-cluster-rules/second-cluster";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
@@ -33,6 +33,7 @@ import type { ArtifactSettings } from "./settings/artifact-settings";
 import { readTags, tagScaledMachines } from "./settings/cluster-tags";
 import { readZones } from "./settings/cluster-zones";
 import { addGroups, type GroupSettings } from "./settings/group-settings";
+import { machineImageOf } from "./settings/machine-system";
 import type { NetworkSettings } from "./settings/network-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
@@ -113,6 +114,7 @@ export class MesosStack extends TerraformStack {
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
     const record = this.record(cluster, settings, deployed, network);
     keepRegion(this, record, live.region);
+    keepSshUser(record, settings.machineSystem, live);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables.privateKeyFile, record));
   }
 
@@ -150,7 +152,7 @@ export class MesosStack extends TerraformStack {
       ...settings,
       ...artifacts,
       masterType: defaultSettings(settings).includes("masterType") ? undefined : settings.masterType,
-      image: settings.machineImage === "" ? undefined : MachineImage.fromId(settings.machineImage, "ubuntu"),
+      image: machineImageOf(settings.machineSystem, settings.machineImage),
       agentResources: agentResources(settings),
       router: hasShopRoutes(settings, settings.defaultsVersion) ? SHOP_ROUTER : undefined,
       taskLogDays: settings.taskLogDays === 0 ? undefined : settings.taskLogDays,

@@ -12,7 +12,8 @@ export interface AptPackage {
   readonly version?: string;
   /**
    * URL of the repository. Unless it ends in a slash, the code name of the machine's distribution is appended to it:
-   * `…/Ubuntu` becomes `…/Ubuntu/noble`.
+   * `…/Ubuntu` becomes `…/Ubuntu/noble`. If the repository has no package for Debian 13 or Ubuntu 26.04, machines with these systems
+   * take the one for Ubuntu 24.04.
    */
   readonly url: string;
   /** URL of the key that signs the repository. */

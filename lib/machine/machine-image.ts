@@ -10,7 +10,7 @@ type Publishers = Readonly<Record<string, string>>;
 /** @see https://documentation.ubuntu.com/aws/aws-how-to/instances/find-ubuntu-images/ */
 const CANONICAL: Publishers = { aws: "099720109477", "aws-us-gov": "513442679011", "aws-cn": "837727238323" };
 
-/** @see https://wiki.debian.org/Cloud/AmazonEC2Image/Bookworm */
+/** @see https://wiki.debian.org/Cloud/AmazonEC2Image */
 const DEBIAN: Publishers = { aws: "136693071363" };
 
 /** Machine image (AMI) of the nodes: always amd64, because Mesos, Weave and Sock Shop are built for nothing else. */
@@ -22,12 +22,27 @@ export class MachineImage {
     );
   }
 
+  /** Ubuntu 26.04 LTS: the newest image from Canonical when a machine is created. */
+  public static ubuntu2604(): MachineImage {
+    return new MachineImage("ubuntu", (scope) =>
+      lookUp(scope, CANONICAL, "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-*"),
+    );
+  }
+
   /**
    * Debian 12: the newest image from the Debian project when a machine is created. In GovCloud and China, copy an image to
    * your account and use `fromId`.
    */
   public static debian12(): MachineImage {
     return new MachineImage("admin", (scope) => lookUp(scope, DEBIAN, "debian-12-amd64-*"));
+  }
+
+  /**
+   * Debian 13: the newest image from the Debian project when a machine is created. In GovCloud and China, copy an image to
+   * your account and use `fromId`.
+   */
+  public static debian13(): MachineImage {
+    return new MachineImage("admin", (scope) => lookUp(scope, DEBIAN, "debian-13-amd64-*"));
   }
 
   /**

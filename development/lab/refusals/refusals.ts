@@ -37,14 +37,14 @@ export const REFUSALS: readonly Refusal[] = [
     title: "an image of an unknown distribution",
     circumstances: { image: { files: { "usr/lib/os-release": 'ID=fedora\nVERSION_ID="41"\n' } } },
     check: "check-image",
-    says: [/^'image' must be Ubuntu 22\.04 or 24\.04, or Debian 12, got fedora 41/],
+    says: [/^'image' must be Ubuntu 22\.04, 24\.04 or 26\.04, or Debian 12 or 13, got fedora 41/],
   }),
   refusedBoot({
     name: "old-debian",
     title: "an image of Debian 11",
     circumstances: { image: { files: { "usr/lib/os-release": 'ID=debian\nVERSION_ID="11"\n' } } },
     check: "check-image",
-    says: [/^'image' must be Ubuntu 22\.04 or 24\.04, or Debian 12, got debian 11/],
+    says: [/^'image' must be Ubuntu 22\.04, 24\.04 or 26\.04, or Debian 12 or 13, got debian 11/],
   }),
   refusedBoot({
     name: "cgroup-v1",

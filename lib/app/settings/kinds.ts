@@ -40,6 +40,12 @@ export function text(rule: string): PlainKind<string> {
   );
 }
 
+/** Texts from a list. */
+export function oneOf(values: readonly string[]): PlainKind<string> {
+  const isRight = (value: unknown) => values.some((one) => one === value);
+  return plain(`one of ${values.join(", ")}`, isRight, (given) => (isRight(given) ? given : undefined));
+}
+
 /** Numbers that fulfil a condition. */
 export function number(rule: string, isRight: (value: number) => boolean): PlainKind<number> {
   const isNumber = (value: unknown) => typeof value === "number" && isRight(value);

@@ -2,6 +2,7 @@ import { SOURCES } from "./artifact-settings";
 import { BASTION, GROUPS, HOSTS, NETWORK, OUTBOUND } from "./context-objects";
 import { commaList, LIST_FORMS } from "./context-text";
 import { COUNT, type Kind, MEMORY_MIB, number, type PlainKind, TEXT, TRUE_OR_FALSE } from "./kinds";
+import { DEFAULT_SYSTEM, MACHINE_SYSTEM } from "./machine-system";
 import { S3_STATE } from "./s3-state";
 
 /** A key of `context` in cdktf.json. */
@@ -132,7 +133,14 @@ const SETTINGS = {
     name: "machine_image",
     kind: TEXT,
     default: "",
-    description: "Id of an image of your own for new machines, based on Ubuntu; none for Canonical's newest",
+    description: "Id of an image of your own for new machines, based on machineSystem; none for its newest",
+    excludesHosts: true,
+  },
+  machineSystem: {
+    name: "machine_system",
+    kind: MACHINE_SYSTEM,
+    default: DEFAULT_SYSTEM,
+    description: "Operating system of new machines; a live cluster cannot change between Ubuntu and Debian",
     excludesHosts: true,
   },
   tls: {

@@ -77,7 +77,7 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    */
   readonly weave?: WeaveNetwork;
   /**
-   * Image of the machines. A change applies to new machines only.
+   * Image of the machines. A change applies to new machines only. On a live cluster, the new image must have the same SSH user.
    *
    * @default MachineImage.ubuntu2404()
    */

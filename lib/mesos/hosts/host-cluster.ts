@@ -75,7 +75,7 @@ export interface HostClusterProps extends LauncherOptions, NodeOptions {
 }
 
 /**
- * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian 12 or Ubuntu, and SSH.
+ * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.
  *
  * Each gets the same programs and services as a machine of a `MesosCluster`. A destroy removes them again.
  */

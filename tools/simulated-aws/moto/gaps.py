@@ -44,21 +44,29 @@ access_control.IAMRequestBase.check_signature = lambda self: None
 
 
 # The images from which machines are made. moto has old ones only.
+CANONICAL, DEBIAN = ("099720109477", "/dev/sda1"), ("136693071363", "/dev/xvda")
+IMAGES = [
+    (CANONICAL, "x86_64", "ubuntu/images/hvm-ssd-gp3/ubuntu-noble-24.04-amd64-server-20260101"),
+    (CANONICAL, "arm64", "ubuntu/images/hvm-ssd-gp3/ubuntu-noble-24.04-arm64-server-20260101"),
+    (CANONICAL, "x86_64", "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-20260101"),
+    (DEBIAN, "x86_64", "debian-12-amd64-20260101-1"),
+    (DEBIAN, "x86_64", "debian-13-amd64-20260101-1"),
+]
 amis.AMIS = [
     {
         "ami_id": f"ami-0a1b2c3d4e5f60{number}",
-        "name": f"ubuntu/images/hvm-ssd-gp3/ubuntu-noble-24.04-{architecture}-server-20260101",
-        "description": f"Canonical, Ubuntu, 24.04, {architecture} noble image",
-        "architecture": "x86_64" if architecture == "amd64" else architecture,
-        "owner_id": "099720109477",
+        "name": name,
+        "description": name,
+        "architecture": architecture,
+        "owner_id": owner,
         "public": True,
         "root_device_type": "ebs",
-        "root_device_name": "/dev/sda1",
+        "root_device_name": device,
         "virtualization_type": "hvm",
         "hypervisor": "xen",
         "creation_date": "2026-01-01T03:01:47.000Z",
     }
-    for number, architecture in enumerate(["amd64", "arm64"], start=717)
+    for number, ((owner, device), architecture, name) in enumerate(IMAGES, start=717)
 ]
 
 

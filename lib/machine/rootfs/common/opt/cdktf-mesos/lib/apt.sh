@@ -40,12 +40,24 @@ apt_install() {
   return 1
 }
 
-# Installs from a repository whose key has the fingerprint we know. Neither is left behind: a key that expires, or a host
-# that goes away, must not spoil the machine's own updates.
+# Installs from a repository whose key has the fingerprint we know: apt_install_from URL KEY PACKAGE
+#
+# Debian 13 and Ubuntu 26.04 have the libraries of Ubuntu 24.04, so they take its package if there is none for them.
 apt_install_from() {
-  local url=$1 key=$2 package=$3 status=0 codename list=/etc/apt/sources.list.d/cdktf-mesos.list
+  local codename own
   # shellcheck source=/dev/null
   codename=$(source /etc/os-release && echo "$VERSION_CODENAME")
+  apt_install_for "$codename" "$@" && return
+  [[ $codename == trixie || $codename == resolute ]] || return 1
+  own=$apt_reason
+  apt_install_for noble "$@" && return
+  apt_reason="$own; for noble: $apt_reason"
+  return 1
+}
+
+# The repository is not left behind: a key that expires, or a host that goes away, must not spoil the machine's own updates.
+apt_install_for() {
+  local codename=$1 url=$2 key=$3 package=$4 status=0 list=/etc/apt/sources.list.d/cdktf-mesos.list
   [[ $url == */ ]] || url+=/$codename
   echo "deb [arch=amd64 signed-by=$key] $url $codename main" >"$list"
   apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \

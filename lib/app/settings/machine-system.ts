@@ -1,0 +1,27 @@
+import { MachineImage } from "../../machine/machine-image";
+import { oneOf } from "./kinds";
+
+/** The image of each value of the setting `machineSystem`. */
+const IMAGES = {
+  "ubuntu-24.04": () => MachineImage.ubuntu2404(),
+  "ubuntu-26.04": () => MachineImage.ubuntu2604(),
+  "debian-12": () => MachineImage.debian12(),
+  "debian-13": () => MachineImage.debian13(),
+};
+
+/** The system of clusters that do not set one. Releases without the setting had no other. */
+export const DEFAULT_SYSTEM = "ubuntu-24.04";
+
+/** Names of operating systems. */
+export const MACHINE_SYSTEM = oneOf(Object.keys(IMAGES));
+
+/**
+ * The image of new machines.
+ *
+ * @param system a value of the kind `MACHINE_SYSTEM`
+ * @param imageId an image of the user's own, based on that system; empty for the newest from its publisher
+ */
+export function machineImageOf(system = DEFAULT_SYSTEM, imageId = ""): MachineImage {
+  const published = IMAGES[system as keyof typeof IMAGES]();
+  return imageId === "" ? published : MachineImage.fromId(imageId, published.sshUser);
+}
