@@ -1,5 +1,8 @@
+import { rmSync } from "node:fs";
+
 import { NodeSandbox } from "./node-sandbox";
 import { RegistryServer } from "./registry-server";
+import { eventually } from "./sandbox";
 
 const CURL = "opt/cdktf-mesos/images/bin/curl";
 const [DOCKER, OCI] = ["application/vnd.docker.distribution.manifest", "application/vnd.oci.image"];
@@ -68,6 +71,21 @@ describe("the curl of an agent", () => {
     expect(sandbox.read("blob-1-archive")).toBe("");
     return { mediaType, settings: JSON.parse(settings).config, contents };
   }
+
+  it("holds an image back while another pull brings one of its layers", async () => {
+    await open();
+    const { layer } = image("amd64", "oci", "1");
+    const staging = "var/lib/mesos/store/docker/staging/other";
+    sandbox.write(`${staging}/manifest`, "");
+    await pull("manifests", ...FOR_MANIFESTS, "1");
+    await pull("blobs", "-o", sandbox.path(staging, layer), layer);
+
+    const second = pull("manifests", ...FOR_MANIFESTS, "1");
+    await eventually(() => sandbox.calls("sleep").length > 0);
+    rmSync(sandbox.path(staging), { recursive: true });
+
+    expect(await second).toMatchObject({ code: 0, stdout: expect.stringContaining(layer) });
+  });
 
   /** What Mesos gets of each image for these machines: its user is a variable, which Mesos would drop. */
   const EXPECTED = {

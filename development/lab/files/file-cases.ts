@@ -401,7 +401,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
   agent: {
     ...ANSWERS,
     ...Object.fromEntries(
-      [`${OPT}/images/bin/curl`, `${OPT}/lib/registry.sh`, `${SECRETS}/docker.json`].map((file) => [
+      [`${OPT}/images/bin/curl`, `${OPT}/lib/registry.sh`, `${OPT}/lib/layers.sh`, `${SECRETS}/docker.json`].map((file) => [
         file,
         "is only needed to pull an image, and those of this drill are simulated",
       ]),

@@ -35,14 +35,14 @@ node_lock() {
   flock --wait 900 9 || node_die "another change of this node has been running for 15 minutes"
 }
 
-# Tries a command until it succeeds, for so many seconds: every second, and less often after nine.
+# Tries a command until it succeeds, for so many seconds: every second, and less often after a minute.
 wait_until() {
   local begin=$SECONDS seconds=$1 waited
   shift
   until "$@"; do
     waited=$((SECONDS - begin))
     if ((waited >= seconds)); then return 1; fi
-    sleep "$((waited < 9 ? 1 : 4))"
+    sleep "$((waited < 60 ? 1 : 4))"
   done
 }
 
