@@ -109,6 +109,17 @@ describe("send-logs", () => {
     expect(logs.messages("carts/2")).toEqual(["while it was off"]);
   });
 
+  it("sends nothing for an empty file, which the split of Ubuntu 26.04 makes if no task has written", async () => {
+    sandbox.command("split", 'cat >"${*: -1}aaaa"');
+    write("Journal started");
+    start();
+    await allSent();
+
+    expect(await stop()).toBe("");
+    expect(sandbox.calls("split")).toHaveLength(1);
+    expect(sandbox.calls("curl")).toEqual([]);
+  });
+
   it("keeps to the limits of a batch, whatever tasks write", async () => {
     for (let line = 0; line < 10_500; line++) write(`many-1 stdout | ${line}`);
     write(`long-1 stdout | ${"€".repeat(170_000)}`);
