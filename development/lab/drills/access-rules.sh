@@ -36,11 +36,11 @@ execute() {
 
 # Starts a second agent, which knows no secret.
 stranger() {
-  local master=$1 directory
+  local master=$1 seconds=$2 directory
   directory=$(mktemp --directory)
   # shellcheck source=/dev/null # of the node
   source /etc/cdktf-mesos/facts.env
-  timeout 4 mesos-agent "--master=$master:5050" "--ip=$NODE_ADDRESS" --hostname=stranger --port=5059 \
+  timeout "$seconds" mesos-agent "--master=$master:5050" "--ip=$NODE_ADDRESS" --hostname=stranger --port=5059 \
     "--work_dir=$directory" --no-systemd_enable_support "--resources=cpus:1;mem:64" 2>&1 || true
   rm -rf "$directory"
 }

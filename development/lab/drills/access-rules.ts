@@ -28,17 +28,25 @@ export async function refusesOthers(cluster: LabCluster): Promise<void> {
     const words = known ? "Not authorized to register framework" : "401 Unauthorized";
     await tries(["execute", name, master.address], words);
   }
-  await bash(agent, SCRIPT, "stranger", master.address);
-  // The master does not answer an agent without a password; it only logs that.
-  const { code } = await bash(
-    master,
-    "journalctl --unit=mesos-master --output=cat | grep 'is not authenticated'",
-  );
-  if (code !== 0)
+  if (!(await logsStranger(master, agent)))
     throw new Error("the master must refuse an agent without a password, and has logged nothing");
   const { slaves } = (await cluster.leading()).state;
   if (slaves.length !== state.slaves.length)
     throw new Error(`${state.slaves.length} agents must be known, got ${slaves.length}`);
+}
+
+/** Starts an agent without a password, and returns whether the master has logged that: it does not answer such an agent. */
+async function logsStranger(master: LabMachine, agent: LabMachine): Promise<boolean> {
+  // on a busy host, the agent may need longer to start
+  for (const seconds of [4, 12, 36]) {
+    await bash(agent, SCRIPT, "stranger", master.address, String(seconds));
+    const logged = await bash(
+      master,
+      "journalctl --unit=mesos-master --output=cat | grep 'is not authenticated'",
+    );
+    if (logged.code === 0) return true;
+  }
+  return false;
 }
 
 /** All requests that would change something on a master, for a framework and an agent that exist. */

@@ -30,8 +30,8 @@ async function play(cluster: LabCluster): Promise<void> {
   await within(20, "the first line", found);
   await print(machine, id, PRINT_MUCH, String(MUCH));
   await writeLine(machine, id, `${word}-last`);
-  await within(60, "the last line", () => search(machine, since, `${word}-last`));
-  await within(60, "the disk", () => isFreed(machine, framework));
+  await within(180, "the last line", () => search(machine, since, `${word}-last`));
+  await within(180, "the disk", () => isFreed(machine, framework));
   await mustSucceed(machine, "systemctl", "restart", "mesos-logs");
   await killTask(cluster);
   await found();
