@@ -12,7 +12,7 @@ import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
 import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
 import { appStacks } from "../support/app";
-import { ROUTED_SHOP } from "../support/declare-services";
+import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
 import { testApp } from "../support/stacks";
 import { connectingById, connectionOf } from "../support/connecting";

@@ -9,7 +9,7 @@ import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { plainText } from "../../tools/project/deploy-log";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import { serviceStatus } from "../../tools/rehearsal/service-status";
-import { declareOnly, declareServices, ROUTED_SHOP } from "../support/declare-services";
+import { declareOnly, declareServices, ROUTED_SHOP } from "../../development/package/declare-services";
 import { plans, results } from "./deploy-output";
 import { runningTasks, sshConnections } from "./running-tasks";
 import { withoutCli } from "./without-cli";

@@ -7,7 +7,7 @@ import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import { openShop } from "../../tools/rehearsal/shop";
 import { checkOutRelease, FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
-import { updateApp } from "../support/release";
+import { updateApp } from "../../development/package/update-app";
 import { unlessShortRun } from "../support/short-run";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";

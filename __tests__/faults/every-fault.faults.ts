@@ -8,7 +8,7 @@ import {
   rehearsalFault,
 } from "../../tools/rehearsal/rehearsal-faults";
 import { rehearse } from "../../tools/rehearsal/rehearse";
-import { declareOnly, ROUTED_SHOP } from "../support/declare-services";
+import { declareOnly, ROUTED_SHOP } from "../../development/package/declare-services";
 import { unlessShortRun } from "../support/short-run";
 import { temporaryDirectory } from "../tools/rehearsal/support";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 import { DefaultsVersion } from "../../lib";
 import { checkOutRelease } from "../../development/package/extract-commit";
-import { updateApp } from "../support/release";
+import { updateApp } from "../../development/package/update-app";
 import {
   describeTerraform,
   type StackFolder,

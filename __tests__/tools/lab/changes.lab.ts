@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { DRILLS } from "../../../development/lab/drills";
 import { CHANGED_MACHINES, playChanges } from "../../../development/lab/changes/changed-machines";
-import { declareOnly } from "../../support/declare-services";
+import { declareOnly } from "../../../development/package/declare-services";
 
 const SOURCE = path.join(__dirname, "../../..");
 

@@ -9,8 +9,8 @@ import { keepLogs } from "../../../tools/lab/machine-logs";
 import { standInArtifacts } from "../../../tools/lab/stand-in-artifacts";
 import { type CommandRun, SimulatedProject } from "../../../tools/project/simulated-project";
 import { checkOutRelease } from "../../../development/package/extract-commit";
-import { declareOnly, sockShopCode } from "../../support/declare-services";
-import { updateApp } from "../../support/release";
+import { declareOnly, sockShopCode } from "../../../development/package/declare-services";
+import { updateApp } from "../../../development/package/update-app";
 
 const RUN = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
 const LOGS = path.join(__dirname, "../../../.lab/logs/takeover");

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { APP } from "../../development/package/extract-commit";
+import { APP } from "./extract-commit";
 
 const REPOSITORY = join(__dirname, "../..");
 

@@ -23,7 +23,7 @@ export function sockShopCode(project: string): string {
  */
 export function declareServices(project: string, services: string, code = CODE): void {
   const changed = code.replace('new SockShop(this, "SockShop", {', `$& services: ${services},`);
-  expect(changed).not.toBe(code);
+  if (changed === code) throw new Error(`${FILE} must create SockShop with the id "SockShop"`);
   writeFileSync(join(project, FILE), changed);
 }
 
