@@ -17,6 +17,7 @@ import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
 import { resultsTable } from "./results-table";
 import { SERVED_ROUTES } from "./routes/served-routes";
+import { UPGRADES } from "./upgrades/upgrades";
 import { KEPT_DATA } from "./volumes/kept-data";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -32,6 +33,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   volumes: KEPT_DATA,
   routes: SERVED_ROUTES,
   jobs: COUNTED_RUNS,
+  upgrades: UPGRADES,
 };
 
 /** Drills that had other names, which still work. */
@@ -53,6 +55,7 @@ Parts, each in a lab of its own:
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { inLab } from "../../../tools/lab/run-lab";
 import { SimulatedProject } from "../../../tools/project/simulated-project";
 import type { Drill } from "../drills/drill";
-import { type Change, CHANGES } from "./changes";
+import { CHANGES } from "./changes";
 import { ChangingShop } from "./changing-shop";
-import { Customers } from "./customers";
+import { unnoticed } from "./customers";
 import { makeMachineImage, PACKAGE_HOSTS } from "./machine-image";
 import { allWell, type Outcome, recorder } from "../outcome";
 import { chosen, type Part, type Run, type RunOptions } from "../part";
@@ -66,7 +66,7 @@ export async function playChanges(
       outcomes.push(...(await playDrills(before, lab, watcher)));
       for (const change of chosen(CHANGES, options)) {
         if (interrupt.happened || !allWell(outcomes)) break;
-        await run(change.title, () => unnoticed(shop, () => change.play(shop, lab), print));
+        await run(change.title, () => unnoticed(shop.cluster, VISITED, () => change.play(shop, lab), print));
       }
       await shop.destroy();
     } finally {
@@ -75,22 +75,4 @@ export async function playChanges(
     return allWell(outcomes);
   });
   return { succeeded, outcomes };
-}
-
-/**
- * Makes a change while customers request a page.
- *
- * @throws Error if a request fails
- */
-async function unnoticed(
-  { cluster }: ChangingShop,
-  change: () => ReturnType<Change["play"]>,
-  print: (line: string) => void,
-): Promise<void> {
-  const customers = new Customers(cluster, VISITED);
-  await change().finally(() => customers.leave());
-  const { answers, failures } = customers;
-  print(`        customers got ${answers} answers, and ${failures.length} requests failed`);
-  if (answers === 0) throw new Error("customers must get answers");
-  if (failures.length > 0) throw new Error(`no request may fail, got: ${failures.slice(0, 5).join("; ")}`);
 }

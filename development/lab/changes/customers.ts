@@ -29,8 +29,27 @@ get "$@" || case $? in 52 | 56) get "$@" ;; *) exit ;; esac`;
 const IS_CONNECTED =
   "systemctl is-system-running | grep -qv stopping && ip -4 addr show dev weave | grep -q inet";
 
+/**
+ * Makes a change while customers request a page.
+ *
+ * @throws Error if a request fails
+ */
+export async function unnoticed(
+  cluster: LabCluster,
+  visited: Visited,
+  change: () => Promise<void>,
+  print: (line: string) => void,
+): Promise<void> {
+  const customers = new Customers(cluster, visited);
+  await change().finally(() => customers.leave());
+  const { answers, failures } = customers;
+  print(`        customers got ${answers} answers, and ${failures.length} requests failed`);
+  if (answers === 0) throw new Error("customers must get answers");
+  if (failures.length > 0) throw new Error(`no request may fail, got: ${failures.slice(0, 5).join("; ")}`);
+}
+
 /** Customers who request a page again and again while the cluster changes. */
-export class Customers {
+class Customers {
   /** Number of answers so far. */
   public answers = 0;
   /** Failed requests, each with its time, the addresses and the error. */

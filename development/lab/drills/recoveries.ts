@@ -196,7 +196,8 @@ async function losePower(machines: readonly LabMachine[]): Promise<void> {
   await Promise.all(machines.map((machine) => machine.switchOn()));
 }
 
-async function reboot(machines: readonly LabMachine[]): Promise<void> {
+/** Reboots machines, and waits until they run again. */
+export async function reboot(machines: readonly LabMachine[]): Promise<void> {
   const before = machines.map(bootOf);
   await Promise.all(machines.map((machine) => machine.run(["systemctl", "reboot"])));
   // systemd waits 90 seconds for a task that ignores SIGTERM, as the writer of the drills with volumes does
