@@ -21,7 +21,8 @@ describe("clean-host", () => {
   beforeEach(() => {
     sandbox = new Sandbox();
     sandbox.command("sleep", "");
-    sandbox.command("sudo", 'exec "$@"');
+    // spare-docker would look at this machine
+    sandbox.command("sudo", '[[ $1 == bash ]] || exec "$@"');
     sandbox.write("node/lib/forget.sh", "");
     sandbox.write(`${RECORDS}/192.168.1.12`, `${HEADING} 192.168.1.12\n192.168.1.12 ${OLD.public}\n`);
   });
@@ -71,6 +72,16 @@ describe("clean-host", () => {
     expect(sandbox.read("node/lib/forget.sh")).toBe(
       "  rm -rf /var/lib/mesos/*; rmdir /var/lib/mesos 2>/dev/null || true; " +
         "rm -rf /var/lib/zookeeper/{myid,version-2} /opt/cni/bin\n",
+    );
+  });
+
+  it("has a Docker that the owner uses spared, before an earlier release's script can remove it", async () => {
+    hostShows(OLD.public);
+    sandbox.command("sudo", 'if [[ $1 == bash ]]; then cat >"$HOME/sent"; else exec "$@"; fi');
+    sandbox.write("node/bin/remove-node", '#!/usr/bin/env bash\nhead -n 2 "$HOME/sent" >&2\n', 0o755);
+
+    expect((await clean()).stderr).toContain(
+      "# Leaves a Docker that an earlier release installed to the host's owner",
     );
   });
 

@@ -4,7 +4,6 @@ import { NodeSandbox } from "./node-sandbox";
 const OF_NODE = [
   "etc/cdktf-mesos/artifacts.json",
   "etc/cdktf-mesos/firewall.nft",
-  "etc/cni/net.d/10-weave.conflist",
   "etc/needrestart/conf.d/cdktf-mesos.conf",
   "etc/systemd/system/cdktf-mesos-firewall.service",
   "etc/systemd/system/cdktf-mesos.target",
@@ -18,9 +17,12 @@ const OF_NODE = [
 
 /** Files of the host's owner. */
 const OF_OWNER = [
+  "etc/docker/daemon.json",
   "etc/systemd/system/own.service",
+  "opt/cni/bin/bridge",
   "opt/own/program",
   "usr/local/bin/own",
+  "var/lib/docker/image/x",
   "var/lib/own/data",
 ];
 
@@ -57,13 +59,8 @@ describe("remove-node", () => {
     sandbox.write("var/lib/dpkg/lock-frontend", "");
     for (const file of [...OF_NODE, ...OF_OWNER]) sandbox.write(file, "{}");
     for (const file of ["passwd", "group"]) sandbox.write(`etc/${file}`, "root:x:0:0\n");
-    sandbox.write(
-      "var/lib/cdktf-mesos/host/came",
-      "group docker\npackage docker.io\npackage jq\nuser mesos\n",
-    );
-    sandbox.write("var/lib/cdktf-mesos/host/forward", "-P FORWARD ACCEPT\n");
-    sandbox.write("var/lib/cdktf-mesos/host/sysctl", "net.ipv4.ip_forward = 0\n");
-    sandbox.write("var/lib/docker/image/x", "");
+    sandbox.write("var/lib/cdktf-mesos/host/came", "group mesos\npackage iptables\npackage jq\nuser mesos\n");
+    sandbox.write("var/lib/cdktf-mesos/host/sysctl", "net.ipv4.tcp_retries2 = 15\n");
   });
 
   afterEach(() => sandbox.remove());
@@ -109,9 +106,9 @@ describe("remove-node", () => {
   it("removes the packages and users that came with it", async () => {
     await sandbox.node("remove-node");
 
-    expect(sandbox.calls("dpkg")).toEqual([["--purge", "--abort-after=9999", "docker.io", "jq"]]);
+    expect(sandbox.calls("dpkg")).toEqual([["--purge", "--abort-after=9999", "iptables", "jq"]]);
     expect(sandbox.calls("userdel")).toEqual([["mesos"]]);
-    expect(sandbox.calls("groupdel")).toEqual([["docker"]]);
+    expect(sandbox.calls("groupdel")).toEqual([["mesos"]]);
   });
 
   it("names packages that others need by now", async () => {
@@ -122,13 +119,11 @@ describe("remove-node", () => {
     );
   });
 
-  it("leaves a Docker alone that was there before", async () => {
-    sandbox.write("var/lib/cdktf-mesos/host/docker", "");
-    sandbox.write("etc/docker/daemon.json", "{}");
+  it("leaves Docker alone", async () => {
     await sandbox.node("remove-node");
 
-    expect(left()).toEqual(expect.arrayContaining(["etc/docker/daemon.json", "var/lib/docker/image/x"]));
-    expect(sandbox.calls("systemctl")).not.toContainEqual(expect.arrayContaining(["docker.service"]));
+    expect(sandbox.calls("docker")).toEqual([]);
+    expect(sandbox.calls("systemctl").join()).not.toContain("docker");
   });
 
   it("has nothing to do on a host without a node", async () => {

@@ -163,7 +163,8 @@ function renewCommand(): Command {
   return new Command("renew")
     .description(
       "Replace machines that differ from what the stack declares (type, image, subnet, spot, boot scripts), and reboot those " +
-        "that need it for updates: one by one, each once all services are healthy. Run cdktf synth before.",
+        "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place. " +
+        "Run cdktf synth before.",
     )
     .option("--dry-run", "only list them")
     .option(

@@ -78,12 +78,18 @@ export function nodeFiles(role: NodeRole, place: NodePlace = "cloud"): MachineFi
   const files = ["common", role, place]
     .filter((name) => directories.includes(name))
     .flatMap((name) => rootfsFiles(join(ROOTFS, name)));
-  return place === "cloud" ? [...files, signatureFile()] : files;
+  return place === "cloud" ? [...files, signatureFile()] : [...files, spareDockerFile()];
 }
 
 function signatureFile(): MachineFile {
   const path = `/opt/cdktf-mesos${SIGNATURE}`;
   return { path, mode: "0644", content: machineText(join(LAUNCHER, SIGNATURE)) };
+}
+
+/** A destroy sends the same script to hosts of earlier releases. */
+function spareDockerFile(): MachineFile {
+  const content = machineText(join(__dirname, "../ssh/local-scripts/bin/spare-docker"));
+  return { path: "/opt/cdktf-mesos/bin/spare-docker", mode: "0755", content };
 }
 
 /**

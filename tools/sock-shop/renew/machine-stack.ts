@@ -115,7 +115,7 @@ function replacing(addresses: readonly string[]): string[] {
 }
 
 /** Makes a plan, and uses it and its file, which is removed then. */
-async function withPlan<T>(
+export async function withPlan<T>(
   folder: StackFolder,
   options: readonly string[],
   use: (plan: Plan, file: string) => Promise<T>,

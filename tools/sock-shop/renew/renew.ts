@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, isWell } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
 import { StackFolder } from "../stack-folder";
 import { finishCarrying } from "../volumes/carry";
+import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
 import { MachineStack } from "./machine-stack";
 import { nextMachines, type OutdatedMachine } from "./outdated";
 import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
@@ -27,9 +29,9 @@ const WELL_SEC = 900;
 const AGAIN_MS = 3_000;
 
 /**
- * Replaces the machines that differ from what the stack declares, and reboots those that need it for updates, one after another.
- * After each one it waits until the cluster is ready and all services are well. After an interruption, the next call goes on with
- * those that are left.
+ * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots
+ * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are well.
+ * After an interruption, the next call goes on with those that are left.
  *
  * @throws Error if Terraform fails, a machine or a service is not well in time, or the time window has closed
  */
@@ -38,13 +40,17 @@ export async function renew(project: DeployedProject, options: RenewOptions): Pr
   if (options.dryRun !== true) await finishCarrying(deployed);
   const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
   const todo = toReplace(stack, options.accept === true);
+  const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
+  for (const { name, reason } of found) say(`${name}: ${reason}`);
+  const hosts = found.filter(({ canChange }) => canChange);
   const waiting = await waitingMachines(deployed);
   for (const { name } of waiting) say(`${name}: needs a reboot for updates`);
   for (const line of stack.groups.flatMap(refreshAdvice)) say(line);
-  if (todo.length + waiting.length + stack.groups.length === 0) say("nothing to do");
-  if (options.dryRun === true || todo.length + waiting.length === 0) return;
+  if (todo.length + found.length + waiting.length + stack.groups.length === 0) say("nothing to do");
+  if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
   await untilWell(project);
   await replaceAll(project, stack, todo, options);
+  await changeAll(project, hosts, options);
   // those that were replaced need none any more
   await rebootAll(project, await waitingMachines(await project.cluster()), options);
   say("done; all services are well");
@@ -78,6 +84,19 @@ async function replaceAll(
     left = left.filter((machine) => !next.includes(machine));
     say(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
     await replaceMachines(project, stack, next);
+    await untilWell(project);
+  }
+}
+
+async function changeAll(
+  project: DeployedProject,
+  hosts: readonly OutdatedHost[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (const [index, host] of hosts.entries()) {
+    requireTime(between, hosts.slice(index));
+    say(`changing ${host.name} in place; then ${hosts.length - index - 1} are left`);
+    await renewHost(new StackFolder(project.folder, project.stack), host);
     await untilWell(project);
   }
 }

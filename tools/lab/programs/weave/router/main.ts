@@ -12,7 +12,8 @@ const HEARTBEAT_MS = 10_000;
 
 /** Folder in which Mesos looks for CNI plugins, and the folder for the plugins that `weave-net` calls. */
 const PLUGINS = "/opt/cni/bin";
-const OWN_PLUGINS = "/opt/cni/weave";
+/** Among the data, so that they go with the node. */
+const OWN_PLUGINS = "/var/lib/weave/plugins";
 
 /** Simulates Weave's router. It runs on the machine itself, started from its unpacked image, or in earlier releases by the container `weave`. */
 function main(): void {

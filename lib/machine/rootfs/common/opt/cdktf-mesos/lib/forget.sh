@@ -36,7 +36,8 @@ forget_files() {
   rm -f /etc/ssh/sshd_config.d/10-cdktf-mesos.conf
   forget_directories /var/lib/{mesos,weave}
   rm -f /usr/local/bin/weave
-  rm -rf /var/lib/zookeeper/{myid,version-2} /opt/cni/bin /etc/systemd/resolved.conf.d/cdktf-mesos.conf
+  rm -rf /var/lib/zookeeper/{myid,version-2} /opt/cni/bin/weave-net /etc/systemd/resolved.conf.d/cdktf-mesos.conf
+  rmdir /opt/cni/bin 2>/dev/null || true
   rm -rf /etc/systemd/journald@mesos-tasks.conf /var/log/journal/*.mesos-tasks
 }
 

@@ -37,3 +37,11 @@ inventory_came() {
 inventory_left() {
   LC_ALL=C comm -12 <(LC_ALL=C sort --unique "$INVENTORY/came") <(inventory_now) | sed -n "s/^$1 //p"
 }
+
+# Purges packages. dpkg keeps those that others need by now.
+inventory_purge() {
+  (($# > 0)) || return 0
+  wait_until 300 flock --nonblock /var/lib/dpkg/lock-frontend true \
+    || node_die "another program has been installing packages for 5 minutes; try again"
+  DEBIAN_FRONTEND=noninteractive dpkg --purge --abort-after=9999 "$@" </dev/null &>/dev/null || true
+}
