@@ -44,7 +44,7 @@ describe("firewall", () => {
     expect(sandbox.read("etc/cdktf-mesos/firewall.nft")).toBe("tcp dport $ssh_ports accept\n");
     expect(sandbox.calls("systemctl")).toEqual([
       ["stop", `${TRIAL}.timer`],
-      ["enable", "--quiet", "cdktf-mesos-firewall.service"],
+      ["enable", "--quiet", "--now", "cdktf-mesos-firewall.service"],
     ]);
   });
 
@@ -74,7 +74,7 @@ describe("firewall", () => {
     expect((await firewall("open")).code).toBe(0);
     expect((await firewall("start")).code).toBe(0);
     expect(sandbox.calls("nft")).toEqual([["delete", "table", "inet", "cdktf_mesos"]]);
-    expect(sandbox.calls("systemctl")).toEqual([["disable", "--quiet", "cdktf-mesos-firewall.service"]]);
+    expect(sandbox.calls("systemctl")).toEqual([["disable", "--quiet", "--now", "cdktf-mesos-firewall.service"]]);
   });
 
   it("says how it is used", async () => {

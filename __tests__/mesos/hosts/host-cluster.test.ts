@@ -194,6 +194,23 @@ describe("HostCluster", () => {
       expect(cluster.portsToOpen.at(-1)).toBe("agents: tcp 80 from 192.168.0.0/16, 10.8.0.0/24: the shop");
     });
 
+    it("lists the interface of Weave for a firewall of the owner", () => {
+      expect(hostCluster().portsToOpen.filter((line) => line.includes("interface weave"))).toEqual([
+        expect.stringMatching(/^masters: all traffic from and to /),
+        expect.stringMatching(/^agents: all traffic from and to /),
+        expect.stringMatching(/^agents: forwarding from /),
+      ]);
+    });
+
+    it.each([true, false])("checks the owner's firewall, also for ports that are opened later: %s", (firewall) => {
+      const cluster = hostCluster({ firewall });
+      cluster.allowToAgents("Shop", 80, ["192.168.0.0/16", "10.8.0.0/24"], "the shop");
+      const text = Testing.synth(TerraformStack.of(cluster));
+
+      expect(text.match(/sudo \S+\/check-firewall /g)).toHaveLength(3);
+      expect(text.match(/published in tcp 80 192.168.0.0\/16,10.8.0.0\/24, tcp 80 for the shop/g)).toHaveLength(2);
+    });
+
     it("is taken away on request", () => {
       const stack = TerraformStack.of(hostCluster({ firewall: false }));
 

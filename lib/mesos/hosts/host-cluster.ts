@@ -34,6 +34,7 @@ import { type HostPlan, planHosts } from "./host-plan";
 import { removeAgents, removeMaster } from "./host-removal";
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
+import { hostTraffic } from "./host-traffic";
 
 /** Properties for `HostCluster`. */
 export interface HostClusterProps extends LauncherOptions, NodeOptions {
@@ -143,7 +144,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     return this.agents.length;
   }
 
-  /** Ports that your own firewall must open if `firewall` is false, a line for each. SSH comes on top of them. */
+  /** Ports and interfaces that a firewall of your own must open, a line for each. SSH comes on top of them. */
   public get portsToOpen(): string[] {
     return (["masters", "agents"] as const).flatMap((role) =>
       portsToOpen(role, this.open, this.routers.options),
@@ -251,6 +252,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         ssh,
         removal,
         firewall: rules?.[role],
+        traffic: Lazy.stringValue({ produce: () => hostTraffic(host, this.plan, this.open, this.routers.options) }),
         files: files.references[role],
         settings: hostSettings(role, host, { ...props, ...this.plan, files: files.lists[role] }),
       }).done;

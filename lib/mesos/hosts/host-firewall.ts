@@ -13,7 +13,7 @@ import type { RouterOptions } from "../node/router-options";
 export type { OpenPort };
 
 /** Number of the protocol by which agents share an address. */
-const VRRP = 112;
+export const VRRP = 112;
 
 /** Ranges of the cluster's own network. */
 export interface HostRanges {
@@ -80,12 +80,16 @@ function routerRules({ sharedAddress }: RouterOptions): string[] {
   ];
 }
 
-/** Ports that an owner's own firewall must open on hosts of a role, for people. */
+/** Ports and interfaces that an owner's own firewall must open on hosts of a role, for people. */
 export function portsToOpen(role: Role, open: readonly OpenPort[], router?: RouterOptions): string[] {
   return [
     ...ownRules(role)
       .filter(isWeave)
       .map((rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`),
+    `${role}: all traffic from and to the interface weave: nodes and tasks talk to each other there`,
+    ...(role === "agents"
+      ? [`${role}: forwarding from the interface weave, with its answers: tasks reach each other and other networks`]
+      : []),
     ...(role === "agents" ? open : []).map(({ port, cidrs, why }) => {
       const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
       return `${role}: tcp ${port} from ${from}: ${why}`;

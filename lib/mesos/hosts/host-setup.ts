@@ -22,6 +22,8 @@ export interface HostSetupProps {
   readonly files: string;
   /** Reference to the rules of its firewall; none if its owner takes care of that. */
   readonly firewall?: string;
+  /** Text of the file with the traffic that its owner's firewall must allow. */
+  readonly traffic: string;
   readonly ssh: ResolvedSshAccess;
   /** The resource that cleans the host when it leaves the cluster. */
   readonly removal: ITerraformDependable;
@@ -84,13 +86,22 @@ export class HostSetup extends Construct {
 
   /** It stays without rules too: only then are rules from before taken away. */
   private createFirewall(node: NullResource): NullResource {
-    const { host, ssh, firewall: rules } = this.props;
+    const { host, ssh, firewall: rules, traffic } = this.props;
     return new NullResource(this, "Firewall", {
       triggers: { rules: rules === undefined ? "none" : Fn.sha256(rules), instance_id: host.instanceId },
       dependsOn: [node],
-      provisioners: onNode(this, ssh, host.machine, rules === undefined ? OPEN : close(rules)),
+      provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...(rules === undefined ? OPEN : close(rules))]),
     });
   }
+}
+
+/** Stops the deploy if the owner's firewall blocks the cluster. Hosts that an earlier release has set up have no script for that. */
+function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
+  const [file, script] = [`${UPLOADS}/traffic`, `${ROOT}/bin/check-firewall`];
+  return [
+    { type: "file", content: traffic, destination: file },
+    { type: "remote-exec", inline: [`if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`] },
+  ];
 }
 
 const OPEN: RemoteExecProvisioner[] = [{ type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall open`] }];

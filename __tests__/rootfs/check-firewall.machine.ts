@@ -1,0 +1,128 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { planHosts } from "../../lib/mesos/hosts/host-plan";
+import { hostTraffic } from "../../lib/mesos/hosts/host-traffic";
+import { testStack } from "../support/stacks";
+import { NodeSandbox } from "./node-sandbox";
+
+const owners = (name: string) => readFileSync(join(__dirname, "../../development/lab/firewalls", name), "utf8");
+
+const PLAN = planHosts(testStack(), {
+  clusterName: "home",
+  masters: [{ host: "192.168.1.11" }],
+  agents: [{ host: "192.168.1.12" }, { host: "192.168.1.13" }],
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
+});
+
+const SHOP = [80, 443].map((port) => ({ id: "Shop", port, cidrs: ["192.168.0.0/16"], why: "the shop" }));
+
+/** Runs the check in a network of its own, then the commands that it prints, and the check again. It must change no rule itself. */
+const CHECK = `set -e
+ip link add eth0 type veth peer name veth0
+ip address add "$ADDRESS/24" dev eth0
+for link in lo eth0 veth0; do ip link set "$link" up; done
+ip route add default via 192.168.1.1
+eval "$LOAD" <rules
+rules() { nft --stateless list ruleset; iptables-legacy-save | grep -v '^#' || true; }
+before=$(rules 2>&1)
+opt/cdktf-mesos/bin/check-firewall traffic 2>first && echo 0 || echo $?
+[[ $(rules 2>&1) == "$before" ]]
+[[ -n $FOLLOW ]] || exit 0
+sed -n 's/^  sudo //p' first | bash -e
+opt/cdktf-mesos/bin/check-firewall`;
+
+/** Rules of nftables for input, with these lines. */
+const input = (...lines: string[]) =>
+  `table inet own { chain input { type filter hook input priority 0; policy drop; ct state established accept; ${lines.join("; ")}; }; }\n`;
+
+const WEAVE = "meta l4proto { tcp, udp } th dport 6783-6784 accept; meta l4proto esp accept";
+
+describe("check-firewall, with real rules", () => {
+  let sandbox: NodeSandbox;
+
+  afterEach(() => sandbox.remove());
+
+  async function check(role: "master" | "agent", load: string, rules: string, { follow = false, accept = false, only = /./ } = {}) {
+    sandbox = new NodeSandbox(role, "host");
+    const [host] = role === "master" ? PLAN.masters : PLAN.agents;
+    if (host === undefined) throw new Error("the plan has both roles");
+    sandbox.settings({ HOST_ADDRESS: host.nodeAddress, WEAVE_SUBNET: "10.32.0.0/12", WEAVE_RANGE: PLAN.taskRange });
+    // each packet takes some processes
+    const lines = hostTraffic(host, PLAN, SHOP).split(/(?<=\n)/);
+    sandbox.write("traffic", lines.filter((line) => only.test(line)).join(""));
+    sandbox.write("rules", rules);
+    sandbox.command("netfilter-persistent", "");
+    if (accept) sandbox.write("etc/cdktf-mesos/accept-firewall", "");
+    const user = process.getuid?.() === 0 ? "" : "--map-root-user";
+    const script = sandbox.write("enter", `cd; exec unshare --net ${user} bash -c "$CHECK"`);
+    const { code, stdout, stderr } = await sandbox.run(script, [], {
+      ...{ CHECK, LOAD: load, ADDRESS: host.address, FOLLOW: follow ? "yes" : "" },
+      ...{ PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`, XTABLES_LOCKFILE: sandbox.path("lock") },
+    });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+    return { code: Number(stdout), said: sandbox.machineWords(sandbox.read("first")).replace(/firewall of \S+/, "firewall of HOST") };
+  }
+
+  it("names the rule of Oracle's images, and commands that open it", async () => {
+    const { code, said } = await check("master", "iptables-nft-restore", owners("oracle.rules"), { only: /^needed in\S* tcp/ });
+
+    expect(code).toBe(1);
+    expect(said).toMatch(/^check-firewall: the firewall of HOST blocks the cluster:\n/);
+    expect(said).toContain("chain INPUT: -A INPUT -j REJECT --reject-with icmp-host-prohibited\n    tcp 6783 from 192.168.1.12, for Weave\n");
+    expect(said).toContain("    tcp 5050 from other nodes on the interface weave\n");
+    expect(said).toContain(" -I INPUT -i weave -j ACCEPT\n  sudo netfilter-persistent save\nThen deploy again.");
+  });
+
+  it("finds it among legacy rules, but does not mind that of FORWARD, which comes after Weave's", async () => {
+    const { code, said } = await check("agent", "iptables-legacy-restore", owners("oracle.rules"), { follow: true, only: / (53|80|443) / });
+
+    expect(code).toBe(1);
+    expect(said).toContain("chain INPUT: -A INPUT -j REJECT");
+    expect(said).toContain(" -I INPUT -s 192.168.0.0/16 -p tcp --dport 80 -j ACCEPT\n");
+    expect(said).not.toContain("FORWARD");
+  });
+
+  it("names the policies of nftables, also for forwarding", async () => {
+    const { code, said } = await check("agent", "nft -f -", owners("nftables.conf"), { follow: true, only: / in (50|udp) |through|5051/ });
+
+    expect(code).toBe(1);
+    expect(said).toContain("  nft, table inet filter, chain input: policy drop\n");
+    expect(said).toMatch(/chain forward: policy drop\n.*    tcp 443 from tasks to other networks\n/s);
+  });
+
+  it("names the rule that drops one agent, and one that drops only answers", async () => {
+    const rules = `${input("ip saddr 192.168.1.13 reject", WEAVE, "iifname weave accept")}
+      table ip filter { chain out { type filter hook output priority 0; tcp sport 5050 drop; }; }\n`;
+    const { code, said } = await check("master", "nft -f -", rules, { only: / tcp (6783|5050) / });
+
+    expect(code).toBe(1);
+    expect(said).toContain("chain input: ip saddr 192.168.1.13 reject");
+    expect(said).not.toContain("192.168.1.12");
+    expect(said).toContain("table ip filter, chain out: tcp sport 5050 drop\n");
+    expect(said).toContain("sudo nft insert rule ip filter out ct state established,related accept\n");
+  });
+
+  it("accepts Docker's policy for forwarding, in both variants of iptables", async () => {
+    const rules = "*filter\n:FORWARD DROP [0:0]\nCOMMIT\n";
+
+    expect(await check("agent", "iptables-nft-restore <rules; iptables-legacy-restore", rules, { only: /through|across/ })).toEqual({ code: 0, said: "" });
+  });
+
+  it("only warns of an agent that works: closed to Weave, and with one port open to one client", async () => {
+    const { code, said } = await check("agent", "nft -f -", input("iifname weave accept", "ip saddr 192.168.7.7 tcp dport 80 accept"));
+
+    expect({ code, said }).toMatchObject({ code: 0 });
+    expect(said).toMatch(/^check-firewall: the setup goes on, but .* without which Weave is slower\n    tcp 443 for the shop\n/s);
+    expect(said).not.toContain("tcp 80 ");
+  });
+
+  it.each([
+    [false, 1],
+    [true, 0],
+  ])("stops if no published port is open, unless the owner accepts that: %s", async (accept, code) => {
+    expect(await check("agent", "nft -f -", input(WEAVE), { accept, only: /^published .* 80 / })).toEqual({
+      code,
+      said: expect.stringContaining("input ip saddr 192.168.0.0/16 tcp dport 80 accept\n"),
+    });
+  });
+});

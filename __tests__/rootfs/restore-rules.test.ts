@@ -1,0 +1,52 @@
+import { NodeSandbox } from "./node-sandbox";
+
+const WEAVE = "-A FORWARD -i weave -o weave -j ACCEPT";
+const WALL = "-A PREROUTING -d 169.254.169.254/32 -j DROP";
+const OF_A_PEER = "-A WEAVE-IPSEC-IN -s 192.168.1.13/32 -p udp -j DROP";
+const OWNERS = "-A INPUT -p tcp --dport 22 -j ACCEPT";
+
+describe("restore-rules", () => {
+  let sandbox: NodeSandbox;
+
+  beforeEach(() => {
+    sandbox = new NodeSandbox("agent", "host");
+    sandbox.command("iptables-nft-save", "cat ~/rules.0");
+    for (const command of ["iptables-legacy-save", "nft"]) sandbox.command(command, "");
+    // each pause brings the next rules, and the last one ends the script
+    sandbox.command("sleep", 'cd; rm rules.0; next=(rules.*); mv "${next[0]}" rules.0 2>/dev/null');
+    sandbox.program("opt/cdktf-mesos/bin/prepare-agent", 'echo "prepare-agent $*"');
+  });
+
+  afterEach(() => sandbox.remove());
+
+  async function follow(...states: string[][]) {
+    states.forEach((rules, index) => sandbox.write(`rules.${index}`, `${rules.join("\n")}\n`));
+    const { stdout } = await sandbox.node("restore-rules");
+    const restarted = sandbox.calls("systemctl").filter(([verb]) => verb === "try-restart");
+    return [...restarted.map((call) => call.at(-1)), ...stdout.split("\n").filter((line) => line !== "")];
+  }
+
+  it("does nothing when rules come, or those of others go", async () => {
+    expect(await follow([OWNERS], [OWNERS, WEAVE, WALL, OF_A_PEER], [WEAVE, WALL])).toEqual([]);
+    expect(sandbox.calls("sleep")).toHaveLength(3);
+  });
+
+  it("restarts Weave once when its rules are gone", async () => {
+    expect(await follow([WEAVE, WALL], [WALL], [WALL], [WEAVE, WALL])).toEqual(["weave.service"]);
+  });
+
+  it("closes the metadata service again", async () => {
+    expect(await follow([WEAVE, WALL], [WEAVE])).toEqual(["prepare-agent --rules"]);
+  });
+
+  it.each([
+    [true, ["cdktf-mesos-firewall.service"]],
+    [false, []],
+  ])("closes the host again, unless the owner has stopped that; it is active: %s", async (isActive, restarted) => {
+    sandbox.write("etc/cdktf-mesos/firewall.nft", "");
+    sandbox.command("nft", "exit 1");
+    sandbox.command("systemctl", `[[ $2 != is-active ]] || ${isActive}`);
+
+    expect(await follow([])).toEqual(restarted);
+  });
+});

@@ -1,0 +1,98 @@
+# shellcheck shell=bash
+# Prints the commands by which the owner of a host opens its firewall. Sourced after node.sh.
+#
+# The caller sets the traffic: `way` (in, out or through), `interface`, `protocol`, `port`, and `networks`, which is empty for all.
+# It also sets the rule that blocks it: `program`, `family`, `table`, `chain` and `rule`, and what it has `dropped`: request or answer.
+# Weave's network is opened as a whole, because tasks get any port.
+# shellcheck disable=SC2154
+
+# The firewall that the rule belongs to: ufw, firewalld, nft, or a variant of iptables.
+commands_firewall() {
+  # no command of ufw comes before its before.rules
+  if [[ $dropped,$program == request,iptables-* && ($chain =~ ^ufw-(user|reject|skip|after) || $rule == -P*) && $COPY_RULES == *"-A ufw-before-input "* ]]; then
+    echo ufw
+  elif [[ $dropped == request && $way != out && ($table == firewalld || ($program == iptables-* && $COPY_RULES == *":INPUT_ZONES "*)) ]]; then
+    echo firewalld
+  elif [[ $program == iptables-* && $(iptables --version) == *"($(sed 's/.*-//; s/nft/nf_tables/' <<<"$program"))" ]]; then
+    echo iptables
+  else
+    echo "$program"
+  fi
+}
+
+# Prints lines `open COMMAND`, and `keep COMMAND` for what must follow all of them: commands_for FIREWALL
+commands_for() {
+  local network
+  for network in ${networks:-any}; do
+    if [[ $network == any || $network == 0.0.0.0/0 ]]; then network=''; fi
+    "commands_${1%%-*}" "$1"
+  done
+}
+
+commands_ufw() {
+  local allow=allow
+  # the first rule that matches decides
+  if [[ $chain == ufw-user-* ]]; then allow="prepend allow"; fi
+  case $way,$interface,$protocol in
+    through,*) echo "open sudo ufw route $allow in on weave" ;;
+    *,weave,*) echo "open sudo ufw $allow $way on weave" ;;
+    *,tcp | *,udp) echo "open sudo ufw $allow $way proto $protocol from ${network:-any} to any port $port" ;;
+    *,50) echo "open sudo ufw $allow $way proto esp from any to any" ;;
+    # older versions have no name for VRRP
+    *) echo "open sudo ufw $allow $way from ${network:-any}" ;;
+  esac
+}
+
+commands_firewalld() {
+  local zone what="port port=$port protocol=$protocol" first='' add
+  if [[ $interface == weave || $way == through ]]; then
+    add="--zone=trusted --change-interface=weave"
+  else
+    if [[ $chain =~ ^(filter_)?IN_([^_]+)(_deny|_pre|_post)?$ ]]; then
+      zone=${BASH_REMATCH[2]}
+    else
+      zone=$(firewall-cmd --get-zone-of-interface="$interface" 2>/dev/null) || zone=$(firewall-cmd --get-default-zone)
+    fi
+    if ((port == 0)); then what="protocol value=$protocol"; fi
+    if [[ $chain =~ _(deny|pre)$ ]]; then first=" priority=-32768"; fi
+    if [[ -n $network$first ]]; then
+      add="--zone=$zone --add-rich-rule='rule$first family=ipv4${network:+ source address=$network} $what accept'"
+    elif ((port == 0)); then
+      add="--zone=$zone --add-protocol=$protocol"
+    else
+      add="--zone=$zone --add-port=$port/$protocol"
+    fi
+  fi
+  printf '%s\n' "open sudo firewall-cmd --permanent $add" "keep sudo firewall-cmd --reload"
+}
+
+commands_iptables() {
+  local insert="open sudo $1" match="-p $protocol"
+  if [[ $table != filter ]]; then insert+=" -t $table"; fi
+  insert+=" -I $chain"
+  if ((port > 0)); then match+=" --dport $port"; fi
+  case $dropped,$way,$interface in
+    answer,*) echo "$insert -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT" ;;
+    *,through,* | *,in,weave) echo "$insert -i weave -j ACCEPT" ;;
+    *,out,weave) echo "$insert -o weave -j ACCEPT" ;;
+    *) echo "$insert ${network:+-s $network }$match -j ACCEPT" ;;
+  esac
+  if command -v netfilter-persistent >/dev/null; then
+    echo "keep sudo netfilter-persistent save"
+  else
+    echo "keep # add the same rules to the file from which this host loads its rules of iptables when it boots"
+  fi
+}
+
+commands_nft() {
+  local insert="open sudo nft insert rule $family $table $chain" match="meta l4proto $protocol"
+  if ((port > 0)); then match="$protocol dport $port"; fi
+  case $dropped,$way,$interface in
+    answer,*) echo "$insert ct state established,related accept" ;;
+    *,through,*) printf '%s\n' "$insert iifname weave accept" "$insert oifname weave ct state established,related accept" ;;
+    *,in,weave) echo "$insert iifname weave accept" ;;
+    *,out,weave) echo "$insert oifname weave accept" ;;
+    *) echo "$insert ${network:+ip saddr $network }$match accept" ;;
+  esac
+  echo "keep # add the same rules to /etc/nftables.conf, or they are gone after a boot"
+}
