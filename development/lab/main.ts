@@ -10,6 +10,7 @@ import { CHANGED_MACHINES } from "./changes/changed-machines";
 import { APPLICATIONS } from "./images/applications";
 import { DEPLOYED_CLUSTER, keepCluster } from "./drills/deployed-cluster";
 import { MISSED_FILES } from "./files/missed-files";
+import { OWNERS_FIREWALLS } from "./firewalls/owners-firewalls";
 import { outcomeLine } from "./outcome";
 import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
 import { COUNTED_RUNS } from "./jobs/counted-runs";
@@ -34,6 +35,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   routes: SERVED_ROUTES,
   jobs: COUNTED_RUNS,
   upgrades: UPGRADES,
+  firewalls: OWNERS_FIREWALLS,
 };
 
 /** Drills that had other names, which still work. */
@@ -56,6 +58,7 @@ Parts, each in a lab of its own:
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
   upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
+  firewalls deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

@@ -41,10 +41,10 @@ export class Overlay {
     );
     ip("link", "set", TUNNEL, "master", BRIDGE, "up");
     ip("link", "set", BRIDGE, "up");
-    // Docker forwards no packets of networks that it does not know
+    // as real Weave: in front of the machine's own rules, and never among legacy ones
     rule("filter", "FORWARD", "-i", BRIDGE, "-j", "ACCEPT");
     rule("filter", "FORWARD", "-o", BRIDGE, "-j", "ACCEPT");
-    if (!run("iptables-save").includes(":WEAVE ")) run("iptables", "--wait", "-t", "nat", "-N", "WEAVE");
+    if (!run("iptables-nft-save").includes(":WEAVE ")) run("iptables-nft", "--wait", "-t", "nat", "-N", "WEAVE");
     rule("nat", "POSTROUTING", "-j", "WEAVE");
     rule("nat", "WEAVE", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
   }
@@ -117,9 +117,9 @@ function ip(...args: string[]): void {
 
 function rule(table: string, chain: string, ...args: string[]): void {
   try {
-    run("iptables", "--wait", "-t", table, "-C", chain, ...args);
+    run("iptables-nft", "--wait", "-t", table, "-C", chain, ...args);
   } catch {
-    run("iptables", "--wait", "-t", table, "-I", chain, ...args);
+    run("iptables-nft", "--wait", "-t", table, "-I", chain, ...args);
   }
 }
 

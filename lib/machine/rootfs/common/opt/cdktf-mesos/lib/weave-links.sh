@@ -19,6 +19,16 @@ links_forward() {
   sysctl --quiet net.ipv4.ip_forward=1
 }
 
+# Weave allows its packets in iptables-nft. Legacy rules, such as the policy of an older Docker, would drop them all the same.
+links_forward_legacy() {
+  local match
+  grep -qsx filter /proc/net/ip_tables_names || return 0
+  for match in '-i weave' '-o weave -m conntrack --ctstate RELATED,ESTABLISHED'; do
+    # shellcheck disable=SC2086 # several words
+    iptables-legacy --wait --check FORWARD $match -j ACCEPT 2>/dev/null || iptables-legacy --wait --insert FORWARD $match -j ACCEPT
+  done
+}
+
 links_remove() {
   local link
   for link in /sys/class/net/{weave,vethwe*,vxlan-6784}; do

@@ -1,0 +1,11 @@
+/** The hosts of the stack in `main.ts`, which it reads from `context.labFirewalls`. */
+export interface Declared {
+  readonly masters: readonly string[];
+  readonly agents: readonly string[];
+}
+
+/** Port that the cluster publishes. */
+export const PUBLISHED_PORT = 31080;
+
+/** Name and port of the task, which has a copy on each agent. */
+export const TASK = { name: "web", port: 8080 } as const;
