@@ -18,6 +18,7 @@ function main(): void {
     ...{ cluster, taskName: TASK.name, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
     command: ["/usr/bin/node", "--eval", `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`],
     replicas: agents.length,
+    spread: true,
     healthCheck: HealthCheck.tcp(TASK.port, { graceSec: 300 }),
   });
   app.synth();
