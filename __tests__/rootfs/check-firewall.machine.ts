@@ -5,7 +5,8 @@ import { hostTraffic } from "../../lib/mesos/hosts/host-traffic";
 import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
 
-const owners = (name: string) => readFileSync(join(__dirname, "../../development/lab/firewalls", name), "utf8");
+const owners = (name: string) =>
+  readFileSync(join(__dirname, "../../development/lab/firewalls", name), "utf8");
 
 const PLAN = planHosts(testStack(), {
   clusterName: "home",
@@ -42,11 +43,20 @@ describe("check-firewall, with real rules", () => {
 
   afterEach(() => sandbox.remove());
 
-  async function check(role: "master" | "agent", load: string, rules: string, { follow = false, accept = false, only = /./ } = {}) {
+  async function check(
+    role: "master" | "agent",
+    load: string,
+    rules: string,
+    { follow = false, accept = false, only = /./ } = {},
+  ) {
     sandbox = new NodeSandbox(role, "host");
     const [host] = role === "master" ? PLAN.masters : PLAN.agents;
     if (host === undefined) throw new Error("the plan has both roles");
-    sandbox.settings({ HOST_ADDRESS: host.nodeAddress, WEAVE_SUBNET: "10.32.0.0/12", WEAVE_RANGE: PLAN.taskRange });
+    sandbox.settings({
+      HOST_ADDRESS: host.nodeAddress,
+      WEAVE_SUBNET: "10.32.0.0/12",
+      WEAVE_RANGE: PLAN.taskRange,
+    });
     // each packet takes some processes
     const lines = hostTraffic(host, PLAN, SHOP).split(/(?<=\n)/);
     sandbox.write("traffic", lines.filter((line) => only.test(line)).join(""));
@@ -57,24 +67,39 @@ describe("check-firewall, with real rules", () => {
     const script = sandbox.write("enter", `cd; exec unshare --net ${user} bash -c "$CHECK"`);
     const { code, stdout, stderr } = await sandbox.run(script, [], {
       ...{ CHECK, LOAD: load, ADDRESS: host.address, FOLLOW: follow ? "yes" : "" },
-      ...{ PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`, XTABLES_LOCKFILE: sandbox.path("lock") },
+      ...{
+        PATH: `${sandbox.path("bin")}:${process.env.PATH}:/usr/sbin`,
+        XTABLES_LOCKFILE: sandbox.path("lock"),
+      },
     });
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
-    return { code: Number(stdout), said: sandbox.machineWords(sandbox.read("first")).replace(/firewall of \S+/, "firewall of HOST") };
+    return {
+      code: Number(stdout),
+      said: sandbox.machineWords(sandbox.read("first")).replace(/firewall of \S+/, "firewall of HOST"),
+    };
   }
 
   it("names the rule of Oracle's images, and commands that open it", async () => {
-    const { code, said } = await check("master", "iptables-nft-restore", owners("oracle.rules"), { only: /^needed in\S* tcp/ });
+    const { code, said } = await check("master", "iptables-nft-restore", owners("oracle.rules"), {
+      only: /^needed in\S* tcp/,
+    });
 
     expect(code).toBe(1);
     expect(said).toMatch(/^check-firewall: the firewall of HOST blocks the cluster:\n/);
-    expect(said).toContain("chain INPUT: -A INPUT -j REJECT --reject-with icmp-host-prohibited\n    tcp 6783 from 192.168.1.12, for Weave\n");
+    expect(said).toContain(
+      "chain INPUT: -A INPUT -j REJECT --reject-with icmp-host-prohibited\n    tcp 6783 from 192.168.1.12, for Weave\n",
+    );
     expect(said).toContain("    tcp 5050 from other nodes on the interface weave\n");
-    expect(said).toContain(" -I INPUT -i weave -j ACCEPT\n  sudo netfilter-persistent save\nThen deploy again.");
+    expect(said).toContain(
+      " -I INPUT -i weave -j ACCEPT\n  sudo netfilter-persistent save\nThen deploy again.",
+    );
   });
 
   it("finds it among legacy rules, but does not mind that of FORWARD, which comes after Weave's", async () => {
-    const { code, said } = await check("agent", "iptables-legacy-restore", owners("oracle.rules"), { follow: true, only: / (53|80|443) / });
+    const { code, said } = await check("agent", "iptables-legacy-restore", owners("oracle.rules"), {
+      follow: true,
+      only: / (53|80|443) /,
+    });
 
     expect(code).toBe(1);
     expect(said).toContain("chain INPUT: -A INPUT -j REJECT");
@@ -83,7 +108,10 @@ describe("check-firewall, with real rules", () => {
   });
 
   it("names the policies of nftables, also for forwarding", async () => {
-    const { code, said } = await check("agent", "nft -f -", owners("nftables.conf"), { follow: true, only: / in (50|udp) |through|5051/ });
+    const { code, said } = await check("agent", "nft -f -", owners("nftables.conf"), {
+      follow: true,
+      only: / in (50|udp) |through|5051/,
+    });
 
     expect(code).toBe(1);
     expect(said).toContain("  nft, table inet filter, chain input: policy drop\n");
@@ -105,14 +133,24 @@ describe("check-firewall, with real rules", () => {
   it("accepts Docker's policy for forwarding, in both variants of iptables", async () => {
     const rules = "*filter\n:FORWARD DROP [0:0]\nCOMMIT\n";
 
-    expect(await check("agent", "iptables-nft-restore <rules; iptables-legacy-restore", rules, { only: /through|across/ })).toEqual({ code: 0, said: "" });
+    expect(
+      await check("agent", "iptables-nft-restore <rules; iptables-legacy-restore", rules, {
+        only: /through|across/,
+      }),
+    ).toEqual({ code: 0, said: "" });
   });
 
   it("only warns of an agent that works: closed to Weave, and with one port open to one client", async () => {
-    const { code, said } = await check("agent", "nft -f -", input("iifname weave accept", "ip saddr 192.168.7.7 tcp dport 80 accept"));
+    const { code, said } = await check(
+      "agent",
+      "nft -f -",
+      input("iifname weave accept", "ip saddr 192.168.7.7 tcp dport 80 accept"),
+    );
 
     expect({ code, said }).toMatchObject({ code: 0 });
-    expect(said).toMatch(/^check-firewall: the setup goes on, but .* without which Weave is slower\n    tcp 443 for the shop\n/s);
+    expect(said).toMatch(
+      /^check-firewall: the setup goes on, but .* without which Weave is slower\n    tcp 443 for the shop\n/s,
+    );
     expect(said).not.toContain("tcp 80 ");
   });
 

@@ -74,7 +74,9 @@ describe("firewall", () => {
     expect((await firewall("open")).code).toBe(0);
     expect((await firewall("start")).code).toBe(0);
     expect(sandbox.calls("nft")).toEqual([["delete", "table", "inet", "cdktf_mesos"]]);
-    expect(sandbox.calls("systemctl")).toEqual([["disable", "--quiet", "--now", "cdktf-mesos-firewall.service"]]);
+    expect(sandbox.calls("systemctl")).toEqual([
+      ["disable", "--quiet", "--now", "cdktf-mesos-firewall.service"],
+    ]);
   });
 
   it("says how it is used", async () => {

@@ -42,11 +42,14 @@ describe("restore-rules", () => {
   it.each([
     [true, ["cdktf-mesos-firewall.service"]],
     [false, []],
-  ])("closes the host again, unless the owner has stopped that; it is active: %s", async (isActive, restarted) => {
-    sandbox.write("etc/cdktf-mesos/firewall.nft", "");
-    sandbox.command("nft", "exit 1");
-    sandbox.command("systemctl", `[[ $2 != is-active ]] || ${isActive}`);
+  ])(
+    "closes the host again, unless the owner has stopped that; it is active: %s",
+    async (isActive, restarted) => {
+      sandbox.write("etc/cdktf-mesos/firewall.nft", "");
+      sandbox.command("nft", "exit 1");
+      sandbox.command("systemctl", `[[ $2 != is-active ]] || ${isActive}`);
 
-    expect(await follow([])).toEqual(restarted);
-  });
+      expect(await follow([])).toEqual(restarted);
+    },
+  );
 });

@@ -202,14 +202,19 @@ describe("HostCluster", () => {
       ]);
     });
 
-    it.each([true, false])("checks the owner's firewall, also for ports that are opened later: %s", (firewall) => {
-      const cluster = hostCluster({ firewall });
-      cluster.allowToAgents("Shop", 80, ["192.168.0.0/16", "10.8.0.0/24"], "the shop");
-      const text = Testing.synth(TerraformStack.of(cluster));
+    it.each([true, false])(
+      "checks the owner's firewall, also for ports that are opened later: %s",
+      (firewall) => {
+        const cluster = hostCluster({ firewall });
+        cluster.allowToAgents("Shop", 80, ["192.168.0.0/16", "10.8.0.0/24"], "the shop");
+        const text = Testing.synth(TerraformStack.of(cluster));
 
-      expect(text.match(/sudo \S+\/check-firewall /g)).toHaveLength(3);
-      expect(text.match(/published in tcp 80 192.168.0.0\/16,10.8.0.0\/24, tcp 80 for the shop/g)).toHaveLength(2);
-    });
+        expect(text.match(/sudo \S+\/check-firewall /g)).toHaveLength(3);
+        expect(
+          text.match(/published in tcp 80 192.168.0.0\/16,10.8.0.0\/24, tcp 80 for the shop/g),
+        ).toHaveLength(2);
+      },
+    );
 
     it("is taken away on request", () => {
       const stack = TerraformStack.of(hostCluster({ firewall: false }));

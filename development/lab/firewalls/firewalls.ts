@@ -44,7 +44,8 @@ export const FIREWALLS: readonly OwnersFirewall[] = [
   {
     name: "firewalld",
     title: "firewall-cmd --reload",
-    packages: ["firewalld"],
+    // it needs /etc/protocols, which the small image of the lab lacks
+    packages: ["firewalld", "netbase"],
     setUp: "systemctl start firewalld && firewall-cmd --state",
     printed: "sudo firewall-cmd --permanent --zone=trusted --change-interface=weave",
     reload: "firewall-cmd --reload",

@@ -16,7 +16,11 @@ function main(): void {
   cluster.allowToAgents("Web", PUBLISHED_PORT, ["192.168.0.0/16"], "the web site");
   new MesosTask(cluster, "Web", {
     ...{ cluster, taskName: TASK.name, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
-    command: ["/usr/bin/node", "--eval", `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`],
+    command: [
+      "/usr/bin/node",
+      "--eval",
+      `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`,
+    ],
     replicas: agents.length,
     spread: true,
     healthCheck: HealthCheck.tcp(TASK.port, { graceSec: 300 }),

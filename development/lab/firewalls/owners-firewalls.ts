@@ -73,7 +73,9 @@ async function play(options: RunOptions): Promise<Run> {
         }));
       for (const firewall of works ? firewalls.slice(1) : []) {
         if (interrupt.happened) break;
-        await run(`${firewall.title}: the node's rules are back, and tasks go on`, () => reload(firewall, cluster, hosts));
+        await run(`${firewall.title}: the node's rules are back, and tasks go on`, () =>
+          reload(firewall, cluster, hosts),
+        );
       }
       if (!allWell(outcomes)) await keepAllLogs(lab, source, print);
       await run("a destroy leaves the owner's rules", async () => {
@@ -91,7 +93,8 @@ async function play(options: RunOptions): Promise<Run> {
 }
 
 async function install({ machine }: WalledHost, packages: readonly string[]): Promise<void> {
-  const script = 'apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"';
+  const script =
+    'apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"';
   await mustSucceed(machine, "bash", "-c", script, "bash", ...packages);
 }
 
@@ -105,7 +108,9 @@ async function refused(project: SimulatedProject<Lab>, hosts: readonly WalledHos
   const { code, output } = await project.cdktf(["deploy", ...STACK]);
   const missing = hosts.map(({ firewall }) => firewall.printed).filter((text) => !output.includes(text));
   if (code !== 0 && missing.length === 0) return;
-  throw new Error(`the deploy must fail and print ${JSON.stringify(missing)}, got ${code}:\n${output.slice(-6000)}`);
+  throw new Error(
+    `the deploy must fail and print ${JSON.stringify(missing)}, got ${code}:\n${output.slice(-6000)}`,
+  );
 }
 
 /** Does what the check says, as the owner would. */
@@ -123,7 +128,10 @@ async function rulesOf({ machine }: WalledHost): Promise<string> {
 }
 
 async function sameRules(host: WalledHost, before: string): Promise<void> {
-  const [old, now] = [before, await rulesOf(host)].map((text) => new Set(text.split("\n"))) as [Set<string>, Set<string>];
+  const [old, now] = [before, await rulesOf(host)].map((text) => new Set(text.split("\n"))) as [
+    Set<string>,
+    Set<string>,
+  ];
   const lines = [
     ...[...old].filter((line) => !now.has(line)).map((line) => `- ${line.trim()}`),
     ...[...now].filter((line) => !old.has(line)).map((line) => `+ ${line.trim()}`),
@@ -131,7 +139,10 @@ async function sameRules(host: WalledHost, before: string): Promise<void> {
   if (lines.length > 0) throw new Error(`${host.host} (${host.firewall.name}):\n${lines.join("\n")}`);
 }
 
-async function untilConnected(cluster: LabCluster, [master, ...agents]: readonly WalledHost[]): Promise<void> {
+async function untilConnected(
+  cluster: LabCluster,
+  [master, ...agents]: readonly WalledHost[],
+): Promise<void> {
   const args = [String(agents.length), `${TASK.name}.${TASK_DOMAIN}`, String(TASK.port), master?.host ?? ""];
   const tasks = await cluster.tasks();
   const empty = agents.find(({ machine }) => !tasks.some((task) => task.machine === machine));
@@ -147,12 +158,29 @@ async function untilConnected(cluster: LabCluster, [master, ...agents]: readonly
 /** The last agent is behind a router, where nobody reaches it. */
 async function reachPublished([master, ...agents]: readonly WalledHost[]): Promise<void> {
   for (const { host, machine } of agents.slice(0, -1)) {
-    await mustSucceed(machine, "systemd-run", `--socket-property=ListenStream=${PUBLISHED_PORT}`, "sleep", "5");
-    await mustSucceed((master as WalledHost).machine, "timeout", "20", "bash", "-c", `</dev/tcp/${host}/${PUBLISHED_PORT}`);
+    await mustSucceed(
+      machine,
+      "systemd-run",
+      `--socket-property=ListenStream=${PUBLISHED_PORT}`,
+      "sleep",
+      "5",
+    );
+    await mustSucceed(
+      (master as WalledHost).machine,
+      "timeout",
+      "20",
+      "bash",
+      "-c",
+      `</dev/tcp/${host}/${PUBLISHED_PORT}`,
+    );
   }
 }
 
-async function reload(firewall: OwnersFirewall, cluster: LabCluster, hosts: readonly WalledHost[]): Promise<void> {
+async function reload(
+  firewall: OwnersFirewall,
+  cluster: LabCluster,
+  hosts: readonly WalledHost[],
+): Promise<void> {
   await cluster.whileTasksGoOn(async () => {
     for (const host of hosts.filter((one) => one.firewall === firewall)) {
       const before = await rulesOf(host);

@@ -252,7 +252,9 @@ export class HostCluster extends Construct implements IMesosCluster {
         ssh,
         removal,
         firewall: rules?.[role],
-        traffic: Lazy.stringValue({ produce: () => hostTraffic(host, this.plan, this.open, this.routers.options) }),
+        traffic: Lazy.stringValue({
+          produce: () => hostTraffic(host, this.plan, this.open, this.routers.options),
+        }),
         files: files.references[role],
         settings: hostSettings(role, host, { ...props, ...this.plan, files: files.lists[role] }),
       }).done;

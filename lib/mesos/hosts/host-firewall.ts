@@ -88,7 +88,9 @@ export function portsToOpen(role: Role, open: readonly OpenPort[], router?: Rout
       .map((rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`),
     `${role}: all traffic from and to the interface weave: nodes and tasks talk to each other there`,
     ...(role === "agents"
-      ? [`${role}: forwarding from the interface weave, with its answers: tasks reach each other and other networks`]
+      ? [
+          `${role}: forwarding from the interface weave, with its answers: tasks reach each other and other networks`,
+        ]
       : []),
     ...(role === "agents" ? open : []).map(({ port, cidrs, why }) => {
       const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");

@@ -90,7 +90,10 @@ export class HostSetup extends Construct {
     return new NullResource(this, "Firewall", {
       triggers: { rules: rules === undefined ? "none" : Fn.sha256(rules), instance_id: host.instanceId },
       dependsOn: [node],
-      provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...(rules === undefined ? OPEN : close(rules))]),
+      provisioners: onNode(this, ssh, host.machine, [
+        ...check(traffic),
+        ...(rules === undefined ? OPEN : close(rules)),
+      ]),
     });
   }
 }
@@ -100,7 +103,10 @@ function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
   const [file, script] = [`${UPLOADS}/traffic`, `${ROOT}/bin/check-firewall`];
   return [
     { type: "file", content: traffic, destination: file },
-    { type: "remote-exec", inline: [`if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`] },
+    {
+      type: "remote-exec",
+      inline: [`if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`],
+    },
   ];
 }
 

@@ -44,7 +44,8 @@ export class Overlay {
     // as real Weave: in front of the machine's own rules, and never among legacy ones
     rule("filter", "FORWARD", "-i", BRIDGE, "-j", "ACCEPT");
     rule("filter", "FORWARD", "-o", BRIDGE, "-j", "ACCEPT");
-    if (!run("iptables-nft-save").includes(":WEAVE ")) run("iptables-nft", "--wait", "-t", "nat", "-N", "WEAVE");
+    if (!run("iptables-nft-save").includes(":WEAVE "))
+      run("iptables-nft", "--wait", "-t", "nat", "-N", "WEAVE");
     rule("nat", "POSTROUTING", "-j", "WEAVE");
     rule("nat", "WEAVE", "-s", subnet, "!", "-d", subnet, "-j", "MASQUERADE");
   }
