@@ -48,7 +48,6 @@ async function play(options: RunOptions): Promise<Run> {
   const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
     const plain = await bootHosts(lab, { masters: 1, agents: firewalls.length - 1 });
     const hosts = plain.map((host, index) => ({ ...host, firewall: firewalls[index] as OwnersFirewall }));
-    await Promise.all(hosts.map(close));
     const addresses = hosts.map(({ host }) => host);
     const labFirewalls: Declared = { masters: addresses.slice(0, 1), agents: addresses.slice(1) };
     const context = { artifacts: standIns.routes, labFirewalls };
@@ -56,6 +55,7 @@ async function play(options: RunOptions): Promise<Run> {
     fs.writeFileSync(path.join(project.project, "main.ts"), 'import "./development/lab/firewalls/main";\n');
     const cluster = new LabCluster(lab);
     try {
+      await Promise.all(hosts.map(close));
       let rules: string[] = [];
       const works =
         (await run("the deploy stops, and names the rule on each host", () => refused(project, hosts))) &&
