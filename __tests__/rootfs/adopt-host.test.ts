@@ -141,4 +141,37 @@ describe("adopt-host", () => {
     );
     expect(sandbox.read("var/lib/cdktf-mesos/host/resolv.conf")).toContain("nameserver 192.168.1.1\n");
   });
+
+  describe("on a live node", () => {
+    const RENEWAL = "var/lib/cdktf-mesos/host/renewal";
+    const restarted = () =>
+      sandbox.calls("systemctl").flatMap(([command, unit]) => (command === "restart" ? [unit] : []));
+
+    beforeEach(() => {
+      sandbox.write("etc/cdktf-mesos/secrets/joined", "");
+      sandbox.write("etc/cdktf-mesos/node.env", 'CLUSTER_NAME="home"\n');
+      sandbox.command("systemctl", 'if [[ $1 == cat ]]; then cat "$HOME/etc/systemd/system/$2"; fi');
+      for (const script of ["install-node", "node-status"])
+        sandbox.program(`opt/cdktf-mesos/bin/${script}`, "");
+    });
+
+    it("restarts Weave first, and of Mesos only what has another unit", async () => {
+      sandbox.command("tar", 'echo Nice=1 >>"$HOME/etc/systemd/system/mesos-agent.service"');
+
+      expect((await adopt()).code).toBe(0);
+      expect(restarted().slice(0, 2)).toEqual(["weave.service", "mesos-agent.service"]);
+      expect(restarted()).not.toContain("mesos-dns.service");
+      expect(Object.keys(sandbox.snapshot("var"))).not.toContain(RENEWAL);
+    });
+
+    it("keeps its files and services if something cannot be installed, and notes that it is not done", async () => {
+      sandbox.program("opt/cdktf-mesos/bin/install-node", "exit 1");
+
+      expect((await adopt()).code).toBe(1);
+      expect([sandbox.calls("tar"), restarted()]).toEqual([[], []]);
+      expect(sandbox.read("etc/cdktf-mesos/node.env")).toBe('CLUSTER_NAME="home"\n');
+      expect(sandbox.read(RENEWAL)).toContain(" mesos-agent\n");
+      expect(Object.keys(sandbox.snapshot("var"))).not.toContain("var/lib/cdktf-mesos/host/before");
+    });
+  });
 });

@@ -61,7 +61,8 @@ describe("a Docker that an earlier release installed", () => {
 
   it("hands Weave's data and name over once, after the old router has ended", async () => {
     sandbox.write("sys/class/net/weave/address", "3e:11:22:33:44:55\n");
-    for (const _ of [1, 2]) expect((await sandbox.node("earlier-docker", "take-data")).code).toBe(0);
+    for (let run = 0; run < 2; run++)
+      expect((await sandbox.node("earlier-docker", "take-data")).code).toBe(0);
 
     expect(sandbox.calls("docker").map(([command]) => command)).toEqual(["ps", "stop", "cp", "ps", "stop"]);
     expect(sandbox.read("var/lib/weave/weavedata.db")).toBe("addresses\n");
