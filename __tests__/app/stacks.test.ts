@@ -67,6 +67,7 @@ const VARIABLES = {
   access_log_bucket: "",
   flow_log_days: 0,
   task_log_days: 0,
+  reboot_hours: "",
   weave_range: "10.32.0.0/12",
   forget_cluster: false,
   allow_same_name: false,

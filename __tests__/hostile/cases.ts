@@ -701,6 +701,10 @@ export const TEXTS: Places<string> = {
     put: (stack, registryAuth) => cluster(stack, { registryAuth }),
     secret: true,
   },
+  "NodeOptions.rebootHours": {
+    like: ["01:17-04:17", "22:00-04:00 Europe/Berlin"],
+    put: (stack, rebootHours) => cluster(stack, { rebootHours }),
+  },
   "NodeOptions.registryAuthVersion": {
     like: ["a version"],
     put: (stack, registryAuthVersion) => cluster(stack, { registryAuthVersion }),

@@ -79,7 +79,7 @@ describe("a group of agents", () => {
     )?.[1];
 
     expect(cluster.agentCount).toBe(4);
-    expect(ready?.provisioner[1]["remote-exec"].inline[0]).toMatch(/ 4 1$/);
+    expect(ready?.provisioner[1]["remote-exec"].inline.at(-1)).toMatch(/ 4 1$/);
     expect(ready?.depends_on.filter((id: string) => /Join_BigAgent\d/.test(id))).toHaveLength(2);
     expect(Object.keys(ready?.triggers)).toEqual(["agent_1", "agent_2", "agent_3", "agent_4", "master_1"]);
     expect(Object.keys(drained?.for_each)).toEqual(["1", "2", "Big-1", "Big-2"]);

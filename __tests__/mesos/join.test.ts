@@ -124,7 +124,11 @@ describe("Join", () => {
           connection: expect.objectContaining({
             host: "${aws_eip.Cluster_Masters_Master1_Address_5774613C.public_ip}",
           }),
-          inline: ["sudo /opt/cdktf-mesos/bin/cluster-status --wait 900 2 3"],
+          inline: [
+            "set -eu",
+            "sudo rm -f /etc/cdktf-mesos/reboots",
+            "sudo /opt/cdktf-mesos/bin/cluster-status --wait 900 2 3",
+          ],
         },
       },
     ]);

@@ -81,7 +81,7 @@ describe("a group that AWS scales", () => {
       id.includes("Join_Ready") ? [block] : [],
     );
 
-    expect(ready?.provisioner[1]["remote-exec"].inline[0]).toMatch(/ 1\+ 1$/);
+    expect(ready?.provisioner[1]["remote-exec"].inline.at(-1)).toMatch(/ 1\+ 1$/);
   });
 
   it("says how AWS may use the key of their volumes", () => {

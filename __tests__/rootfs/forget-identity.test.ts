@@ -78,7 +78,7 @@ describe("forget-identity", () => {
   it("stops the node's services first, and has them not start in the image", async () => {
     await sandbox.node("forget-identity");
 
-    const units = ["cdktf-mesos.target", "weave", "zookeeper", "mesos-master"];
+    const units = ["cdktf-mesos.target", "weave", "mesos-reboots", "zookeeper", "mesos-master"];
     expect(sandbox.calls("systemctl")).toEqual([
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
       ["stop", ...units, "*@mesos-tasks.*"],

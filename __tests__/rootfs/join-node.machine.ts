@@ -276,6 +276,7 @@ describe("join-node", () => {
         "enable",
         "cdktf-mesos.target",
         "weave",
+        "mesos-reboots",
         "mesos-dns",
         "mesos-agent",
         "mesos-logs",

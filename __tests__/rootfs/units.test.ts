@@ -128,7 +128,8 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
       sandbox.write(`${SYSTEMD}/systemd-${name}@.socket`, "[Socket]\nListenStream=/run/%i\nAccept=yes\n");
     const called = ["mesos-agent", "mesos-dns", "mesos-master", "systemd-socket-activate"];
     const programs = called.map((name) => `usr/bin/${name}`);
-    for (const path of [...programs, "usr/share/zookeeper/bin/zkServer.sh"]) sandbox.program(path, "");
+    for (const path of [...programs, "bin/sh", "usr/share/zookeeper/bin/zkServer.sh"])
+      sandbox.program(path, "");
 
     const { status, stdout, stderr } = spawnSync(
       "systemd-analyze",
@@ -174,6 +175,7 @@ describe("units", () => {
     "mesos-logs.service",
     "mesos-master.service",
     "mesos-notices.service",
+    "mesos-reboots.service",
     "mesos-task@.service",
     "zookeeper.service",
   ];
@@ -193,6 +195,7 @@ describe("units", () => {
     ["mesos-logs.service", "CAP_DAC_OVERRIDE", "strict"],
     ["mesos-master.service", "", "strict"],
     ["mesos-notices.service", "", "full"],
+    ["mesos-reboots.service", "", "full"],
     ["mesos-task@.service", "", "full"],
     ["zookeeper.service", "", "strict"],
   ])("bound the capabilities of %s to [%s], and what it may write: %s", (name, capabilities, system) => {
@@ -219,6 +222,7 @@ describe("the unit of the Mesos master", () => {
       "--authenticate_http_readonly",
       "--authenticate_http_frameworks",
       "--http_framework_authenticators=basic",
+      "--external_log_file=/run/mesos-reboots/state",
       "--acls=file:///etc/cdktf-mesos/acls.json",
     ]);
   });
@@ -234,6 +238,7 @@ describe("the unit of the Mesos agent", () => {
       "--http_credentials=file:///etc/cdktf-mesos/secrets/http-credentials.json",
       "--authenticate_http_readonly",
       "--authenticate_http_readwrite",
+      "--external_log_file=/run/mesos-reboots/state",
       "--acls=file:///etc/cdktf-mesos/acls.json",
       "--ip=${NODE_ADDRESS}",
       "--hostname=${NODE_ADDRESS}",

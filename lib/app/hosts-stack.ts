@@ -53,6 +53,7 @@ export class HostsStack extends TerraformStack {
       ...artifacts,
       defaultsVersion,
       router: hasShopRoutes(settings, defaultsVersion) ? SHOP_ROUTER : undefined,
+      rebootHours: settings.rebootHours || undefined,
       agentResources: agentResources(settings),
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined

@@ -155,6 +155,7 @@ export class MesosStack extends TerraformStack {
       image: machineImageOf(settings.machineSystem, settings.machineImage),
       agentResources: agentResources(settings),
       router: hasShopRoutes(settings, settings.defaultsVersion) ? SHOP_ROUTER : undefined,
+      rebootHours: settings.rebootHours || undefined,
       taskLogDays: settings.taskLogDays === 0 ? undefined : settings.taskLogDays,
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined

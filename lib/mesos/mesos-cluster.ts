@@ -350,7 +350,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   private createJoin(
     options: MesosClusterProps,
-    { ssh, startTimeoutSec }: ClusterPlan,
+    { ssh, startTimeoutSec, rebootHours }: ClusterPlan,
     privateKey: TerraformData,
     checks: readonly TerraformData[],
   ): Join {
@@ -364,13 +364,14 @@ export class MesosCluster extends Construct implements IMesosCluster {
       privateKey,
       options,
       startTimeoutSec,
+      rebootHours,
       reach: [...checks, ...this.nodes.masters.reach],
     });
   }
 
   private createLauncher(
     options: MesosClusterProps,
-    { ssh, agentCount, agentResources }: ClusterPlan,
+    { ssh, agentCount, agentResources, rebootHours }: ClusterPlan,
   ): Launcher {
     const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
@@ -382,7 +383,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
-      machines: { agents: this.agents, outdated: this.outdatedMachines },
+      machines: { agents: this.agents, outdated: this.outdatedMachines, rebootHours },
       agents: {
         count: agentCount,
         resources: agentResources,

@@ -23,6 +23,8 @@ export interface ClusterOutput {
   readonly masters: readonly MachineOutput[];
   readonly agents: readonly MachineOutput[];
   readonly outdated: readonly string[];
+  /** Absent if machines do not reboot by themselves. */
+  readonly reboot_hours?: string;
   /** URLs of its load balancers, or of the shop. */
   readonly urls: readonly string[];
 }
@@ -73,6 +75,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
   return {
     ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
     agents: hosts.map((host) => agents.find((agent) => agent.host === host) ?? { host }),
+    reboot_hours: same?.reboot_hours,
     urls: (outputs.shop_urls?.value as readonly string[] | undefined) ?? same?.urls ?? [],
   };
 }

@@ -26,6 +26,8 @@ export interface DeployedCluster {
   readonly instanceIds: ReadonlyMap<string, string>;
   /** Names of the machines that differed from their declaration at the last deploy. */
   readonly outdated: readonly string[];
+  /** Hours in which machines reboot for updates by themselves; absent if they do not. */
+  readonly rebootHours?: string;
   /** Host through which ssh connects; without one, it connects directly. */
   readonly bastion?: Bastion;
   /** Absent if it has none. */
@@ -58,6 +60,7 @@ export function findCluster(project: string, stack: string, wanted?: string): De
       [...masters, ...agents].map(({ host, instance_id: id }) => [host, (id ?? host).replaceAll("/", "_")]),
     ),
     outdated,
+    rebootHours: cluster.reboot_hours,
     bastion,
     ...(volumes.length > 0 && { volumes }),
   };

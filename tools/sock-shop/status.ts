@@ -4,6 +4,7 @@ import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askJobs, isJobWell, jobRemarks, jobTable } from "./jobs/job-states";
+import { rebootRemarks } from "./night-reboots";
 import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "./route-states";
 import { statusLines } from "./status-table";
 import { askVolumes, type SeenVolume, volumeRemarks, volumeTable } from "./volumes/volume-states";
@@ -46,16 +47,18 @@ export async function status(cluster: DeployedCluster, { json, watch, jobs }: St
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
   const copies = askCopies(cluster);
-  const [volumes, routers, { jobs }] = await Promise.all([
+  const [volumes, routers, { jobs }, reboots] = await Promise.all([
     askVolumes(cluster),
     askRouters(cluster, copies),
     askJobs(cluster),
+    json ? [] : rebootRemarks(cluster),
   ]);
   const routes = routeStates(routers);
   const remarks = [
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
     ...jobRemarks(jobs),
+    ...reboots,
     ...outdatedLines(cluster),
   ];
   return {

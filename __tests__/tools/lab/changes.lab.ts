@@ -8,8 +8,10 @@ const SOURCE = path.join(__dirname, "../../..");
 /** Those that the cluster of `hosts.lab.ts` cannot play; the long ones are for `npm run drills`. */
 const BEFORE = DRILLS.filter(({ masters, onlyOnAws, short }) => short && (masters > 1 || onlyOnAws));
 
-/** Renewing six machines takes a quarter of an hour: `npm run drills -- changes` does it, and `shop.cycle.ts` in a rehearsal. */
-const MADE = CHANGED_MACHINES.drills.map(({ name }) => name).filter((name) => name !== "all-renewed");
+/** Each takes a quarter of an hour with six machines: `npm run drills -- changes` plays them, and `shop.cycle.ts` renews in a rehearsal. */
+const LONG = ["all-renewed", "rebooted-at-night"];
+
+const MADE = CHANGED_MACHINES.drills.map(({ name }) => name).filter((name) => !LONG.includes(name));
 
 /** Customers request a page of `payment`; two others wait for their databases. `hosts.lab.ts` has the whole shop. */
 const SERVICES = ["payment", "catalogue", "catalogue-db", "user", "user-db"];

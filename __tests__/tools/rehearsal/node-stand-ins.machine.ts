@@ -49,7 +49,8 @@ describe("the stand-ins for a node's programs", () => {
   it("are where the node's own are, and cloud-init is done", async () => {
     expect(await bash(`cd ${BIN}; echo *; cloud-init status --wait`)).toEqual({
       code: 0,
-      stdout: "cluster-status join-node kept-logs node-status receive-files\nstatus: done\n",
+      stdout:
+        "cluster-status hold-reboots join-node kept-logs node-status reboot-status receive-files\nstatus: done\n",
       stderr: "",
     });
     expect(await bash("cloud-init clean")).toMatchObject({ code: 1 });

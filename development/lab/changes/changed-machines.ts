@@ -48,6 +48,8 @@ export async function playChanges(
       agentCount: String(agents),
       copies: "2",
       taskLogDays: "1",
+      // otherwise it would depend on the time of day who reboots a machine
+      rebootHours: "off",
     };
     const shop = new ChangingShop(project, settings, print);
     const run = recorder(outcomes, print);

@@ -3,6 +3,7 @@ import type { LabMachine } from "../../../tools/lab/machine";
 import { within } from "../../../tools/lab/within";
 import { mustSucceed } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
+import { rebootAtNight } from "./night-reboots";
 import { sendLogs } from "./sent-logs";
 import { whyMissing } from "./why-missing";
 
@@ -88,6 +89,12 @@ export const CHANGES: readonly Change[] = [
       await shop.cluster.untilWell();
       for (const machine of machines) await mustSucceed(machine, "test", "!", "-e", "/run/reboot-required");
     },
+  },
+  {
+    name: "rebooted-at-night",
+    title:
+      "all machines need a reboot, and get it by themselves; while one does not come back, the others wait",
+    play: rebootAtNight,
   },
 ];
 

@@ -33,13 +33,22 @@ export class ChangingShop {
    * @param groups `agentGroups` in cdktf.json
    * @throws Error with the end of the output, if the deploy fails
    */
-  public async deploy(groups: object = {}): Promise<void> {
+  public async deploy(groups: object = {}, changed: SettingTexts = {}): Promise<void> {
+    this.settings = { ...this.settings, ...changed };
     changeContext(this.project, { agentGroups: groups });
     await this.cdktf("deploy", ...BOTH_STACKS);
     // the copy for a new agent starts by itself
     await within(STARTING_SEC, "all copies", () => sockShop(this.project, ["status"], { env: this.env() }));
     await this.cluster.remember();
     await this.cluster.untilWell();
+  }
+
+  /** The lines of `sock-shop status`, whatever its exit code. */
+  public async status(): Promise<string[]> {
+    const lines: string[] = [];
+    const print = (line: string) => void lines.push(line);
+    await sockShop(this.project, ["status"], { env: this.env(), print }).catch(() => undefined);
+    return lines;
   }
 
   /** Destroys both stacks, as they were deployed last. */

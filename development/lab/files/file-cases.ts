@@ -377,7 +377,19 @@ export const FILE_CASES: Readonly<Record<NodeRole, readonly FileCase[]>> = {
   agent: [...COMMON, ...AGENT],
 };
 
+/** Files for the reboots at night, with the reason why no case removes them. */
+const forReboots = (...files: string[]) =>
+  Object.fromEntries(
+    files.map((file) => [file, "is for reboots at night, which the changes of the lab test"]),
+  );
+
 const ANSWERS = {
+  ...forReboots(
+    `${OPT}/bin/follow-reboots`,
+    `${OPT}/lib/reboots.sh`,
+    `${SYSTEMD}/mesos-reboots.service`,
+    `${SYSTEMD}/cdktf-mesos.target.wants/mesos-reboots.service`,
+  ),
   [`${STATE}/verdict.json`]: "is the output of node-status, which writes it each time",
   [`${OPT}/bin/receive-files`]: "is only needed until the machine has its secrets",
   [`${OPT}/lib/forget.sh`]: "is only needed by forget-identity, and when a host leaves the cluster",
@@ -393,6 +405,10 @@ const ANSWERS = {
 export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string>>>> = {
   master: {
     ...ANSWERS,
+    ...forReboots(
+      ...["hold-reboots", "order-reboots", "reboot-status"].map((name) => `${OPT}/bin/${name}`),
+      ...["hours", "obstacles", "turn"].map((name) => `${OPT}/lib/reboot-${name}.sh`),
+    ),
     [`${SECRETS}/tls.pem`]: "is empty, because this cluster has no TLS",
     "/opt/cni/bin/weave-net": "Weave puts its plugin on every machine, and only agents call it",
     [`${OPT}/lib/aws.sh`]: "is only needed where AWS adds agents",

@@ -202,6 +202,12 @@ const SETTINGS = {
     description: "Days to keep the output of tasks in CloudWatch; 0 to keep it on the agents only",
     excludesHosts: true,
   },
+  rebootHours: {
+    name: "reboot_hours",
+    kind: TEXT,
+    default: "",
+    description: "Hours in which machines reboot for updates, like 02:00-05:00 Europe/Berlin, or off",
+  },
   weaveRange: {
     name: "weave_range",
     kind: TEXT,

@@ -31,6 +31,7 @@ const KINDS = {
     adminCidrs: "texts",
   },
   optional: {
+    rebootHours: "text",
     registryAuthVersion: "text",
     masterCount: "number",
     masterType: "text",

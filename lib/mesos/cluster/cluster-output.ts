@@ -15,6 +15,8 @@ export interface ClusterOutputProps {
   readonly agents?: readonly MesosHost[];
   /** Names of the machines that differ from their declaration. */
   readonly outdated?: string[];
+  /** Hours in which machines reboot for updates, if they do. */
+  readonly rebootHours?: string;
 }
 
 /**
@@ -39,6 +41,7 @@ export class ClusterOutput extends Construct {
       masters: masters.map(machine),
       agents: agents.map(machine),
       outdated,
+      reboot_hours: props.rebootHours,
       urls: this.urls,
     });
     new TerraformOutput(this, "Resource", {

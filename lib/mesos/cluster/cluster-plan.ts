@@ -13,6 +13,7 @@ import { DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
 import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses";
 import { validateOutbound } from "./outbound-checks";
+import { defaultRebootHours, planRebootHours } from "./reboot-hours";
 
 // programs of earlier releases import them from here
 export { taskResourcesOf, validateAgentResources, validateInstanceType } from "./agent-size";
@@ -34,6 +35,8 @@ export interface ClusterPlan {
   /** File with the sources from which machines download their programs. */
   readonly artifacts: MachineFile;
   readonly startTimeoutSec: number;
+  /** Hours in which machines reboot for updates; undefined if they do not. */
+  readonly rebootHours?: string;
 }
 
 /**
@@ -62,6 +65,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     weave,
     artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror, tls: props.tls }),
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
+    rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
   };
 }
 

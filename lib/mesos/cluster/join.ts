@@ -14,6 +14,7 @@ import { clusterSecret, handedSecrets } from "../node/node-secrets";
 import type { NodeOptions } from "../node/node-options";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../ssh/connection";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
+import { rebootPlanCommand } from "./reboot-hours";
 
 /** Properties for `Join`. */
 export interface JoinProps {
@@ -41,6 +42,8 @@ export interface JoinProps {
   readonly privateKey: TerraformData;
   readonly options: Pick<NodeOptions, "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls">;
   readonly startTimeoutSec: number;
+  /** Hours in which the first master has machines reboot for updates; without them, none does. */
+  readonly rebootHours?: string;
   /** Resources that must exist before the machines can be reached. */
   readonly reach: readonly ITerraformDependable[];
 }
@@ -172,18 +175,31 @@ export class Join extends Construct {
     return this.props.agentIds?.[index] ?? `Agent${index + 1}`;
   }
 
-  /** Creates the resource that waits for the cluster. Groups of agents may still be added, so it counts them when it is synthesized. */
+  /**
+   * Creates the resource that gives the first master the plan for reboots, and waits for the cluster. Groups of agents may still be added,
+   * so it counts them when it is synthesized.
+   */
   private awaitCluster(): NullResource {
-    const { masters, agents, machines, ssh, startTimeoutSec } = this.props;
-    const wait = () =>
-      `sudo ${BIN}/cluster-status --wait ${startTimeoutSec} ${agents.length}${this.hasMore ? "+" : ""} ${masters.length}`;
+    const { masters, agents, machines, ssh, startTimeoutSec, rebootHours } = this.props;
+    const counts = () => `${agents.length}${this.hasMore ? "+" : ""} ${masters.length}`;
+    const commands = [
+      () => rebootPlanCommand(rebootHours, counts()),
+      () => `sudo ${BIN}/cluster-status --wait ${startTimeoutSec} ${counts()}`,
+    ];
     const ready = new NullResource(this, "Ready", {
       provisioners: onNode(this, ssh, masters[0] as MesosHost, [
-        { type: "remote-exec", inline: [Lazy.stringValue({ produce: wait })] },
+        {
+          type: "remote-exec",
+          inline: ["set -eu", ...commands.map((produce) => Lazy.stringValue({ produce }))],
+        },
       ]),
       lifecycle: machines.length === 0 ? undefined : { precondition: [runningMachines(this, machines)] },
     });
-    const triggers = () => ({ ...instanceIds("master", masters), ...instanceIds("agent", agents) });
+    const triggers = () => ({
+      ...instanceIds("master", masters),
+      ...instanceIds("agent", agents),
+      ...(rebootHours !== undefined && { reboots: `${counts()} ${rebootHours}` }),
+    });
     const dependencies = () => [
       ...[...this.joined.values()].map((one) => dependable(one)),
       ...(ready.dependsOn ?? []),

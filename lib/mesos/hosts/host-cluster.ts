@@ -124,6 +124,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       privateKey,
       options: props,
       startTimeoutSec: plan.startTimeoutSec,
+      rebootHours: plan.rebootHours,
       reach,
     });
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
@@ -215,7 +216,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.volumes.removal, this.routers.removal],
       routers: this.routers,
-      machines: { agents: this.agents },
+      machines: { agents: this.agents, rebootHours: this.plan.rebootHours },
       agents: {
         count: this.plan.agents.length,
         resources: props.agentResources,

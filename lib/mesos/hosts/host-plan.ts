@@ -17,6 +17,7 @@ import { validateKinds } from "../../private/property-kinds";
 import { validateWholeNumber } from "../../private/whole-number";
 import { WeaveNetwork } from "../../weave/weave-network";
 import { validateAgentResources } from "../cluster/agent-size";
+import { planRebootHours } from "../cluster/reboot-hours";
 import { validateSecret } from "../../private/secret-check";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../ssh/ssh-access";
 import { validatePlainText } from "../task-properties/text-checks";
@@ -31,6 +32,7 @@ const KINDS = {
   optional: {
     agentResources: "object",
     gone: "texts",
+    rebootHours: "text",
     registryAuthVersion: "text",
     startTimeoutSec: "number",
     weave: "object",
@@ -51,6 +53,8 @@ export interface HostPlan {
   /** The half that the nodes themselves are in. */
   readonly nodeRange: string;
   readonly startTimeoutSec: number;
+  /** Hours in which hosts reboot for updates. There is no default: they may run other things, or need somebody to boot them. */
+  readonly rebootHours?: string;
 }
 
 /**
@@ -92,6 +96,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     agents,
     weave,
     startTimeoutSec,
+    rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
     ssh: resolveSshAccess(scope, props.ssh, "ubuntu"),

@@ -71,7 +71,7 @@ function scheduleFix(schedule: string): string {
 }
 
 /** The name with the capitals that it has in the time zone database; undefined if that does not have it. */
-function knownZone(timeZone: string): string | undefined {
+export function knownZone(timeZone: string): string | undefined {
   if (!/^[A-Za-z][\w+/-]{0,63}$/.test(timeZone)) return undefined;
   try {
     // For some names, this is an older one of the same zone.

@@ -15,6 +15,8 @@ export enum DefaultsVersion {
   V3 = 3,
   /** As `V3`, and `SockShop` has a route instead of its edge router, so its cluster needs `router`. */
   V4 = 4,
+  /** As `V4`, and the machines of a `MesosCluster` reboot for updates at night: see `rebootHours`. */
+  V5 = 5,
 }
 
 /** Defaults that differ between versions. */
@@ -35,10 +37,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V2]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V4;
+export const NEWEST_DEFAULTS = DefaultsVersion.V5;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

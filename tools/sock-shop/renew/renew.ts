@@ -4,6 +4,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, isWell } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
+import { holdReboots } from "../night-reboots";
 import { StackFolder } from "../stack-folder";
 import { finishCarrying } from "../volumes/carry";
 import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
@@ -37,7 +38,10 @@ const AGAIN_MS = 3_000;
  */
 export async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
   const deployed = await project.cluster();
-  if (options.dryRun !== true) await finishCarrying(deployed);
+  if (options.dryRun !== true) {
+    await holdReboots(deployed, say);
+    await finishCarrying(deployed);
+  }
   const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
   const todo = toReplace(stack, options.accept === true);
   const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
@@ -121,8 +125,10 @@ function requireTime(window: TimeWindow | undefined, left: readonly { readonly n
   throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
 }
 
+/** Comes before and after each machine, so it also keeps the cluster from rebooting one by itself. */
 async function untilWell({ cluster }: DeployedProject): Promise<void> {
   const deployed = await cluster();
+  await holdReboots(deployed, say);
   const deadline = Date.now() + WELL_SEC * 1000;
   for (;;) {
     const sick = unwell(deployed);

@@ -262,6 +262,11 @@ const WITHOUT: Readonly<Record<string, (changes: FlagValues) => Promise<void>>> 
       "/tmp/mesos/store/docker",
     );
   },
+  external_log_file: async (changes) => {
+    startAgent(changes);
+    await registered();
+    expect((await asOperator("/files/download?path=/slave/log")).status).toBe(404);
+  },
   network_cni_root_dir_persist: async (changes) => {
     startAgent(changes);
     await registered();
@@ -437,7 +442,7 @@ describe("mesos-agent", () => {
 
   it("has each flag of our unit in one of the tables above", () => {
     expect([...Object.keys(WITHOUT), ...Object.keys(OTHERWISE)].sort()).toEqual(unitFlags("agent"));
-    expect(unitFlags("agent")).toHaveLength(25);
+    expect(unitFlags("agent")).toHaveLength(26);
     expect(Object.keys(agentFlags(agent, [master])).sort()).toEqual(unitFlags("agent"));
   });
 

@@ -87,6 +87,10 @@ const WITHOUT: Readonly<Record<string, (changes: FlagValues) => Promise<void>>> 
     startMaster(changes);
     expect((await stateBecomes(agent, master, () => true)).cluster).toBeUndefined();
   },
+  external_log_file: async (changes) => {
+    startMaster(changes);
+    await answers("/files/download?path=/master/log", 404, "operator");
+  },
   ip: async (changes) => {
     await startMaster(changes).says("Starting Mesos master");
     expect((await ask("/health")).status).toBe(0);

@@ -20,6 +20,7 @@ export const ACTIONS = {
   view_executors: "users",
   view_flags: "flags",
   access_sandboxes: "users",
+  access_mesos_logs: "logs",
   get_endpoints: "paths",
 } as const;
 

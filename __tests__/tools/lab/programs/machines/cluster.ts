@@ -50,6 +50,7 @@ export async function writeSecrets(machine: TestMachine, masters: readonly TestM
   await machine.write("/etc/test/http.json", JSON.stringify(operator));
   await machine.write("/etc/test/image-gc.json", IMAGE_GC);
   await machine.write("/etc/test/acls.json", ACLS);
+  await machine.write("/etc/test/log", "fine\n");
 }
 
 /** URL of the masters in ZooKeeper. */
@@ -119,6 +120,7 @@ export function masterFlags({ address }: TestMachine, quorum = 1): FlagValues {
     hostname: address,
     port: "5050",
     acls: "file:///etc/test/acls.json",
+    external_log_file: "/etc/test/log",
     credentials: "file:///etc/test/credentials.json",
     authenticate_agents: true,
     authenticate_http_readwrite: true,
@@ -133,6 +135,7 @@ export function agentFlags({ address }: TestMachine, masters: readonly TestMachi
   return {
     master: zkUrl(masters),
     acls: "file:///etc/test/acls.json",
+    external_log_file: "/etc/test/log",
     credential: "file:///etc/test/agent.json",
     http_credentials: "file:///etc/test/http.json",
     authenticate_http_readonly: true,

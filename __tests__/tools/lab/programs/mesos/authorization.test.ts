@@ -71,6 +71,7 @@ class Cluster {
       authenticate_http_frameworks: true,
       authenticate_http_readonly: true,
       authenticate_http_readwrite: true,
+      external_log_file: __filename,
     };
     const view = { startedAt: 0, flags, info, credentials: CREDENTIALS, leader, leading: info };
     const server = masterServer(() => view);
@@ -273,6 +274,8 @@ const DONE: Readonly<Record<string, (cluster: Cluster) => Promise<boolean>>> = {
   "view_tasks operator": seesTask("operator"),
   "view_tasks mesos-dns": seesTask("mesos-dns"),
   "view_flags operator": async (cluster) => (await cluster.get("operator", "/flags")).status === 200,
+  "access_mesos_logs operator": async (cluster) =>
+    (await cluster.get("operator", "/files/download?path=/master/log")).status === 200,
   "get_endpoints operator": async (cluster) =>
     (await cluster.get("operator", "/metrics/snapshot")).status === 200,
 };

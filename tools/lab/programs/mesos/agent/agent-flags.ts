@@ -44,6 +44,7 @@ export const AGENT_FLAGS: FlagTable = {
   executor_registration_timeout: DURATION,
   executor_reregistration_timeout: DURATION,
   executor_shutdown_grace_period: DURATION,
+  external_log_file: PATH,
   fetcher_cache_dir: PATH,
   fetcher_stall_timeout: DURATION,
   gc_delay: DURATION,
@@ -104,6 +105,7 @@ export interface AgentFlags {
   readonly executor_environment_variables?: Readonly<Record<string, string>>;
   /** Seconds. */
   readonly fetcher_stall_timeout?: number;
+  readonly external_log_file?: string;
   readonly hostname?: string;
   readonly http_command_executor?: boolean;
   readonly http_credentials?: string;

@@ -8,13 +8,15 @@ import { sendLine, textOf } from "../../wire/json-lines";
 import { allowed, May } from "../acls";
 import { json, shownFlags } from "../answer";
 import { EXECUTOR_PATHS, ExecutorHello } from "../executor/settings";
+import { LogFile } from "../log-file";
 import { log } from "../program";
 import type { Agent } from "./agent";
 
 /** Answers HTTP requests to an agent, and holds the connections of its executors. */
 export function agentListener(agent: Agent, credentials: readonly Credential[]): http.RequestListener {
+  const logFile = new LogFile("slave", agent.flags.external_log_file);
   return (request, response) => {
-    answer(agent, credentials, request, response).catch((error: Error) => {
+    answer(agent, credentials, logFile, request, response).catch((error: Error) => {
       log("W", "process.cpp:2740", `Failed to answer ${request.url}: ${error.message}`);
       response.writeHead(500).end(error.message);
     });
@@ -24,6 +26,7 @@ export function agentListener(agent: Agent, credentials: readonly Credential[]):
 async function answer(
   agent: Agent,
   credentials: readonly Credential[],
+  logFile: LogFile,
   request: http.IncomingMessage,
   response: http.ServerResponse,
 ) {
@@ -44,6 +47,7 @@ async function answer(
     return void response.writeHead(401, { "WWW-Authenticate": 'Basic realm="mesos-agent-readonly"' }).end();
   }
   const may = allowed(agent.flags.acls, principal);
+  if (logFile.isAsked(url)) return logFile.send(response, may);
   if (!mayGet(agent, asked, url.searchParams, may)) return void response.writeHead(403).end();
   if (["/state", "/api/v1"].includes(asked) && agent.link === undefined) {
     return void response.writeHead(503).end("Agent has not finished recovery");

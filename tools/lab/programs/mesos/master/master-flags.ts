@@ -30,6 +30,7 @@ export const MASTER_FLAGS: FlagTable = {
   authenticators: TEXT,
   cluster: TEXT,
   credentials: PATH,
+  external_log_file: PATH,
   hostname: TEXT,
   hostname_lookup: BOOLEAN,
   http_authenticators: TEXT,
@@ -73,6 +74,7 @@ export interface MasterFlags {
   readonly authenticate_http_readwrite?: boolean;
   readonly cluster?: string;
   readonly credentials?: string;
+  readonly external_log_file?: string;
   readonly hostname?: string;
   readonly http_framework_authenticators?: string;
   readonly ip?: string;

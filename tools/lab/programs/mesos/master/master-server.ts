@@ -23,6 +23,7 @@ import type { MasterInfo } from "../../zookeeper/master-info";
 import { allowed, May } from "../acls";
 import { isProven } from "../agent-proof";
 import { json, shownFlags } from "../answer";
+import { LogFile } from "../log-file";
 import { AGENT_PATHS, AgentUpdate, Registration } from "../messages";
 import { log, now } from "../program";
 import { mayHappen, userOf, visibleState } from "../visible-state";
@@ -60,16 +61,22 @@ const OPEN_PATHS = ["/health", "/redirect", "/version"];
 
 /** Answers HTTP requests to a master, and holds the connections of agents and frameworks. */
 export function masterServer(view: () => MasterView): http.Server {
+  const logFile = new LogFile("master", view().flags.external_log_file);
   return createServer((request, response) => {
     request.socket.setKeepAlive(true, 5000);
-    answer(view(), request, response).catch((error: Error) => {
+    answer(view(), logFile, request, response).catch((error: Error) => {
       log("W", "process.cpp:2740", `Failed to answer ${request.url}: ${error.message}`);
       response.writeHead(500).end(error.message);
     });
   });
 }
 
-async function answer(view: MasterView, request: http.IncomingMessage, response: http.ServerResponse) {
+async function answer(
+  view: MasterView,
+  logFile: LogFile,
+  request: http.IncomingMessage,
+  response: http.ServerResponse,
+) {
   const url = new URL(request.url ?? "/", "http://master");
   const isAgent = Object.values<string>(AGENT_PATHS).includes(url.pathname);
   const path = isAgent ? url.pathname : url.pathname.replace(/^\/master(?=\/)/, "");
@@ -81,6 +88,7 @@ async function answer(view: MasterView, request: http.IncomingMessage, response:
     return void response.writeHead(401, { "WWW-Authenticate": `Basic realm="mesos-master-${realm}"` }).end();
   }
   const may = allowed(view.flags.acls, principal);
+  if (logFile.isAsked(url)) return logFile.send(response, may);
   if (path === "/flags") {
     if (!may("view_flags")) return void response.writeHead(403).end();
     return json(response, { flags: shownFlags({ ...view.flags, webui_dir: WEBUI_DIR }) });
