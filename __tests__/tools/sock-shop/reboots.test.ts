@@ -3,6 +3,7 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { onEach } from "../../../tools/sock-shop/connection/run";
+import { PRIVATE_ADDRESS } from "../../../tools/sock-shop/nodes";
 import { reboot } from "../../../tools/sock-shop/renew/reboots";
 import { temporaryDirectory } from "../rehearsal/support";
 
@@ -66,6 +67,22 @@ describe("the reboot of a machine", () => {
     await reboot(CLUSTER, MACHINE);
 
     expect(readFileSync(file("requests"), "utf8")).toBe("reboot\n");
+  });
+
+  it("begins on an agent with the move of its tasks, by the address at which Mesos knows it", async () => {
+    jest
+      .mocked(onEach)
+      .mockImplementation((_cluster, _hosts, command) =>
+        Promise.resolve([{ ...LOST, status: 0, stdout: command === PRIVATE_ADDRESS ? "10.0.1.7\n" : "" }]),
+      );
+
+    await reboot({ ...CLUSTER, agents: ["203.0.113.7"] }, { name: "agent-1", host: "203.0.113.7" });
+
+    expect(onEach).toHaveBeenCalledWith(
+      expect.anything(),
+      ["master"],
+      expect.stringMatching(/relieve-agent '?10\.0\.1\.7'?$/),
+    );
   });
 
   it("fails at once if a check has failed for good, and names all that are not ok", async () => {

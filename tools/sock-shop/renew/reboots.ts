@@ -4,7 +4,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { onEach, type RemoteRun } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
-import { nodeNames } from "../nodes";
+import { nodeNames, PRIVATE_ADDRESS } from "../nodes";
 
 /** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
 export interface WaitingMachine {
@@ -52,7 +52,8 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   const ask = async (command: string) => (await onEach(cluster, [host], command))[0] as RemoteRun;
   const before = await ask(BOOT_ID);
   if (before.status !== 0) throw new Error(`${name} cannot be reached: ${before.stderr}`);
-  if (cluster.agents.includes(host)) await relieve(cluster, host);
+  if (cluster.agents.includes(host))
+    await relieve(cluster, (await ask(PRIVATE_ADDRESS)).stdout.trim() || host);
   const command = statusAfterReboot(before.stdout.trim());
   for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
     const answer = await ask(command);
@@ -67,7 +68,11 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
   }
 }
 
-/** Has the tasks of an agent get their successors first. If no master can do that, they start elsewhere when the agent has left. */
+/**
+ * Has the tasks of an agent get their successors first. If no master can do that, they start elsewhere when the agent has left.
+ *
+ * @param agent its address in Mesos, which need not be the one for SSH
+ */
 async function relieve(cluster: DeployedCluster, agent: string): Promise<void> {
   for (const master of cluster.masters) {
     const [run] = await onEach(cluster, [master], launcherScript("relieve-agent", shellWord(agent)));
