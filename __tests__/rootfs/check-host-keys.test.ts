@@ -158,6 +158,22 @@ describe("check-host-keys", () => {
     expect(record()).toBe(`${HEADING}i-1 ${ECDSA}\n`);
   });
 
+  it("keeps naming the refused key when sshd closes connections as a penalty for it", async () => {
+    const turns = sandbox.path("turns");
+    sandbox.command(
+      "ssh",
+      `echo >>'${turns}'
+      case $(wc -l <'${turns}') in
+        1) echo 'Permission denied (publickey).' >>"$4"; exit 255 ;;
+        2) : >>"$4"; exit 255 ;;
+        3) echo 'kex_exchange_identification: read: Connection reset by peer' >>"$4"; exit 255 ;;
+        *) ${SHOWN(ECDSA)} ;;
+      esac`,
+    );
+
+    expect((await run()).stderr).toBe("waiting for i-1 at 203.0.113.5: Permission denied (publickey).\n");
+  });
+
   it("gives up when the time is over, with the last reason, and leaves no record", async () => {
     sandbox.command("ssh", `echo 'Connection refused' >>"$4"; exit 255`);
 
