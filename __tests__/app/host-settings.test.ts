@@ -56,6 +56,27 @@ describe("context.hosts", () => {
     expect(Object.keys(configurationOf(shop).provider)).toEqual(["null"]);
   });
 
+  it("takes both stacks and the outputs through a jump host, to a master with a login of its own", () => {
+    const { mesos, shop } = stacks({
+      ...HOSTS,
+      masters: [{ name: "boss", host: "192.168.1.11", port: 2201, user: "ops", privateKeyFile: "~/ops key" }],
+      bastion: { host: "203.0.113.20", port: 2200, user: "jumper", privateKeyFile: "/jump" },
+    });
+    const { output } = configurationOf(mesos);
+
+    for (const text of [mesos, shop].map((stack) => JSON.stringify(configurationOf(stack)))) {
+      expect(text).toContain('"SSH_DECLARED_HOSTS":"boss/192.168.1.11/ops/2201/~/ops%20key"');
+      expect(text).toContain('"SSH_BASTION":"203.0.113.20/jumper//jump"');
+    }
+    expect(output.cluster.value).toMatchObject({
+      masters: [{ name: "boss", instance_id: "boss", port: 2201, user: "ops", key_file: "~/ops key" }],
+      bastion: { host: "203.0.113.20", port: 2200, user: "jumper", key_file: "/jump" },
+    });
+    expect(output.ssh.value).toMatch(
+      /-p 2200 jumper@203\.0\.113\.20 .*~\/ops key.* -p 2201 ops@192\.168\.1\.11$/,
+    );
+  });
+
   it("has room for the shop on agents such as the manual asks for, and on none smaller than it says", () => {
     const manual = readFileSync(join(__dirname, "../../docs/own-hosts.md"), "utf8");
     const find = (pattern: RegExp) => (pattern.exec(manual) ?? []).slice(1).map(Number);
@@ -95,7 +116,7 @@ describe("context.hosts", () => {
     [
       "an unknown key",
       { ...HOSTS, agent: [] },
-      "context.hosts.agent in cdktf.json is not a key of hosts; there are user, masters, agents, firewall, gone",
+      "context.hosts.agent in cdktf.json is not a key of hosts; there are user, masters, agents, bastion, firewall, gone",
     ],
     [
       "no user",
@@ -110,7 +131,7 @@ describe("context.hosts", () => {
     [
       "a host without address",
       { ...HOSTS, masters: [{ address: "a" }] },
-      `context.hosts.masters[0] in cdktf.json must be an address, or an object with host, and maybe address and instanceId, got {"address":"a"}`,
+      `context.hosts.masters[0] in cdktf.json must be an address, or an object with host, and maybe port, user, privateKeyFile, name, address and instanceId, got {"address":"a"}`,
     ],
     [
       "a text as firewall",

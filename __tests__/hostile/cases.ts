@@ -19,6 +19,7 @@ import {
   Monitoring,
   type MonitoringProps,
   type MesosClusterProps,
+  type MesosHost,
   MesosJob,
   type MesosJobProps,
   MesosTask,
@@ -135,6 +136,8 @@ const masters = (stack: TerraformStack, host: string, instanceId?: string) =>
   void importedCluster(stack, { masters: [{ host, instanceId }] });
 const ssh = (stack: TerraformStack, access: Partial<SshAccess>) =>
   void importedCluster(stack, { ssh: { privateKeyFile: "/keys/demo", ...access } });
+const login = (stack: TerraformStack, own: Partial<MesosHost>) =>
+  void importedCluster(stack, { masters: [{ host: "198.51.100.1", ...own }] });
 const mesos = (stack: TerraformStack, source: ArtifactSource) =>
   cluster(stack, { artifacts: { mesos: [source] } });
 const apt = (stack: TerraformStack, props: Partial<AptPackage>) =>
@@ -515,6 +518,17 @@ export const TEXTS: Places<string> = {
     put: (stack, id) => masters(stack, "198.51.100.1", id),
     named: "masters.instanceId",
   },
+  "MesosHost.name": { like: ["a-name"], put: (stack, name) => login(stack, { name }), named: "masters.name" },
+  "MesosHost.privateKeyFile": {
+    like: ["/the/key's"],
+    put: (stack, privateKeyFile) => login(stack, { privateKeyFile }),
+    named: "masters.privateKeyFile",
+  },
+  "MesosHost.user": {
+    like: ["someone"],
+    put: (stack, user) => login(stack, { user }),
+    named: "masters.user",
+  },
   "ContainerOptions.agentGroup": {
     like: ["Large7"],
     put: (stack, agentGroup) => task(stack, { agentGroup }),
@@ -835,6 +849,16 @@ export const TEXTS: Places<string> = {
     put: (stack, bastionHost) => ssh(stack, { bastionHost }),
     named: "ssh.bastionHost",
   },
+  "SshAccess.bastionPrivateKeyFile": {
+    like: ["/the/key's"],
+    put: (stack, bastionPrivateKeyFile) => ssh(stack, { bastionHost: "198.18.7.7", bastionPrivateKeyFile }),
+    named: "ssh.bastionPrivateKeyFile",
+  },
+  "SshAccess.bastionUser": {
+    like: ["someone"],
+    put: (stack, bastionUser) => ssh(stack, { bastionHost: "198.18.7.7", bastionUser }),
+    named: "ssh.bastionUser",
+  },
   "SshAccess.privateKeyFile": {
     like: ["/the/key's file", "~/key"],
     put: (stack, privateKeyFile) => ssh(stack, { privateKeyFile }),
@@ -1090,6 +1114,7 @@ export const NUMBERS: Places<number> = {
     like: [77],
     put: (stack, memoryMiB) => shop(stack, { services: { ...FEW, carts: { memoryMiB } } }),
   },
+  "MesosHost.port": { like: [2222], put: (stack, port) => login(stack, { port }), named: "masters.port" },
   "SshAccess.bastionPort": {
     like: [2222],
     put: (stack, bastionPort) => ssh(stack, { bastionPort }),

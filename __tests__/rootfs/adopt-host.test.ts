@@ -122,10 +122,11 @@ describe("adopt-host", () => {
     );
     sandbox.program("opt/cdktf-mesos/bin/boot-node", 'printf "%s\\n" "$http_proxy" "$NO_PROXY"');
     const proxy = "http://me:it's%20@proxy:3128";
+    const direct = ".lan, x,localhost,127.0.0.1,.weave.local";
 
-    expect(await adopt()).toEqual({ code: 0, stdout: `${proxy}\n.lan, x\n`, stderr: "" });
+    expect(await adopt()).toEqual({ code: 0, stdout: `${proxy}\n${direct}\n`, stderr: "" });
     expect(sandbox.read("etc/cdktf-mesos/proxy.env")).toBe(
-      `http_proxy=${proxy}\nHTTP_PROXY=${proxy}\nno_proxy=.lan, x\nNO_PROXY=.lan, x\n`,
+      `http_proxy=${proxy}\nHTTP_PROXY=${proxy}\nno_proxy=${direct},10.32.0.0/12\nNO_PROXY=${direct},10.32.0.0/12\n`,
     );
     expect(sandbox.mode("etc/cdktf-mesos/proxy.env")).toBe("600");
   });

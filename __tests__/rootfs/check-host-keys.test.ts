@@ -57,6 +57,43 @@ describe("check-host-keys", () => {
     ]);
   });
 
+  it("logs in to each machine and to the bastion with its own user and port, and offers only its key", async () => {
+    machineTells(ECDSA);
+    const [own, jump] = [makeKeyPair(""), makeKeyPair("")];
+    const file = (name: string, text: string) => sandbox.write(name, text, 0o600).replace(" ", "%20");
+    const offered = (text = "") =>
+      readFileSync(/IdentityFile="(.*?)"/.exec(text)?.[1] ?? "", "utf8")
+        .split(" ")[1]
+        ?.trim();
+
+    expect(
+      await run({
+        SSH_HOSTS: `203.0.113.5/nas/nas/ops/2201/${file("own key", own.private)} 203.0.113.5/i-1`,
+        SSH_BASTION: `127.0.0.1/jumper/${file("jump", jump.private)}`,
+      }),
+    ).toEqual({ code: 0, stdout: "", stderr: "" });
+    const [bastion = [], nas = [], plain = []] = sandbox.calls("ssh");
+    const proxy = nas.find((word) => word.startsWith("ProxyCommand="));
+    expect(bastion).toEqual(expect.arrayContaining(["22", "jumper@127.0.0.1", "IdentitiesOnly=yes"]));
+    expect(nas).toEqual(expect.arrayContaining(["2201", "ops@203.0.113.5", "IdentitiesOnly=yes"]));
+    expect(plain).toEqual(expect.arrayContaining(["22", "ubuntu@203.0.113.5"]));
+    expect(proxy).toMatch(/ -p 22 .* jumper@127\.0\.0\.1$/);
+    expect([bastion.join(), proxy, nas.join()].map(offered)).toEqual(
+      [jump, jump, own].map((key) => key.public.split(" ")[1]?.trim()),
+    );
+    expect(record("nas")).toMatch(/^# .* at 203\.0\.113\.5 port 2201\n/);
+  });
+
+  it("asks a machine that was just seen again once it has another address", async () => {
+    machineTells(ECDSA);
+    await run();
+    await run({ SSH_HOSTS: "203.0.113.6/i-1" });
+
+    expect(sandbox.calls("ssh")[1]).toEqual(
+      expect.arrayContaining(["StrictHostKeyChecking=yes", "ubuntu@203.0.113.6"]),
+    );
+  });
+
   it("records what it is shown where a login may do nothing, as on a bastion", async () => {
     sandbox.command("ssh", `${SHOWN(ECDSA)}\necho 'This account is not available.'; exit 1`);
 

@@ -13,6 +13,7 @@ const HEADING = "# all host keys, as the machine told them at";
 const STAYS = `The node on 192.168.1.12 was not removed. Run this again once the host can be reached.
 If it does not come back, add it to 'gone' of the cluster, and run this again. In cdktf.json, that is a key of "hosts":
   "gone": ["192.168.1.12"]
+If it has only moved to another address, keep its name: { "name": "192.168.1.12", "host": "NEW_ADDRESS" }
 `;
 
 describe("clean-host", () => {
@@ -28,11 +29,12 @@ describe("clean-host", () => {
   });
   afterEach(() => sandbox.remove());
 
-  const clean = (GONE_HOSTS = "") =>
+  const clean = (GONE_HOSTS = "", more: Record<string, string> = {}) =>
     sandbox.run(SCRIPT, [], {
       ...{ SSH_HOSTS: "192.168.1.12/192.168.1.12", SSH_USER: "me", SSH_PORT: "22" },
       ...{ SSH_KEY_FILE: sandbox.write("key", KEY.private, 0o600), SSH_BASTION: "", SSH_BASTION_PORT: "22" },
       ...{ LAUNCHER_ROOT: sandbox.path("node"), GONE_HOSTS, TMPDIR: sandbox.path("bin") },
+      ...more,
     });
   const isRecorded = () => existsSync(sandbox.path(`${RECORDS}/192.168.1.12`));
 
@@ -107,6 +109,38 @@ describe("clean-host", () => {
     expect(await clean("192.168.1.11 192.168.1.12")).toMatchObject({
       code: 0,
       stderr: "No route to host\n192.168.1.12 does not come back, so its node is not removed\n",
+    });
+  });
+
+  it("finds a host that has moved and got another login since the last deploy", async () => {
+    hostShows(OLD.public);
+
+    expect(
+      await clean("", { SSH_DECLARED_HOSTS: "nas/10.0.0.1/// 192.168.1.12/10.0.0.2/ops/2222/" }),
+    ).toMatchObject({ code: 0 });
+    expect(sandbox.calls("ssh")).toEqual([
+      expect.arrayContaining(["2222", "ops@10.0.0.2", "HostKeyAlias=192.168.1.12"]),
+    ]);
+  });
+
+  it("knows a host that does not come back by its name, as others may have its address", async () => {
+    sandbox.command("ssh", `echo 'No route to host' >>"$4"; exit 255`);
+    const SSH_HOSTS = "203.0.113.7/nas_2/nas//2202/";
+
+    expect(await clean("203.0.113.7", { SSH_HOSTS })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('"gone": ["nas"]'),
+    });
+    expect(await clean("nas", { SSH_HOSTS })).toMatchObject({ code: 0 });
+  });
+
+  it("touches nothing when two hosts at one address have exchanged their ports", async () => {
+    sandbox.write(`${RECORDS}/nas`, `${HEADING} 203.0.113.7 port 2202\nnas ${NEW.public}\n`);
+    hostShows(NEW.public);
+
+    expect(await clean("", { SSH_HOSTS: "203.0.113.7/192.168.1.12/192.168.1.12//2201/" })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("The key is that of nas"),
     });
   });
 

@@ -18,7 +18,7 @@ import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
-import type { HostSettings } from "./settings/host-settings";
+import { bastionAccess, type HostSettings } from "./settings/host-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
@@ -46,7 +46,7 @@ export class HostsStack extends TerraformStack {
     const variables = new Variables(this, settings, false);
     new NullProvider(this, "Null");
 
-    const { user, volumeHost, ...machines } = hosts;
+    const { user, volumeHost, bastion, ...machines } = hosts;
     const cluster = new HostCluster(this, "Cluster", {
       ...{ clusterName: settings.clusterName, tls: settings.tls, forget: settings.forgetCluster },
       ...machines,
@@ -63,12 +63,13 @@ export class HostsStack extends TerraformStack {
         privateKeyFile: variables.privateKeyFile,
         port: variables.sshPort,
         connectTimeoutSec: variables.sshTimeoutSec,
+        ...bastionAccess(bastion),
       },
       clusterSecret: variables.clusterSecret,
     });
     this.openShop(cluster, settings, variables.shopCidrs);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
-    addClusterOutputs(this, cluster, settings, variables);
+    addClusterOutputs(this, cluster, settings, variables, bastion);
     this.addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
@@ -81,7 +82,7 @@ export class HostsStack extends TerraformStack {
   }
 
   private addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {
-    const urls = cluster.agents.map(({ host }) => `http://${host}`);
+    const urls = [...new Set(cluster.agents.map(({ host }) => `http://${host}`))];
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
     if (firewall !== false) return;
     const ports = cluster.portsToOpen;

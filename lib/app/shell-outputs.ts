@@ -1,5 +1,5 @@
 import type { HostCluster } from "../mesos/hosts/host-cluster";
-import type { Bastion } from "./settings/context-objects";
+import type { JumpHost } from "./settings/context-objects";
 
 /** The machines of a cluster, and their user. */
 type Machines = Pick<HostCluster, "masters" | "agents" | "sshUser">;
@@ -15,19 +15,25 @@ const QUOTED_KEY =
 
 /** Command that opens a shell on the first master. */
 export function sshLine(cluster: Omit<Machines, "agents">, { sshPort }: ShellVariables): string {
-  return `ssh -i ${QUOTED_KEY} -p ${sshPort} ${cluster.sshUser}@${cluster.masters[0]?.host}`;
+  const { host, port = sshPort, user = cluster.sshUser, privateKeyFile } = cluster.masters[0] ?? {};
+  const key = privateKeyFile === undefined ? QUOTED_KEY : quotedPath(privateKeyFile);
+  return `ssh -i ${key} -p ${port} ${user}@${host}`;
+}
+
+/** The same as `QUOTED_KEY` for a path that is known at synth. */
+function quotedPath(file: string): string {
+  return QUOTED_KEY.replace(/var\.private_key_file/g, () => JSON.stringify(file));
 }
 
 /** Command that opens a shell on the first master, through the bastion if there is one. */
 export function sshLineThrough(
-  bastion: Bastion | undefined,
+  bastion: JumpHost | undefined,
   cluster: Omit<Machines, "agents">,
   { sshPort }: ShellVariables,
 ): string {
   const line = sshLine(cluster, { sshPort });
   if (bastion === undefined) return line;
-  const { host, port = sshPort } = bastion;
-  const toBastion = sshLine({ sshUser: cluster.sshUser, masters: [{ host }] }, { sshPort: port });
+  const toBastion = sshLine({ sshUser: cluster.sshUser, masters: [bastion] }, { sshPort });
   // ProxyJump would not use the key for the bastion.
   const proxy = `'\${replace("${toBastion} -W %h:%p", "'", "'\\\\''")}'`;
   return line.replace(/^ssh /, () => `ssh -o ProxyCommand=${proxy} `);
@@ -45,6 +51,8 @@ export function shellExports(cluster: Machines, { sshPort }: ShellVariables): st
 }
 
 /** Part of the output about the cluster from which the command `sock-shop` learns of the bastion. */
-export function bastionOutput(bastion: Bastion | undefined, sshPort: number): Record<string, unknown> {
-  return bastion === undefined ? {} : { bastion: { host: bastion.host, port: bastion.port ?? sshPort } };
+export function bastionOutput(bastion: JumpHost | undefined, sshPort: number): Record<string, unknown> {
+  if (bastion === undefined) return {};
+  const { host, port = sshPort, user, privateKeyFile: key_file } = bastion;
+  return { bastion: { host, port, user, key_file } };
 }

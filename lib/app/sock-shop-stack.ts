@@ -5,6 +5,7 @@ import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
 import { Volume } from "../mesos/imported-volume";
 import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import { hasOwnLogin, type MesosHost } from "../mesos/ssh/mesos-host";
 import type { TaskRoute } from "../mesos/task-properties/task-route";
 import type { IVolume } from "../mesos/volumes/volume";
 import { keepValue } from "../private/kept-value";
@@ -18,6 +19,7 @@ import { clusterDefaults, hasShopVolumes, requireDefaults } from "./live-cluster
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import { type GroupSettings, groupedAgents } from "./settings/group-settings";
+import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
 import type { Settings } from "./settings/settings";
 import { addOutput } from "./stack-outputs";
@@ -47,13 +49,14 @@ export class SockShopStack extends TerraformStack {
     const cluster = MesosCluster.fromAttributes(this, "Cluster", {
       clusterName: settings.clusterName,
       ...facts,
+      masters: withLogins(facts.masters, settings),
       agentRoleArns: settings.onOwnHosts === true ? undefined : agentRoleArns,
       ssh: {
         user,
         port: variables.sshPort,
         privateKeyFile: variables.privateKeyFile,
         connectTimeoutSec: variables.sshTimeoutSec,
-        ...{ bastionHost: bastion?.host, bastionPort: bastion?.port },
+        ...bastionAccess(settings.ownMasters?.bastion ?? bastion),
       },
       agentCount: settings.agentCount + groupedAgents(groups),
       agentResources: sizeOfAll(settings, groups),
@@ -74,6 +77,19 @@ export class SockShopStack extends TerraformStack {
     const checked = requireDefaults(record, settings, cluster, deployed);
     checkPrivateKeyFirst(this, variables.privateKeyFile, checked);
   }
+}
+
+/**
+ * The masters, with the names and logins that cdktf.json gives them. A destroy can use only literal values to find a master that has
+ * moved since the last deploy.
+ */
+function withLogins(deployed: readonly MesosHost[], { ownMasters }: Settings): MesosHost[] {
+  return deployed.map((master, index) => {
+    const declared = ownMasters?.masters[index];
+    return declared !== undefined && hasOwnLogin(declared)
+      ? { ...declared, instanceId: master.instanceId }
+      : master;
+  });
 }
 
 /** The route that the setting `shopRoutes` gives a shop whose defaults have none. */

@@ -3,7 +3,7 @@ import type { HostCluster } from "../mesos/hosts/host-cluster";
 import type { MesosCluster } from "../mesos/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
 import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
-import type { Bastion } from "./settings/context-objects";
+import type { JumpHost } from "./settings/context-objects";
 import type { Settings } from "./settings/settings";
 import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
@@ -28,7 +28,7 @@ export function addClusterOutputs(
   cluster: HostCluster | MesosCluster,
   settings: Settings,
   variables: { readonly sshPort: number },
-  bastion?: Bastion,
+  bastion?: JumpHost,
 ): void {
   const facts = {
     ...clusterOutput(cluster, settings),

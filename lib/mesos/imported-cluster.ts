@@ -9,7 +9,8 @@ import { validateWholeNumber } from "../private/whole-number";
 import { validateAgentResources } from "./cluster/agent-size";
 import { Launcher, type LauncherOptions } from "./launcher";
 import type { IMesosCluster } from "./mesos-cluster";
-import type { MesosHost } from "./ssh/mesos-host";
+import { otherKeyFiles, validateLogins } from "./ssh/host-logins";
+import { type MesosHost, nameOf } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
 import type { DefaultsVersion } from "./task-properties/defaults-version";
 import { resolveSshAccess, type SshAccess, validateHost } from "./ssh/ssh-access";
@@ -89,10 +90,13 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     this.masterUrl = attributes.masterUrl;
     this.masters = attributes.masters;
     this.agentCount = agentCount;
+    const hosts = withOwnIds(attributes.masters);
+    const ssh = { ...resolveSshAccess(this, attributes.ssh, "ubuntu"), hosts };
+    validateLogins(this, { masters: hosts }, ssh);
     this._launcher = new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
-      hosts: withOwnIds(attributes.masters),
-      ssh: resolveSshAccess(this, attributes.ssh, "ubuntu"),
+      hosts,
+      ssh,
       masterUrl: attributes.masterUrl,
       options: attributes,
       reach: [],
@@ -101,7 +105,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       agentRoleArns: () => agentRoleArns,
     });
     this._launcher.upload();
-    waitFor(checkPrivateKey(this, attributes.ssh.privateKeyFile), [this]);
+    waitFor(checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh)), [this]);
   }
 
   /** Version of the defaults for tasks on this cluster. */
@@ -123,12 +127,14 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   }
 }
 
-/** Host keys are recorded by a machine's id, so hosts that share one get their address in front of it. */
+/** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */
 function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
   return masters.map((master) => {
-    const { host, instanceId } = master;
+    const { instanceId } = master;
     const isShared = masters.some((other) => other !== master && other.instanceId === instanceId);
-    return instanceId !== undefined && isShared ? { host, instanceId: `${host}_${instanceId}` } : master;
+    return instanceId !== undefined && isShared
+      ? { ...master, instanceId: `${nameOf(master)}_${instanceId}` }
+      : master;
   });
 }
 
@@ -136,15 +142,6 @@ function validateMasters(scope: Construct, masters: MesosHost[]): void {
   for (const { host, instanceId } of masters) {
     validateHost(scope, "masters.host", host);
     if (instanceId !== undefined) validateIdentifier(scope, "masters.instanceId", instanceId);
-  }
-  const twice = masters.find(
-    ({ host }, index) => masters.findIndex((other) => other.host === host) !== index,
-  );
-  if (twice !== undefined) {
-    throw new ValidationError(
-      scope,
-      `'masters' must name each host once, got ${JSON.stringify(twice.host)} again`,
-    );
   }
 }
 

@@ -17,7 +17,7 @@ import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "./ssh/connection";
 import type { ResolvedSshAccess } from "./ssh/ssh-access";
-import type { MesosHost } from "./ssh/mesos-host";
+import { instanceIdOf, type MesosHost } from "./ssh/mesos-host";
 import { ImageRights, mayBeInEcr } from "./task-definitions/image-rights";
 import { StartOrder } from "./task-definitions/start-order";
 import type { TaskSpec } from "./task-definitions/task-info";
@@ -260,7 +260,7 @@ export class Launcher extends Construct {
       return new NullResource(this, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
-          instance_id: machine.instanceId ?? machine.host,
+          instance_id: instanceIdOf(machine),
           master_url: terraformLiteral(this.props.masterUrl),
           root: this.root,
           launchers: `${this.hosts.length}`,

@@ -33,6 +33,7 @@ import type { NodeArtifacts } from "./node/node-artifacts";
 import { ZOOKEEPER_PORT } from "./node/ports";
 import { openRouters } from "./routes/cloud-routers";
 import { Routers } from "./routes/routers";
+import { otherKeyFiles } from "./ssh/host-logins";
 import type { MesosHost } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
 import type { DefaultsVersion } from "./task-properties/defaults-version";
@@ -149,7 +150,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const plan = planCluster(this, props);
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
 
-    const privateKey = checkPrivateKey(this, ssh.privateKeyFile);
+    const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
     this.firewall = createFirewall(this, props, plan);
     const { groupIds } = this.firewall;
     keepWeaveRange(this, plan.weave.ipRange);

@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { program } from "commander";
 import { synthesize } from "../project/synthesize";
 import { startKeyAgent } from "../sock-shop/connection/key-agent";
+import { otherKeyFiles } from "../sock-shop/connection/login";
 import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster";
 import type { DeployedProject } from "../sock-shop/deployed-project";
 import { defaultStack } from "../sock-shop/stack-name";
@@ -26,7 +27,9 @@ export async function cluster(): Promise<DeployedCluster> {
     );
   const found = findCluster(project, stackOf(project), name);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
-  return { ...found, privateKeyFile, keyAgent: await startKeyAgent(privateKeyFile) };
+  const otherKeyAgents = new Map<string, string | undefined>();
+  for (const file of otherKeyFiles(found)) otherKeyAgents.set(file, await startKeyAgent(file));
+  return { ...found, privateKeyFile, keyAgent: await startKeyAgent(privateKeyFile), otherKeyAgents };
 }
 
 /** The project of the current folder, with that cluster. */

@@ -4,8 +4,13 @@ import type { Bastion } from "./connection/bastion";
 /** The outputs of a stack, as `terraform output -json` prints them, or as its configuration declares them. */
 export type StackOutputs = Readonly<Record<string, { readonly value?: unknown }>>;
 
-interface MachineOutput {
+/** A machine, with the name and login that only some hosts of your own have. */
+export interface MachineOutput {
   readonly host: string;
+  readonly name?: string;
+  readonly port?: number | string;
+  readonly user?: string;
+  readonly key_file?: string;
   /** Absent if the user's own stack does not output it. */
   readonly instance_id?: string;
 }
@@ -74,8 +79,10 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
   const hosts = outputs.agent_addresses?.value as readonly string[];
   return {
     ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
-    agents: hosts.map((host) => agents.find((agent) => agent.host === host) ?? { host }),
     reboot_hours: same?.reboot_hours,
+    agents: hosts.map(
+      (host, index) => [agents[index], ...agents].find((agent) => agent?.host === host) ?? { host },
+    ),
     urls: (outputs.shop_urls?.value as readonly string[] | undefined) ?? same?.urls ?? [],
   };
 }

@@ -1,6 +1,6 @@
 import { stackFolder } from "../stacks/stack-files";
 import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
-import { chooseCluster } from "./cluster-outputs";
+import { chooseCluster, type MachineOutput } from "./cluster-outputs";
 import type { Bastion } from "./connection/bastion";
 import { keyFileOf } from "./key-file";
 import { missingOutputs } from "./missing-outputs";
@@ -12,6 +12,7 @@ export interface DeployedCluster {
   /** Absent if the program describes the cluster in outputs of its own. */
   readonly name?: string;
   readonly user: string;
+  /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
   readonly agents: readonly string[];
   /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
@@ -21,7 +22,11 @@ export interface DeployedCluster {
   readonly privateKeyFile: string;
   /** Socket of an ssh-agent that holds the private key; without one, ssh reads the file. */
   readonly keyAgent?: string;
+  /** The same for the keys of single machines and of the bastion, by their files. */
+  readonly otherKeyAgents?: ReadonlyMap<string, string | undefined>;
   readonly sshPort: string;
+  /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
+  readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
   /** Instance ids by host: a replaced machine may keep its address, but has another host key. */
   readonly instanceIds: ReadonlyMap<string, string>;
   /** Names of the machines that differed from their declaration at the last deploy. */
@@ -45,25 +50,41 @@ export function findCluster(project: string, stack: string, wanted?: string): De
   const cluster = chooseCluster(outputs, wanted);
   if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
   const { name, masters, agents, outdated, bastion, urls } = cluster;
-  const hosts = agents.map(({ host }) => host);
-  const volumes = volumesIn(outputs, hosts).filter((volume) => name === undefined || volume.cluster === name);
+  const machines = [...masters, ...agents];
+  const hostOf = (machine: MachineOutput) => hostAmong(machines, machine);
+  const addresses = [...new Set(agents.map(({ host }) => host))];
+  const volumes = volumesIn(outputs, addresses)
+    .filter((volume) => name === undefined || volume.cluster === name)
+    .map((volume) => ({
+      ...volume,
+      host: hostOf(agents.find((one) => one.name === volume.agent) ?? { host: volume.host }),
+    }));
+  const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
   return {
     name,
     user: cluster.ssh_user,
-    masters: masters.map(({ host }) => host),
-    agents: hosts,
-    shopUrls: shopUrls(urls.length > 0 ? urls : hosts.map((agent) => `http://${agent}`)),
+    masters: masters.map(hostOf),
+    agents: agents.map(hostOf),
+    shopUrls: shopUrls(urls.length > 0 ? urls : addresses.map((agent) => `http://${agent}`)),
     hasFront: urls.length > 0,
     privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),
     sshPort: String(cluster.ssh_port),
     instanceIds: new Map(
-      [...masters, ...agents].map(({ host, instance_id: id }) => [host, (id ?? host).replaceAll("/", "_")]),
+      machines.map((one) => [hostOf(one), (one.instance_id ?? one.host).replaceAll("/", "_")]),
     ),
+    ...(own.length > 0 && { ownLogins: new Map(own.map((one) => [hostOf(one), one])) }),
     outdated,
     rebootHours: cluster.reboot_hours,
     bastion,
     ...(volumes.length > 0 && { volumes }),
   };
+}
+
+/** The address of a machine, or its name if the address could mean another one. */
+function hostAmong(machines: readonly MachineOutput[], machine: MachineOutput): string {
+  const { host, name } = machine;
+  if (name === undefined) return host;
+  return machines.some((other) => other !== machine && [other.host, other.name].includes(host)) ? name : host;
 }
 
 /** URLs of the shop: `SOCK_SHOP_URL` if it is set, or else those of the deployed stack. */

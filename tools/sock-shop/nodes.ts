@@ -10,7 +10,7 @@ export const PRIVATE_ADDRESS =
   "ip -4 -oneline route get 192.0.2.1 | sed -n 's/.* src \\([0-9.]*\\).*/\\1/p'; }";
 
 /**
- * The host of a node, which is given by its name, such as master-1 or agent-2, or by one of its addresses.
+ * The host of a node, which is given by its name, such as master-1, agent-2 or its own, or by one of its addresses.
  *
  * @throws Error that lists all nodes, when this is none of them
  */
@@ -27,7 +27,9 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
 export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
   const names = nodeNames(cluster);
   const hosts = [...names.keys()];
-  const found = hosts.find((host) => [host, names.get(host)].includes(node));
+  const found =
+    hosts.find((host) => cluster.ownLogins?.get(host)?.name === node) ??
+    hosts.find((host) => [host, names.get(host)].includes(node));
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
   const told = await onEach(cluster, hosts, PRIVATE_ADDRESS);

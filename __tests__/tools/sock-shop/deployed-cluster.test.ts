@@ -1,5 +1,6 @@
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { machineLogin } from "../../../tools/sock-shop/connection/login";
 import { findCluster } from "../../../tools/sock-shop/deployed-cluster";
 import { findProgram } from "../../../tools/terminal/find-program";
 import { temporaryDirectory } from "../rehearsal/support";
@@ -45,6 +46,30 @@ describe("findCluster", () => {
     chmodSync(file, 0o755);
     return file;
   }
+
+  it("tells hosts at one address apart by their names, also as the place of a volume", () => {
+    const host = "203.0.113.7";
+    const masters = [{ host, instance_id: host }];
+    const agents = [{ host, instance_id: "nas_2", name: "nas", port: 2202, user: "ops", key_file: "/nas" }];
+    process.env.TERRAFORM_BINARY_NAME = terraform("shared", {
+      ...OUTPUTS,
+      cluster: { value: { ssh_user: "ubuntu", masters, agents } },
+      agent_addresses: { value: [host] },
+      mesos_volumes_home: { value: { data: { id: "1", agent: "nas", host } } },
+    });
+    const cluster = findCluster(directory, "mesos");
+
+    expect(cluster).toMatchObject({
+      masters: [host],
+      agents: ["nas"],
+      volumes: [{ host: "nas" }],
+      shopUrls: [`http://${host}`],
+    });
+    expect([host, "nas"].map((one) => machineLogin(cluster, one))).toEqual([
+      { address: host, port: "22", user: "ubuntu", keyFile: "/key", record: host },
+      { address: host, port: "2202", user: "ops", keyFile: "/nas", record: "nas_2" },
+    ]);
+  });
 
   it("asks the Terraform that cdktf runs", () => {
     process.env.TERRAFORM_BINARY_NAME = terraform("own");

@@ -80,16 +80,34 @@ export interface HostSettings {
   readonly agents: ClusterHost[];
   /** Whether they get a firewall. */
   readonly firewall?: boolean;
-  /** Addresses of hosts that do not come back. */
+  /** The jump host, through which all connections to them go. */
+  readonly bastion?: JumpHost;
+  /** Names or addresses of hosts that do not come back. */
   readonly gone?: string[];
   /** The agent that holds the volumes of the shop; without it, the first one does. */
   readonly volumeHost?: string;
 }
 
+/** A bastion and the login to it, whose defaults are those of the cluster. */
+export type JumpHost = Pick<ClusterHost, "host" | "port" | "user" | "privateKeyFile">;
+
+const LOGIN_KEYS: Keys<JumpHost> = {
+  host: TEXT,
+  port: optional(wholeNumber(1, 65535)),
+  user: optional(TEXT),
+  privateKeyFile: optional(TEXT),
+};
+
 const HOST = objectOf<ClusterHost>(
   "a host",
-  { host: TEXT, address: optional(TEXT), instanceId: optional(TEXT) },
-  "an address, or an object with host, and maybe address and instanceId",
+  { ...LOGIN_KEYS, name: optional(TEXT), address: optional(TEXT), instanceId: optional(TEXT) },
+  "an address, or an object with host, and maybe port, user, privateKeyFile, name, address and instanceId",
+);
+
+const JUMP_HOST = objectOf(
+  "a jump host",
+  LOGIN_KEYS,
+  "an object with host, and maybe port, user and privateKeyFile",
 );
 
 /** Lists of hosts, which may be written as their addresses alone. */
@@ -105,6 +123,7 @@ export const HOSTS = objectOf<HostSettings>(
     user: text("the user that logs in to the hosts"),
     masters: HOST_LIST,
     agents: HOST_LIST,
+    bastion: optional(JUMP_HOST),
     firewall: optional(TRUE_OR_FALSE),
     gone: optional(texts('a list of addresses like ["192.168.1.13"]')),
     volumeHost: optional(TEXT),

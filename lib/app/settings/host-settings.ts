@@ -1,4 +1,6 @@
-import type { HostSettings } from "./context-objects";
+import { nameOf } from "../../mesos/ssh/mesos-host";
+import type { SshAccess } from "../../mesos/ssh/ssh-access";
+import type { HostSettings, JumpHost } from "./context-objects";
 import { OTHER_KEYS, readKey } from "./read-settings";
 import { type ContextName, envName, SCHEMA } from "./schema";
 import type { Settings } from "./settings";
@@ -26,11 +28,18 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
   return {
     ...settings,
     onOwnHosts: true,
-    volumeHost: hosts.volumeHost ?? hosts.agents[0]?.host,
+    volumeHost: hosts.volumeHost ?? hosts.agents.map(nameOf)[0],
+    ownMasters: { masters: hosts.masters, bastion: hosts.bastion },
     masterCount: hosts.masters.length,
     agentCount: hosts.agents.length,
     given: [...(settings.given ?? []), "masterCount", "agentCount"],
   };
+}
+
+/** The properties of `SshAccess` for a bastion, if there is one. */
+export function bastionAccess(bastion: JumpHost | undefined): Partial<SshAccess> {
+  const { host, port, user, privateKeyFile } = bastion ?? {};
+  return { bastionHost: host, bastionPort: port, bastionUser: user, bastionPrivateKeyFile: privateKeyFile };
 }
 
 /** Refuses what only machines on AWS have, and the numbers of machines, which follow from the hosts. */

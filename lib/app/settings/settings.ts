@@ -1,3 +1,4 @@
+import type { HostSettings } from "./context-objects";
 import { SETTING_NAMES, SETTING_VARIABLES, type SettingName, type SettingValues } from "./schema";
 
 /** The settings of the app, and which of them the user has set. */
@@ -8,6 +9,8 @@ export interface Settings extends SettingValues {
   readonly onOwnHosts?: boolean;
   /** The one of those hosts that holds the volumes of the shop. */
   readonly volumeHost?: string;
+  /** The masters among those hosts, and the way to them. */
+  readonly ownMasters?: Pick<HostSettings, "masters" | "bastion">;
 }
 
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */

@@ -1,7 +1,7 @@
 import { Fn, propertyAccess, type TerraformRemoteState, Token } from "cdktf";
 import type { HostCluster } from "../../mesos/hosts/host-cluster";
 import type { MesosCluster } from "../../mesos/mesos-cluster";
-import type { MesosHost } from "../../mesos/ssh/mesos-host";
+import { machineOutput, type MesosHost } from "../../mesos/ssh/mesos-host";
 import type { Settings } from "../settings/settings";
 
 /** Name of the output of `mesos` that `sock-shop` reads. It is the only one, and contains no secret. */
@@ -22,16 +22,14 @@ export function clusterOutput(
   cluster: HostCluster | MesosCluster,
   { agentCount, agentType }: Pick<Settings, "agentCount" | "agentType">,
 ): Record<string, unknown> {
-  const machines = (hosts: readonly MesosHost[]) =>
-    hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId }));
   return {
     name: cluster.clusterName,
     master_url: cluster.masterUrl,
     ssh_user: cluster.sshUser,
     master_role_arn: "masterRoleArn" in cluster ? cluster.masterRoleArn : "",
     agent_role_arns: "agentRoleArns" in cluster ? cluster.agentRoleArns : undefined,
-    masters: machines(cluster.masters),
-    agents: machines(cluster.agents),
+    masters: cluster.masters.map(machineOutput),
+    agents: cluster.agents.map(machineOutput),
     agent_count: agentCount,
     agent_type: agentType,
     outdated: "outdatedMachines" in cluster ? cluster.outdatedMachines : [],

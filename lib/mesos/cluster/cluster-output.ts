@@ -1,7 +1,7 @@
 import { Lazy, TerraformOutput, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { terraformLiteral } from "../../private/terraform-literal";
-import type { MesosHost } from "../ssh/mesos-host";
+import { machineOutput, type MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 
 /** Properties for `ClusterOutput`. */
@@ -37,9 +37,9 @@ export class ClusterOutput extends Construct {
       ssh_user: ssh.user,
       ssh_port: ssh.port,
       key_file: ssh.privateKeyFile,
-      bastion: ssh.bastionHost === undefined ? undefined : { host: ssh.bastionHost, port: ssh.bastionPort },
-      masters: masters.map(machine),
-      agents: agents.map(machine),
+      bastion: bastionOf(ssh),
+      masters: masters.map(machineOutput),
+      agents: agents.map(machineOutput),
       outdated,
       reboot_hours: props.rebootHours,
       urls: this.urls,
@@ -58,6 +58,7 @@ export class ClusterOutput extends Construct {
   }
 }
 
-function machine({ host, instanceId = host }: MesosHost): object {
-  return { host, instance_id: instanceId };
+function bastionOf(ssh: ResolvedSshAccess): object | undefined {
+  const { bastionHost: host, bastionPort: port, bastionUser: user, bastionPrivateKeyFile: key_file } = ssh;
+  return host === undefined ? undefined : { host, port, user, key_file };
 }

@@ -14,7 +14,7 @@ export interface ClusterHost extends MesosHost {
 }
 
 /** A host with its defaults applied, and its place in the cluster. */
-export interface PlannedHost extends Required<ClusterHost> {
+export interface PlannedHost extends Required<Pick<ClusterHost, "host" | "name" | "instanceId" | "address">> {
   /** The host as connections know it: with an id that no other host has, because its host keys are recorded by it. */
   readonly machine: MesosHost;
   /** Construct id of its resources. */

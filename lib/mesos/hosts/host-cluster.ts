@@ -20,6 +20,7 @@ import type { NodeOptions } from "../node/node-options";
 import { type Role, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
 import { usableRegistryAuth } from "../cluster/registry-auth";
 import { Routers } from "../routes/routers";
+import { otherKeyFiles } from "../ssh/host-logins";
 import type { MesosHost } from "../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../ssh/private-key";
 import type { DefaultsVersion } from "../task-properties/defaults-version";
@@ -53,7 +54,7 @@ export interface HostClusterProps extends LauncherOptions, NodeOptions {
    */
   readonly agentResources?: MachineSize;
   /**
-   * Addresses of hosts that do not come back, as they were in `masters` or `agents`.
+   * Hosts that do not come back: the `name` that each had in `masters` or `agents`, or else its `host`.
    *
    * A deploy without such a host succeeds, although nothing can be removed from it.
    *
@@ -109,7 +110,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const addresses = plan.masters.map(({ nodeAddress }) => nodeAddress);
     this.masterUrl = zooKeeperUrl(addresses, ZOOKEEPER_PORT);
 
-    const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile);
+    const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
     const files = this.createFiles(props);
     const reach = this.setUp(props, files);
     const join = new Join(this, "Join", {
@@ -163,7 +164,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, "id", id);
-    validateOpenPort(this, port, this.plan.ssh.port);
+    for (const { port: sshPort = this.plan.ssh.port } of this.agents) validateOpenPort(this, port, sshPort);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.open.push({ id, port, cidrs, why });
@@ -249,6 +250,7 @@ export class HostCluster extends Construct implements IMesosCluster {
     const removalProps = { ssh, forget, gone, dependsOn };
     const setUp = (role: NodeRole, host: PlannedHost, removal: ITerraformDependable) =>
       new HostSetup(this, host.id, {
+        clusterName: this.clusterName,
         host,
         ssh,
         removal,

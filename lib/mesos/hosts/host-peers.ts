@@ -24,7 +24,7 @@ export function weavePeers(masters: readonly PlannedHost[], host: PlannedHost): 
 }
 
 /**
- * Writes the masters' addresses to all hosts when another host has taken the place of a master. Otherwise, a host would still look for
+ * Writes the masters' addresses to all hosts when a master has moved, or another host has taken its place. Otherwise, a host would still look for
  * the old master after its next boot.
  */
 export class HostPeers extends Construct {

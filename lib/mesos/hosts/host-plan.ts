@@ -19,6 +19,8 @@ import { WeaveNetwork } from "../../weave/weave-network";
 import { validateAgentResources } from "../cluster/agent-size";
 import { planRebootHours } from "../cluster/reboot-hours";
 import { validateSecret } from "../../private/secret-check";
+import { validateLogins } from "../ssh/host-logins";
+import { nameOf } from "../ssh/mesos-host";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../ssh/ssh-access";
 import { validatePlainText } from "../task-properties/text-checks";
 import type { ClusterHost, PlannedHost } from "./cluster-host";
@@ -80,6 +82,9 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   }
   const range = parseCidr(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
+  const ssh = resolveSshAccess(scope, props.ssh, "ubuntu");
+  validateLogins(scope, { masters: props.masters, agents: props.agents }, ssh);
+  validatePeers(scope, props.masters);
   validateGone(scope, props);
   validateSharedAddress(scope, props);
   const [tasks, nodes] = [0, 1].map((half) => subnetAt(range, range.prefix + 1, half)) as [Cidr, Cidr];
@@ -87,7 +92,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     planned(host, `Master${index + 1}`, addressAt(nodes, cidrSize(nodes) - MASTER_PLACES + index)),
   );
   const agents = props.agents.map((host, index) => {
-    const id = isKnown(host.host) ? host.host : `Agent${index + 1}`;
+    const id = isKnown(nameOf(host)) ? nameOf(host) : `Agent${index + 1}`;
     return planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))));
   });
   refuseSamePlace(scope, [...masters, ...agents]);
@@ -99,18 +104,19 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
-    ssh: resolveSshAccess(scope, props.ssh, "ubuntu"),
+    ssh: { ...ssh, hosts: [...masters, ...agents].map(({ machine }) => machine) },
   };
 }
 
 function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHost {
-  const { host, instanceId = host, address = host } = given;
-  const machine = { host, instanceId: instanceId === host ? host : `${host}_${instanceId}` };
-  return { host, instanceId, address, id, nodeAddress, machine };
+  const name = nameOf(given);
+  const { instanceId = name, address = given.host, ...login } = given;
+  const machine = { ...login, instanceId: instanceId === name ? name : `${name}_${instanceId}` };
+  return { host: given.host, name, instanceId, address, id, nodeAddress, machine };
 }
 
 /**
- * Number of an agent's address in the range of the nodes: that of 192.168.1.12 ends in 1.12 too. It depends on nothing but the host, so
+ * Number of an agent's address in the range of the nodes: that of 192.168.1.12 ends in 1.12 too. It depends on nothing but its name, so
  * that the list of agents may change anywhere.
  */
 function placeOf(host: string, places: number): number {
@@ -134,19 +140,11 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
   if (agents.length === 0 || agents.length > 1000) {
     throw new ValidationError(scope, `'agents' must name 1 to 1000 hosts, got ${agents.length}`);
   }
-  const seen = new Set<string>();
   for (const [property, hosts] of Object.entries({ masters, agents })) {
     for (const { host, address, instanceId } of hosts) {
       validateAddress(scope, `${property}.host`, host);
       if (address !== undefined) validateAddress(scope, `${property}.address`, address);
       if (instanceId !== undefined) validateIdentifier(scope, `${property}.instanceId`, instanceId);
-      if (seen.has(host)) {
-        throw new ValidationError(
-          scope,
-          `'${property}' must name each host once, got ${JSON.stringify(host)} again; a host is a master or an agent`,
-        );
-      }
-      seen.add(host);
       const own = isKnown(host) ? parseCidr(`${host}/32`) : undefined;
       if (own !== undefined && cidrContains(weave, own)) {
         throw new ValidationError(
@@ -159,12 +157,23 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
   }
 }
 
+/** Weave's port is the same for all hosts. */
+function validatePeers(scope: Construct, masters: readonly ClusterHost[]): void {
+  const addresses = masters.map(({ host, address = host }) => address);
+  const twice = addresses.find((address, index) => addresses.indexOf(address) !== index);
+  if (twice === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'masters.address' must differ for each master, got ${JSON.stringify(twice)} again; set it to the address at which the other hosts reach that master`,
+  );
+}
+
 /** Terraform can read no other values when it destroys something. */
 function validateGone(scope: Construct, { gone = [], masters, agents }: HostClusterProps): void {
   for (const host of gone) {
     if (!isKnown(host)) throw new ValidationError(scope, "'gone' must hold literal addresses, got a token");
     validateAddress(scope, "gone", host);
-    if (![...masters, ...agents].some((one) => one.host === host)) continue;
+    if (![...masters, ...agents].some((one) => nameOf(one) === host)) continue;
     // right before a destroy
     Annotations.of(scope).addWarning(
       `'gone' has ${JSON.stringify(host)}, but 'masters' or 'agents' has it too, so a deploy still connects to it. ` +
@@ -186,7 +195,7 @@ function validateSharedAddress(scope: Construct, { router, masters, agents }: Ho
   );
 }
 
-/** Weave connects its peers by IPv4. The port of SSH is the same for all hosts. */
+/** Weave connects its peers by IPv4. */
 function validateAddress(scope: Construct, property: string, text: string): void {
   validateHost(scope, property, text);
   if (Token.isUnresolved(text)) return;
@@ -201,7 +210,7 @@ function validateAddress(scope: Construct, property: string, text: string): void
 
 function refuseSamePlace(scope: Construct, hosts: readonly PlannedHost[]): void {
   const owners = new Map<string, string>();
-  for (const { nodeAddress, host } of hosts) {
+  for (const { nodeAddress, name: host } of hosts) {
     const other = owners.get(nodeAddress);
     if (other !== undefined) {
       throw new ValidationError(

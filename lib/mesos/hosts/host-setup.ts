@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import {
   dependable,
@@ -5,16 +6,19 @@ import {
   Fn,
   type ITerraformDependable,
   type RemoteExecProvisioner,
+  type TerraformAsset,
 } from "cdktf";
 import { Construct } from "constructs";
+import { scriptDirectory } from "../../machine/script-directory";
 import { UPLOADS } from "../launcher";
-import { onNode, REMOVE_OLD_SCRIPTS } from "../ssh/connection";
+import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory } from "../ssh/connection";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";
 
 /** Properties for `HostSetup`. */
 export interface HostSetupProps {
+  readonly clusterName: string;
   readonly host: PlannedHost;
   /** Text of the file with its settings. */
   readonly settings: string;
@@ -53,8 +57,9 @@ export class HostSetup extends Construct {
       provisioners: onNode(this, ssh, host.machine, this.adoption()),
     });
     this.adopted = node;
-    this.firewall = this.createFirewall(node);
-    this.done = [node, this.firewall];
+    const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
+    this.firewall = this.createFirewall(found);
+    this.done = [...found, this.firewall];
   }
 
   /** Has the firewall keep its rules until these resources exist. */
@@ -84,12 +89,29 @@ export class HostSetup extends Construct {
     ];
   }
 
+  /** Only a host with a name can get another address and stay the same node. */
+  private followMoves(cluster: Construct, node: NullResource): NullResource {
+    const { host, ssh, clusterName } = this.props;
+    const files =
+      (cluster.node.tryFindChild("Host_Files") as TerraformAsset | undefined) ??
+      scriptDirectory(cluster, "Host_Files", join(__dirname, "node"));
+    const follow = `sudo bash ${UPLOAD}/bin/follow-move ${host.name} ${clusterName} ${host.nodeAddress}`;
+    return new NullResource(this, "Address", {
+      triggers: { host: host.host, address: host.address, port: `${host.machine.port ?? ""}` },
+      dependsOn: [node],
+      provisioners: onNode(this, ssh, host.machine, [
+        ...uploadDirectory(files.path, UPLOAD),
+        { type: "remote-exec", inline: ["set -eu", `trap 'rm -r ${UPLOAD}' EXIT`, follow] },
+      ]),
+    });
+  }
+
   /** It stays without rules too: only then are rules from before taken away. */
-  private createFirewall(node: NullResource): NullResource {
+  private createFirewall(after: NullResource[]): NullResource {
     const { host, ssh, firewall: rules, traffic } = this.props;
     return new NullResource(this, "Firewall", {
       triggers: { rules: rules === undefined ? "none" : Fn.sha256(rules), instance_id: host.instanceId },
-      dependsOn: [node],
+      dependsOn: after,
       provisioners: onNode(this, ssh, host.machine, [
         ...check(traffic),
         ...(rules === undefined ? OPEN : close(rules)),

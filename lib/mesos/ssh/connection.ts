@@ -36,19 +36,28 @@ export function uploadDirectory(source: string, folder: string): (FileProvisione
  * user, not in /tmp, which is open to all users.
  */
 export function sshConnection(access: ResolvedSshAccess, machine: MesosHost): SSHProvisionerConnection {
-  const { port, bastionHost } = access;
+  const { bastionHost, bastionUser = access.user, bastionPrivateKeyFile = access.privateKeyFile } = access;
+  const { port = access.port, user = access.user, privateKeyFile = access.privateKeyFile } = machine;
+  const bastion = {
+    bastionPort: access.bastionPort,
+    // Terraform's defaults are the user and the key of the machine.
+    ...(bastionUser !== user && { bastionUser }),
+    ...(bastionPrivateKeyFile !== privateKeyFile && {
+      bastionPrivateKey: resolvedOnce(privateKey(bastionPrivateKeyFile)),
+    }),
+  };
   const keys = resolvedOnce(knownHosts(machine, access));
   return {
     type: "ssh",
     host: machine.host,
-    user: access.user,
+    user,
     port,
     hostKey: keys,
     // The user's ssh-agent may have stopped, or may offer too many other keys.
     agent: "false",
-    privateKey: resolvedOnce(privateKey(access.privateKeyFile)),
+    privateKey: resolvedOnce(privateKey(privateKeyFile)),
     bastionHost,
-    ...(bastionHost !== undefined && { bastionPort: access.bastionPort, bastionHostKey: keys }),
+    ...(bastionHost !== undefined && { ...bastion, bastionHostKey: keys }),
     timeout: `${access.connectTimeoutSec}s`,
     scriptPath: "./.cdktf-mesos-%RAND%.sh",
   };

@@ -1,6 +1,6 @@
-import { Fn, type LocalExecProvisioner } from "cdktf";
+import { Fn, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
-import type { MesosHost } from "./mesos-host";
+import { hasOwnLogin, instanceIdOf, type MesosHost, nameOf } from "./mesos-host";
 import { localScript } from "./local-scripts";
 import type { ResolvedSshAccess } from "./ssh-access";
 
@@ -20,15 +20,43 @@ const KEY = "[a-z][a-z0-9@.-]+ AAAA[0-9A-Za-z+/=]+";
 
 /**
  * Name of the file with the host keys of a machine: its instance id, so that a new machine at the same address has
- * another file. A machine without an id has its address as name.
+ * another file. A machine without an id has its own name, or else its address.
  */
-function recordName({ host, instanceId = host }: MesosHost): string {
-  return instanceId.replace(/\//g, "_");
+function recordName(machine: MesosHost): string {
+  return instanceIdOf(machine).replace(/\//g, "_");
 }
 
-/** List of machines in the format of our scripts: `ADDRESS/NAME ADDRESS/NAME`. */
+/** List of machines in the format of our scripts, which `logins.sh` describes. */
 export function machineList(machines: readonly MesosHost[]): string {
-  return machines.map((machine) => `${machine.host}/${recordName(machine)}`).join(" ");
+  const own = (machine: MesosHost) => (hasOwnLogin(machine) ? `/${nameOf(machine)}/${login(machine)}` : "");
+  return machines.map((machine) => `${machine.host}/${recordName(machine)}${own(machine)}`).join(" ");
+}
+
+/** The bastion in the format of our scripts; empty if there is none. */
+export function bastionEntry(ssh: ResolvedSshAccess): string {
+  const { bastionHost = "", bastionUser: user = "", bastionPrivateKeyFile: key = "" } = ssh;
+  return user === "" && key === "" ? bastionHost : `${bastionHost}/${user}/${withoutBlanks(key)}`;
+}
+
+/**
+ * Environment in which a destroy-time provisioner finds hosts that have moved or got another login since the last deploy. It can refer to
+ * nothing, so hosts with values that only Terraform knows are left out.
+ */
+export function declaredHosts({ hosts = [] }: ResolvedSshAccess): Record<string, string> {
+  const entries = hosts
+    .filter(hasOwnLogin)
+    .map((machine) => `${nameOf(machine)}/${machine.host}/${login(machine)}`)
+    .filter((entry) => !Token.isUnresolved(entry));
+  return entries.length === 0 ? {} : { SSH_DECLARED_HOSTS: entries.join(" ") };
+}
+
+function login({ user = "", port, privateKeyFile = "" }: MesosHost): string {
+  const number = port === undefined || !Token.isUnresolved(port) ? port : Token.asString(Fn.tostring(port));
+  return `${user}/${number ?? ""}/${withoutBlanks(privateKeyFile)}`;
+}
+
+function withoutBlanks(path: string): string {
+  return Token.isUnresolved(path) ? Fn.replace(path, " ", "%20") : path.replace(/ /g, "%20");
 }
 
 /**
@@ -57,7 +85,7 @@ export function sshEnvironment(
     SSH_USER: ssh.user,
     SSH_PORT: `${ssh.port}`,
     SSH_KEY_FILE: ssh.privateKeyFile,
-    SSH_BASTION: ssh.bastionHost ?? "",
+    SSH_BASTION: bastionEntry(ssh),
     SSH_BASTION_PORT: `${ssh.bastionPort}`,
   };
 }
@@ -73,7 +101,8 @@ export function sshEnvironment(
  * @see https://github.com/hashicorp/terraform/pull/38318
  */
 export function knownHosts(machine: MesosHost, ssh: ResolvedSshAccess): string {
-  const { port, bastionHost, bastionPort } = ssh;
+  const { bastionHost, bastionPort } = ssh;
+  const { port = ssh.port } = machine;
   const own = recordedLines(Fn.format(`${RECORDS}/%s`, [recordName(machine)]), machine.host, port);
   if (bastionHost === undefined) return NOBODY + own;
   // The port is part of the name, because each forwarded port of `localhost` may lead to another bastion.

@@ -2,7 +2,7 @@ import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
 import type { Construct } from "constructs";
 import { TerraformData } from "../../private/terraform-data";
 import { declaredKey } from "./declared-key";
-import { machineList } from "./host-keys";
+import { bastionEntry, declaredHosts, machineList } from "./host-keys";
 import { localScript } from "./local-scripts";
 import type { MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
@@ -44,7 +44,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
       user: ssh.user,
       port: ssh.port,
       key_file: ssh.privateKeyFile,
-      bastion: ssh.bastionHost ?? "",
+      bastion: bastionEntry(ssh),
       bastion_port: ssh.bastionPort,
       root: props.root,
     },
@@ -64,6 +64,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
               SSH_PORT: "${self.output.port}",
               SSH_KEY_FILE: "${self.output.key_file}",
               ...declaredKey(scope, ssh.privateKeyFile),
+              ...declaredHosts(ssh),
               SSH_BASTION: "${self.output.bastion}",
               SSH_BASTION_PORT: "${self.output.bastion_port}",
               LAUNCHER_ROOT: "${self.output.root}",

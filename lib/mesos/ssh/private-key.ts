@@ -45,17 +45,23 @@ export function privateKey(file: string): string {
  * The check runs during the apply. A plan does not read the file, because the same deploy may write it, and Terraform
  * 1.13 and newer refuse a file that appears between plan and apply.
  *
+ * @param others keys that only some hosts or the bastion have
  * @returns the resource, whose output is the path of the key
  */
-export function checkPrivateKey(scope: Construct, file: string): TerraformData {
+export function checkPrivateKey(
+  scope: Construct,
+  file: string,
+  others: readonly string[] = [],
+): TerraformData {
+  const list = others.length === 0 ? undefined : others.join("\n");
   return new TerraformData(scope, "PrivateKey", {
     input: file,
-    triggersReplace: { private_key_file: file },
+    triggersReplace: { private_key_file: file, other_key_files: list },
     provisioners: [
       {
         type: "local-exec",
         command: localScript(scope, "check-private-key"),
-        environment: { PRIVATE_KEY_FILE: file },
+        environment: { PRIVATE_KEY_FILE: file, ...(list !== undefined && { OTHER_KEY_FILES: list }) },
       },
     ],
   });

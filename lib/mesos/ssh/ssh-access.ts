@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateWholeNumber } from "../../private/whole-number";
 import { SSH_PORT } from "../node/ports";
+import type { MesosHost } from "./mesos-host";
 
 // programs of the first release import these from here
 export { onNode, REMOVE_OLD_SCRIPTS, sshConnection } from "./connection";
@@ -29,7 +30,7 @@ export interface SshAccess {
    */
   readonly port?: number;
   /**
-   * Bastion host for connections to the nodes, with the same user and key.
+   * Bastion host, or jump host, through which all connections to the nodes go.
    *
    * @default - the nodes are reached directly
    */
@@ -41,6 +42,18 @@ export interface SshAccess {
    */
   readonly bastionPort?: number;
   /**
+   * User that logs in to the bastion host. It needs no sudo.
+   *
+   * @default - `user`
+   */
+  readonly bastionUser?: string;
+  /**
+   * Path of the private key for the bastion host, in the same form as `privateKeyFile`.
+   *
+   * @default - `privateKeyFile`
+   */
+  readonly bastionPrivateKeyFile?: string;
+  /**
    * Time limit for logging in to a node, in seconds, from 1 to 86400. Terraform keeps trying until then, because a new
    * node is still booting. It does so even if the node refuses the key.
    *
@@ -50,7 +63,11 @@ export interface SshAccess {
 }
 
 /** `SshAccess` with its defaults applied. */
-export type ResolvedSshAccess = Required<Omit<SshAccess, "bastionHost">> & Pick<SshAccess, "bastionHost">;
+export type ResolvedSshAccess = SshAccess &
+  Required<Pick<SshAccess, "user" | "port" | "bastionPort" | "connectTimeoutSec">> & {
+    /** All hosts, if they are existing ones, which may have logins of their own. */
+    readonly hosts?: readonly MesosHost[];
+  };
 
 const DEFAULT_CONNECT_TIMEOUT_SEC = 900;
 
@@ -61,31 +78,50 @@ const DEFAULT_CONNECT_TIMEOUT_SEC = 900;
  * the home directory, or that contains characters of Terraform's syntax
  */
 export function resolveSshAccess(scope: Construct, access: SshAccess, imageUser: string): ResolvedSshAccess {
-  const { privateKeyFile } = access;
-  // Terraform would compose decomposed letters and look for another file.
-  const arrives =
-    /^(?:\/|~\/)[^"\\$%\p{Cc}\p{Surrogate}]*$/u.test(privateKeyFile) &&
-    privateKeyFile === privateKeyFile.normalize("NFC");
-  if (!Token.isUnresolved(privateKeyFile) && !arrives) {
+  const { user = imageUser, port = SSH_PORT, bastionHost, bastionPort = port } = access;
+  const { bastionUser, bastionPrivateKeyFile, connectTimeoutSec = DEFAULT_CONNECT_TIMEOUT_SEC } = access;
+  validateKeyFile(scope, "ssh.privateKeyFile", access.privateKeyFile);
+  validateUser(scope, "ssh.user", user);
+  validatePort(scope, "ssh.port", port);
+  validatePort(scope, "ssh.bastionPort", bastionPort);
+  if (bastionHost !== undefined) validateHost(scope, "ssh.bastionHost", bastionHost);
+  if (bastionUser !== undefined) validateUser(scope, "ssh.bastionUser", bastionUser);
+  if (bastionPrivateKeyFile !== undefined) {
+    validateKeyFile(scope, "ssh.bastionPrivateKeyFile", bastionPrivateKeyFile);
+  }
+  if (bastionHost === undefined && (bastionUser ?? bastionPrivateKeyFile) !== undefined) {
     throw new ValidationError(
       scope,
-      `'ssh.privateKeyFile' must be an absolute path or begin with "~/", without quotes, backslashes, $, %, ` +
-        `control characters and decomposed letters, got ${JSON.stringify(privateKeyFile)}`,
+      "'ssh.bastionHost' must be set with 'bastionUser' or 'bastionPrivateKeyFile', got none; set it, or remove them",
     );
   }
-  const { user = imageUser, port = SSH_PORT, bastionHost, bastionPort = port } = access;
-  const { connectTimeoutSec = DEFAULT_CONNECT_TIMEOUT_SEC } = access;
-  if (!Token.isUnresolved(user) && !/^[A-Za-z_][A-Za-z0-9_.-]*$/.test(user)) {
-    throw new ValidationError(scope, `'ssh.user' must be the name of a user, got ${JSON.stringify(user)}`);
-  }
-  for (const [property, value] of Object.entries({ port, bastionPort })) {
-    if (!Token.isUnresolved(value)) validateWholeNumber(scope, `ssh.${property}`, value, [1, 65535]);
-  }
-  if (bastionHost !== undefined) validateHost(scope, "ssh.bastionHost", bastionHost);
   if (!Token.isUnresolved(connectTimeoutSec)) {
     validateWholeNumber(scope, "ssh.connectTimeoutSec", connectTimeoutSec, [1, 86400]);
   }
   return { ...access, user, port, bastionPort, connectTimeoutSec };
+}
+
+/** @throws ValidationError when Terraform would not find a key by this path */
+export function validateKeyFile(scope: Construct, property: string, file: string): void {
+  // Terraform would compose decomposed letters and look for another file.
+  const arrives = /^(?:\/|~\/)[^"\\$%\p{Cc}\p{Surrogate}]*$/u.test(file) && file === file.normalize("NFC");
+  if (Token.isUnresolved(file) || arrives) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be an absolute path or begin with "~/", without quotes, backslashes, $, %, ` +
+      `control characters and decomposed letters, got ${JSON.stringify(file)}`,
+  );
+}
+
+/** @throws ValidationError when a text is not the name of a user */
+export function validateUser(scope: Construct, property: string, user: string): void {
+  if (Token.isUnresolved(user) || /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(user)) return;
+  throw new ValidationError(scope, `'${property}' must be the name of a user, got ${JSON.stringify(user)}`);
+}
+
+/** @throws ValidationError when a number is not a port */
+export function validatePort(scope: Construct, property: string, port: number): void {
+  if (!Token.isUnresolved(port)) validateWholeNumber(scope, property, port, [1, 65535]);
 }
 
 /**

@@ -4,7 +4,7 @@ import { ValidationError } from "../../errors";
 import { keepValue } from "../../private/kept-value";
 import { validateKind } from "../../private/property-kinds";
 import { TerraformData } from "../../private/terraform-data";
-import type { MesosHost } from "../ssh/mesos-host";
+import { instanceIdOf, type MesosHost, nameOf } from "../ssh/mesos-host";
 import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
 import { firstData, Volumes, type VolumesProps } from "./volumes";
 
@@ -29,7 +29,7 @@ export class HostVolumes extends Volumes {
   public add(name: string, props: HostVolumeProps): IVolume {
     this.validate(name, props);
     const machine = this.machineOf(name, props.host);
-    const { host, instanceId = host } = machine;
+    const [host, instanceId] = [nameOf(machine), instanceIdOf(machine)];
     const agent = this.agent(host, machine);
     const place = { cluster: this.cluster, host, instanceId, agent, offered: agent.offered };
     const volume = new PlacedVolume(this, name, this.props.clusterName, place);
@@ -56,12 +56,17 @@ export class HostVolumes extends Volumes {
         `'host' of the volume "${name}" must be known at synth, got a token`,
       );
     }
-    const machine = this.props.agents.find((agent) => host === undefined || agent.host === host);
+    const { agents } = this.props;
+    const machine = agents.find((agent) => host === undefined || nameOf(agent) === host);
     if (machine !== undefined) return machine;
+    const named = agents.filter((agent) => agent.host === host).map((agent) => JSON.stringify(nameOf(agent)));
+    const fix =
+      named.length > 0
+        ? `an agent with a name is known by that: ${named.join(" or ")}`
+        : "keep an agent in the list as long as it holds a volume";
     throw new ValidationError(
       cluster,
-      `'host' of the volume "${name}" must be one of 'agents', got ${JSON.stringify(host)}; ` +
-        "keep an agent in the list as long as it holds a volume",
+      `'host' of the volume "${name}" must be one of 'agents', got ${JSON.stringify(host)}; ${fix}`,
     );
   }
 }
@@ -70,7 +75,8 @@ export class HostVolumes extends Volumes {
 function movedFrom({ node, _place: { host, folder } }: IVolume, live: string): string {
   return (
     `${node.path}: 'host' is ${host}, but the volume's data is on ${live}, and a deploy does not move it. Set 'host' to ${live} ` +
-    "(in the app: volumeHost in context.hosts). To move the volume, deploy with 'deleteOnRemoval' off, then without the volume and its " +
+    `(in the app: volumeHost in context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
+    "To move the volume, deploy with 'deleteOnRemoval' off, then without the volume and its " +
     `task. Copy ${folder} to the new host, and declare both again, with 'useKeptData'.`
   );
 }

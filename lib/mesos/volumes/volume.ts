@@ -71,7 +71,7 @@ export interface VolumeProps extends VolumeOptions {
 /** Options for a volume that is a folder on a host of your own. */
 export interface HostVolumeProps extends VolumeOptions {
   /**
-   * The agent that holds the data: a `host` in `agents` of the cluster. It cannot change on a live cluster.
+   * The agent that holds the data: the `name` of one in `agents` of the cluster, or else its `host`. It cannot change on a live cluster.
    *
    * @default - the first of `agents`. If another one comes first later, a deploy stops and asks for this property
    */
@@ -81,7 +81,7 @@ export interface HostVolumeProps extends VolumeOptions {
 /** Where a volume is, and what a task needs to use it. */
 export interface VolumePlace {
   readonly cluster: IConstruct;
-  /** Its agent: the address of a host, or a name like `agent-1`. */
+  /** Its agent: the name or address of a host, or a name like `agent-1`. */
   readonly host: string;
   /** Its folder there. The data is in `data` below it. */
   readonly folder: string;

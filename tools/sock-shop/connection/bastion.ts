@@ -4,22 +4,9 @@ import { shellWord } from "../../terminal/shell-word";
 export interface Bastion {
   readonly host: string;
   readonly port: number;
-}
-
-/** Whatever a login needs; it is the same for the bastion and the machines, except for these properties. */
-interface Login {
-  readonly sshPort: string;
-  readonly instanceIds: ReadonlyMap<string, string>;
-  readonly bastion?: Bastion;
-}
-
-/**
- * The login to the bastion itself. Its host key is in the record in which the scripts of a deploy look for it, see
- * `ssh_bastion_name` in `lib/mesos/ssh/local-scripts/lib/ssh.sh`.
- */
-export function bastionLogin<Cluster extends Login>(cluster: Cluster, { host, port }: Bastion): Cluster {
-  const instanceIds = new Map([[host, `${host}:${port}`]]);
-  return { ...cluster, sshPort: String(port), instanceIds, bastion: undefined };
+  /** Absent if it is that of the cluster, and so is the key. */
+  readonly user?: string;
+  readonly key_file?: string;
 }
 
 /**

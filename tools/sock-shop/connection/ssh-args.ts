@@ -2,7 +2,8 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { DeployedCluster } from "../deployed-cluster";
-import { bastionLogin, proxyOption } from "./bastion";
+import { proxyOption } from "./bastion";
+import { bastionLogin, type Login, machineLogin } from "./login";
 import { takeTurn } from "./turns";
 
 /** Exit code of ssh itself; any other is the command's. */
@@ -27,8 +28,16 @@ const OWN_OPTIONS = [
  * against the one recorded by Terraform or at our first connection.
  */
 export function sshArgs(cluster: DeployedCluster, host: string): string[] {
-  const { user, privateKeyFile, keyAgent, sshPort, instanceIds, bastion } = cluster;
-  const name = instanceIds.get(host) ?? host;
+  const { bastion } = cluster;
+  const proxy =
+    bastion === undefined ? [] : [proxyOption(loginArgs(cluster, bastionLogin(cluster, bastion)))];
+  return loginArgs(cluster, machineLogin(cluster, host), proxy);
+}
+
+function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string[] = []): string[] {
+  const { address, port, user, keyFile, record: name } = login;
+  const keyAgent =
+    keyFile === cluster.privateKeyFile ? cluster.keyAgent : cluster.otherKeyAgents?.get(keyFile);
   // the same folder as in lib/mesos/ssh/local-scripts/lib/host-keys.sh
   const records = path.join(os.homedir(), ".cdktf-mesos/known_hosts.d");
   const record = path.join(records, name);
@@ -49,8 +58,8 @@ export function sshArgs(cluster: DeployedCluster, host: string): string[] {
     `StrictHostKeyChecking=${fs.existsSync(record) ? "yes" : "accept-new"}`,
     `UserKnownHostsFile="${record}"`,
     `HostKeyAlias=${name}`,
-    ...(bastion === undefined ? [] : [proxyOption(sshArgs(bastionLogin(cluster, bastion), bastion.host))]),
+    ...more,
   ];
   const all = options.flatMap((option) => ["-o", option]);
-  return ["-i", privateKeyFile, "-p", sshPort, ...all, `${user}@${host}`];
+  return ["-i", keyFile, "-p", port, ...all, `${user}@${address}`];
 }

@@ -1,24 +1,19 @@
 import { spawnSync } from "node:child_process";
 
-import { bastionLogin, proxyOption } from "../../../../tools/sock-shop/connection/bastion";
+import { proxyOption } from "../../../../tools/sock-shop/connection/bastion";
+import { bastionLogin } from "../../../../tools/sock-shop/connection/login";
 
 describe("bastionLogin", () => {
   it("has the same user and key, and the bastion's own port and record of host keys", () => {
     const bastion = { host: "203.0.113.20", port: 2222 };
-    const cluster = {
-      user: "ubuntu",
-      privateKeyFile: "/key",
-      sshPort: "22",
-      instanceIds: new Map([["10.0.0.4", "i-1"]]),
-      bastion,
-    };
+    const cluster = { user: "ubuntu", privateKeyFile: "/key" };
 
     expect(bastionLogin(cluster, bastion)).toEqual({
       user: "ubuntu",
-      privateKeyFile: "/key",
-      sshPort: "2222",
-      instanceIds: new Map([["203.0.113.20", "203.0.113.20:2222"]]),
-      bastion: undefined,
+      keyFile: "/key",
+      address: "203.0.113.20",
+      port: "2222",
+      record: "203.0.113.20:2222",
     });
   });
 });

@@ -2,7 +2,7 @@
 # Host keys of machines: a file in the form of known_hosts for each, by its name. Sourced; holds functions and constants only.
 #
 # A machine's name is its instance id, so that one that was replaced is another; its address where it has none. Hosts of your own
-# have both in their name.
+# have both in their name. One that has a name of its own has that in place of the address, so its record moves with it.
 
 KNOWN_HOSTS=$HOME/.cdktf-mesos/known_hosts.d
 
@@ -70,7 +70,7 @@ host_key_successor() { # SAID HOST NAME
   owner=$(host_key_owner "$1") || return 1
   read -r heading <"$KNOWN_HOSTS/$owner"
   case $heading in
-    "$ALL_KEYS at $2") ;;
+    "$ALL_KEYS at $(login_place "$2" "$3")") ;;
     "$ALL_KEYS at "*) return 1 ;;
     # Records of the first releases have no address. But hosts of your own have theirs as name, and instances in a cloud an id.
     *) [[ $owner != *.* ]] || return 1 ;;
@@ -78,12 +78,12 @@ host_key_successor() { # SAID HOST NAME
   echo "$owner"
 }
 
-was_just_seen() { # RECORD
-  [[ -n $(find "$1" -mmin -10 2>/dev/null) ]] && grep -q "^$ALL_KEYS at " "$1"
+was_just_seen() { # HOST NAME
+  [[ -n $(find "$KNOWN_HOSTS/$2" -mmin -10 2>/dev/null) ]] && grep -qxF "$ALL_KEYS at $(login_place "$1" "$2")" "$KNOWN_HOSTS/$2"
 }
 
 all_were_just_seen() {
   local machine
-  if [[ -n ${SSH_BASTION:-} ]] && ! was_just_seen "$KNOWN_HOSTS/$(ssh_bastion_name)"; then return 1; fi
-  for machine in $SSH_HOSTS; do was_just_seen "$KNOWN_HOSTS/${machine#*/}" || return 1; done
+  if [[ -n ${SSH_BASTION:-} ]] && ! was_just_seen "$SSH_BASTION" "$(ssh_bastion_name)"; then return 1; fi
+  for machine in $SSH_HOSTS; do was_just_seen "${machine%%/*}" "${machine#*/}" || return 1; done
 }

@@ -50,9 +50,9 @@ login_shell_run() { # GREETING_FILE SSH [ARGUMENT]…
 }
 
 # Terraform's uploads take what a login shell prints for an answer of scp, and fail with a part of it as the reason.
-login_shell_explain() { # NAME GREETING_FILE
+login_shell_explain() { # NAME GREETING_FILE USER
   echo "$1 prints a greeting before each command, with which no file can be uploaded: $(head -n 1 "$2")"
-  echo "Have it greet in interactive shells only: in ~/.bashrc of $SSH_USER there, put this line before it: [[ \$- == *i* ]] || return"
+  echo "Have it greet in interactive shells only: in ~/.bashrc of $3 there, put this line before it: [[ \$- == *i* ]] || return"
 }
 
 # Passes on what follows our first line; everything if that never comes, as then it tells why.

@@ -90,7 +90,6 @@ masters_begin() {
   trap 'rm -rf "$scratch"; private_key_release' EXIT
   root=$(shell_word "$LAUNCHER_ROOT/bin")
   read -r -a masters <<<"$SSH_HOSTS"
-  private_key_require "$SSH_KEY_FILE"
-  private_key_hold "$SSH_KEY_FILE" "$@"
+  logins_hold_keys "$@"
   scratch=$(mktemp -d)
 }

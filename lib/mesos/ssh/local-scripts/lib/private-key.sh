@@ -28,6 +28,11 @@ private_key_hold() { # FILE [ARGUMENT]…
   fi
 }
 
+# Prints the public half of a key. The agent holds only this key afterwards.
+private_key_public() { # FILE
+  ssh-add -D 2>/dev/null && private_key_hold "$1" && ssh-add -L
+}
+
 # Ends the agent at once, and waits for it, so that no process is left.
 private_key_release() {
   if [[ ${PRIVATE_KEY_AGENT_OF:-} != "$$" ]]; then return; fi

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
-# Logging in to a machine as the environment says, with the key that private_key_hold has loaded. Sourced after private-key.sh
+# Logging in to a machine as the environment says, with the keys that logins_hold_keys has loaded. Sourced after private-key.sh
 # and host-keys.sh; holds functions, constants and an exit code, and settles the path of the key.
 
 # shellcheck source=login-shell.sh
 source "${BASH_SOURCE[0]%/*}/login-shell.sh"
+# shellcheck source=logins.sh
+source "${BASH_SOURCE[0]%/*}/logins.sh"
 # shellcheck source=turns.sh
 source "${BASH_SOURCE[0]%/*}/turns.sh"
 
@@ -14,6 +16,7 @@ if [[ ! -e ${SSH_KEY_FILE/#\~/${HOME:-}} ]]; then
   if [[ -n ${SSH_KEY_VARIABLE:-} ]]; then SSH_KEY_DECLARED=$(printenv "$SSH_KEY_VARIABLE" || echo "${SSH_KEY_DECLARED:-}"); fi
   SSH_KEY_FILE=${SSH_KEY_DECLARED:-$SSH_KEY_FILE}
 fi
+logins_read
 
 SSH_COULD_NOT_CONNECT=255
 
@@ -28,18 +31,19 @@ SSH_OWN_OPTIONS=(
 # Runs a command of sh on a machine. RECORD is the file with the machine's host keys, if it is not the usual one. What ssh itself says
 # goes to $said, and what the login shell prints before the command to $greeting, if that names a file.
 ssh_to() { # HOST NAME COMMAND [RECORD]
-  local host=$1 name=$2 command=$3 record=${4:-$KNOWN_HOSTS/$2} option status=0
+  local host=$1 name=$2 command=$3 record=${4:-$KNOWN_HOSTS/$2} option status=0 login_name login_user login_port login_key
+  login_find "$name"
   local options=(
-    -F none -E "$said" -p "$SSH_PORT" "${SSH_OWN_OPTIONS[@]}" -o ServerAliveInterval=15 -o ServerAliveCountMax=4
+    -F none -E "$said" -p "${login_port:-$SSH_PORT}" "${SSH_OWN_OPTIONS[@]}" -o ServerAliveInterval=15 -o ServerAliveCountMax=4
   )
   mkdir -p "$KNOWN_HOSTS"
-  while IFS= read -r option; do options+=("$option"); done < <(host_key_options "$name" "$record")
+  while IFS= read -r option; do options+=("$option"); done < <(host_key_options "$name" "$record" && login_key_options "$login_key")
   if [[ -n ${SSH_BASTION:-} ]]; then
     options+=(-o "ProxyCommand=$(ssh_proxy_command)")
   fi
-  login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$SSH_USER@$host" "$(login_shell_line "$command")" || status=$?
+  login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
   if ((status == LOGIN_SHELL_RAN_NOTHING)); then
-    echo "$name at $host let $SSH_USER log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
+    echo "$name at $host let $login_user log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
   fi
   return "$status"
 }
@@ -113,6 +117,7 @@ ssh_proxy_command() {
   name=$(ssh_bastion_name)
   printf 'ssh'
   for option in -F none -E "$said" -p "$SSH_BASTION_PORT" "${SSH_OWN_OPTIONS[@]}"; do printf ' %s' "$(shell_word "$option")"; done
-  while IFS= read -r option; do printf ' %s' "$(shell_word "$option")"; done < <(host_key_options "$name" "$KNOWN_HOSTS/$name")
-  printf ' -W %%h:%%p %s\n' "$(shell_word "$SSH_USER@$SSH_BASTION")"
+  while IFS= read -r option; do printf ' %s' "$(shell_word "$option")"; done \
+    < <(host_key_options "$name" "$KNOWN_HOSTS/$name" && login_key_options "$bastion_key")
+  printf ' -W %%h:%%p %s\n' "$(shell_word "$bastion_user@$SSH_BASTION")"
 }

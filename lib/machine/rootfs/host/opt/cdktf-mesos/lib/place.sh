@@ -40,14 +40,24 @@ place_resolver_of() {
 }
 
 # Prints the proxies that /etc/environment sets, in small and in capital letters, as programs differ. sudo may leave them out.
+# This host, and the names and addresses of the cluster, are always reached without them.
 place_proxies() {
-  local line value name pattern='^(export[[:space:]]+)?(https?_proxy|no_proxy|HTTPS?_PROXY|NO_PROXY)=(.*)$'
+  local line value name direct='' found='' pattern='^[[:space:]]*(export[[:space:]]+)?(https?_proxy|no_proxy|HTTPS?_PROXY|NO_PROXY)=(.*)$'
   while IFS= read -r line || [[ -n $line ]]; do
     [[ $line =~ $pattern ]] || continue
     name=${BASH_REMATCH[2]} value=${BASH_REMATCH[3]}
     if [[ $value =~ ^\"(.*)\"[[:space:]]*$ || $value =~ ^\'(.*)\'[[:space:]]*$ ]]; then value=${BASH_REMATCH[1]}; fi
-    printf '%s=%s\n' "${name,,}" "$value" "${name^^}" "$value"
+    if [[ ${name,,} == no_proxy ]]; then
+      direct=$value
+    else
+      found=1
+      printf '%s=%s\n' "${name,,}" "$value" "${name^^}" "$value"
+    fi
   done < <(cat /etc/environment 2>/dev/null)
+  if [[ -z $found ]]; then return; fi
+  # a star counts only if it is alone
+  if [[ $direct != '*' ]]; then direct=${direct:+$direct,}localhost,127.0.0.1,.weave.local${WEAVE_SUBNET:+,$WEAVE_SUBNET}; fi
+  printf '%s=%s\n' no_proxy "$direct" NO_PROXY "$direct"
 }
 
 # Downloads of the node go through the proxy. Mesos, which pulls images, reads a file with it.

@@ -1,0 +1,41 @@
+import type { DeployedCluster } from "../deployed-cluster";
+import type { Bastion } from "./bastion";
+
+/** Where and as whom ssh logs in. */
+export interface Login {
+  readonly address: string;
+  readonly port: string;
+  readonly user: string;
+  readonly keyFile: string;
+  /** Name of the record with the host keys. */
+  readonly record: string;
+}
+
+/** The login to a machine: its own values, or else those of the cluster. */
+export function machineLogin(cluster: DeployedCluster, host: string): Login {
+  const own = cluster.ownLogins?.get(host);
+  return {
+    address: own?.host ?? host,
+    port: String(own?.port ?? cluster.sshPort),
+    user: own?.user ?? cluster.user,
+    keyFile: own?.key_file ?? cluster.privateKeyFile,
+    record: cluster.instanceIds.get(host) ?? host,
+  };
+}
+
+/**
+ * The login to the bastion itself. Its host key is in the record in which the scripts of a deploy look for it, see
+ * `ssh_bastion_name` in `lib/mesos/ssh/local-scripts/lib/ssh.sh`.
+ */
+export function bastionLogin(
+  cluster: Pick<DeployedCluster, "user" | "privateKeyFile">,
+  bastion: Bastion,
+): Login {
+  const { host, port, user = cluster.user, key_file: keyFile = cluster.privateKeyFile } = bastion;
+  return { address: host, port: String(port), user, keyFile, record: `${host}:${port}` };
+}
+
+/** The keys that machines and the bastion have instead of the cluster's. */
+export function otherKeyFiles({ ownLogins, bastion }: DeployedCluster): string[] {
+  return [...new Set([bastion, ...(ownLogins?.values() ?? [])].flatMap((one) => one?.key_file ?? []))];
+}
