@@ -6,6 +6,7 @@ import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";
 import { withResults } from "../results/results-page";
+import { REACHED_HOSTS } from "./access/reached-hosts";
 import { CHANGED_MACHINES } from "./changes/changed-machines";
 import { APPLICATIONS } from "./images/applications";
 import { DEPLOYED_CLUSTER, keepCluster } from "./drills/deployed-cluster";
@@ -30,6 +31,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   files: MISSED_FILES,
   changes: CHANGED_MACHINES,
   hosts: OWN_HOSTS,
+  access: REACHED_HOSTS,
   images: APPLICATIONS,
   volumes: KEPT_DATA,
   routes: SERVED_ROUTES,
@@ -53,6 +55,7 @@ Parts, each in a lab of its own:
   files     deletes or changes each of our files on a machine, and checks that this is reported
   changes   adds, removes, replaces and reboots machines, while customers use a service with two copies
   hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
+  access    reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests

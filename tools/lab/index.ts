@@ -3,7 +3,7 @@ import { lockDirectory, unlockDirectory } from "../simulated-aws/account/directo
 import { withDisks } from "../simulated-aws/account/disks";
 import { keptKeyPair } from "../simulated-aws/account/key-pair";
 import { LoopbackCloud } from "../simulated-aws/account/loopback-cloud";
-import { LoopbackNetwork } from "../simulated-aws/account/loopback-network";
+import { LoopbackNetwork, refuse } from "../simulated-aws/account/loopback-network";
 import type { SimulatedAccount } from "../simulated-aws/account/simulated-account";
 import { endProcessesOf } from "../simulated-aws/account/stale-processes";
 import { type CloudHooks, groupOf } from "../simulated-aws/provider";
@@ -18,7 +18,7 @@ import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
 import { imageHost } from "./image-host";
-import { LabMachine } from "./machine";
+import { forward, LabMachine } from "./machine";
 import { privatePlace } from "./private-place";
 import { RESOLVER } from "./seed";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
@@ -35,12 +35,20 @@ export interface LabOptions extends Downloads {
   readonly tree: string;
 }
 
+/** A port in the network of a lab. */
+export interface SshTarget {
+  readonly address: string;
+  readonly port: number;
+}
+
 /** A simulated AWS account whose instances are machines that really boot. */
 export interface Lab extends SimulatedAccount {
   /** A machine by its instance's id. */
   machine(id: string): LabMachine | undefined;
   /** The network between the machines, in which servers of your own can run. */
-  readonly network: Pick<LabNamespace, "start" | "connect">;
+  readonly network: Pick<LabNamespace, "start" | "connect" | "isolate">;
+  /** From now on, Terraform and ssh reach only these places, by `ADDRESS:PORT`. Each leads to a port in the lab's network. */
+  forwardSsh(places: ReadonlyMap<string, SshTarget>): void;
   /** Has the resolver of the machines know a name. */
   addName(name: string, address: string): void;
   /** Puts a subnet with one host behind a router, so that it reaches all others, but cannot be reached. */
@@ -106,7 +114,7 @@ async function openAccount(
     hooks: withDisks(hooksOf(cloud, services, circumstances), disks),
     sshPort: network.sshPort,
     sshPorts: new Set([22, network.sshPort]),
-    sshServerAt: (address) => cloud.sshServerAt(address),
+    ...sshServers(cloud, lab),
     addBastion: async (address) => {
       throw new Error(`lab: a bastion must be a machine of the stack, got ${JSON.stringify(address)}`);
     },
@@ -131,6 +139,23 @@ async function openAccount(
       await lab.close();
       await sweepLab(directory);
       unlockDirectory(directory, "lab");
+    },
+  };
+}
+
+/** The SSH servers of the machines, or else the forwarded ones. Any address may then be a machine behind a jump host. */
+function sshServers(
+  cloud: LoopbackCloud<LabMachine>,
+  lab: LabNamespace,
+): Pick<Lab, "sshServerAt" | "forwardSsh"> {
+  let forwarded: ReadonlyMap<string, SshTarget> | undefined;
+  return {
+    forwardSsh: (places) => void (forwarded = places),
+    sshServerAt: (address, port) => {
+      if (forwarded === undefined) return cloud.sshServerAt(address);
+      if (port === undefined) return refuse;
+      const target = forwarded.get(`${address}:${port}`);
+      return target && ((socket) => forward(socket, lab.connect(target.address, target.port)));
     },
   };
 }

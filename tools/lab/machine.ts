@@ -198,10 +198,7 @@ export class LabMachine implements CloudMachine {
 
   /** Forwards a connection to its SSH server. */
   public accept(socket: net.Socket): void {
-    this.connect(SSH_PORT).then(
-      (inside) => join(socket, inside),
-      () => refuse(socket),
-    );
+    forward(socket, this.connect(SSH_PORT));
   }
 
   /** Path at which the host can read one of its files; undefined if it is off. */
@@ -264,6 +261,14 @@ export class LabMachine implements CloudMachine {
 
 function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
+}
+
+/** Forwards a connection to another one, and refuses it if that cannot be made. */
+export function forward(socket: net.Socket, inside: Promise<net.Socket>): void {
+  inside.then(
+    (other) => join(socket, other),
+    () => refuse(socket),
+  );
 }
 
 /** Joins two connections; when one breaks, so does the other. */

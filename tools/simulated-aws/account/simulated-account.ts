@@ -43,8 +43,8 @@ export interface SimulatedAccount {
   readonly images: ImageHost;
   /** The machines that run now. */
   machines(): MachineSummary[];
-  /** The SSH server of the machine at an address, public or private, if there is one. */
-  sshServerAt(address: string): ((socket: Socket) => void) | undefined;
+  /** The SSH server of the machine at an address, public or private, if there is one. Only a lab may heed the port. */
+  sshServerAt(address: string, port?: number): ((socket: Socket) => void) | undefined;
   /**
    * Provides a machine at this address that only forwards connections, for a bastion that the stacks do not create.
    *

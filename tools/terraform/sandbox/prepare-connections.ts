@@ -32,6 +32,9 @@ const REPLACED = [
   ...["proxy_scheme", "proxy_host", "proxy_port", "proxy_user_name", "proxy_user_password"],
 ];
 
+/** Folder in a lab for keys that single machines accept instead of the lab's. Connections keep these. */
+export const OWN_KEYS = "cdktf-mesos-lab-keys";
+
 const KEY_FILE = /^\$\{file\((.*)\)\}$/s;
 
 /**
@@ -77,6 +80,7 @@ export async function prepareConnections(
 }
 
 function logInWith(privateKeyFile: string, connection: Block): void {
+  if (String(connection.private_key).includes(`/${OWN_KEYS}/`)) return;
   for (const name of REPLACED) Reflect.deleteProperty(connection, name);
   const path = JSON.stringify(privateKeyFile).replace(/[$%](?=\{)/g, "$&$&");
   Object.assign(connection, { private_key: `\${file(${path})}`, agent: false });

@@ -110,7 +110,7 @@ export class TerraformSandbox {
   }
 
   private answer(socket: Socket, address: string, port: number): boolean {
-    const server = this.options.account.sshServerAt(address);
+    const server = this.options.account.sshServerAt(address, port);
     server?.(socket);
     const place = `${address}, port ${port}`;
     if (server === undefined && !this.warned.has(place)) {
