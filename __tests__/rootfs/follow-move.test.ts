@@ -7,7 +7,11 @@ const DNS = "etc/cdktf-mesos/secrets/mesos-dns.json";
 describe("follow-move", () => {
   let sandbox: NodeSandbox;
 
-  beforeEach(() => (sandbox = new NodeSandbox("agent", "host")));
+  beforeEach(() => {
+    sandbox = new NodeSandbox("agent", "host");
+    sandbox.command("ip", "echo '2: eth0    inet 10.0.0.25/24 brd 10.0.0.255 scope global eth0'");
+    sandbox.command("ss", "");
+  });
   afterEach(() => sandbox.remove());
 
   function follow() {
@@ -28,6 +32,19 @@ describe("follow-move", () => {
         `this host must be nas, the node 10.40.1.12 of the cluster demo, but ${found};`,
       ),
     });
+  });
+
+  it.each([
+    ["10.0.0.25:40000", 0],
+    ["[::ffff:10.0.0.25]:6783", 0],
+    ["10.0.0.2:40000", 1],
+    ["[::ffff:192.168.1.12]:6783", 1],
+  ])("restarts a Weave that is connected from %s: %s times", async (address, times) => {
+    sandbox.settings({ HOST_ADDRESS: "10.40.1.12" });
+    sandbox.command("ss", `printf '0 0 %s 10.0.0.9:6783\\n' '${address}' '${address}'`);
+
+    expect(await follow()).toMatchObject({ code: 0 });
+    expect(sandbox.calls("systemctl")).toEqual(Array(times).fill(["try-restart", "weave.service"]));
   });
 
   it("gives Mesos-DNS the name servers of the new network, and restarts it once", async () => {

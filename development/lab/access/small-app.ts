@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import { cacheDirectory } from "../../../tools/lab/cache";
 import { debianFiles } from "../../../tools/lab/programs/package/debian-files";
 import { buildRegistry } from "../../../tools/lab/programs/package/image-registry";
 import type { LabPlace } from "../../../tools/lab/run-lab";
+import { declareOnly } from "../../package/declare-services";
 import { NOTES_IMAGE } from "./program";
 
 /** The only service of Sock Shop that runs. */
@@ -12,19 +12,14 @@ export const SERVICE = "payment";
 
 /** Makes the app in a project's copy small: one service in the stack `sock-shop`, and the task of `program.ts` in `mesos`. */
 export function declareSmallApp(project: string): void {
-  const change = (name: string, edit: (code: string) => string) =>
-    fs.writeFileSync(path.join(project, name), edit(fs.readFileSync(path.join(project, name), "utf8")));
-  const others = SOCK_SHOP_SERVICES.filter(({ name }) => name !== SERVICE);
-  const services = JSON.stringify(Object.fromEntries(others.map(({ name }) => [name, { enabled: false }])));
-  change("lib/app/sock-shop-stack.ts", (code) =>
-    code.replace('new SockShop(this, "SockShop", {', `$& services: ${services},`),
-  );
-  change("main.ts", (code) =>
-    code
-      .replace("function main", 'import * as lab from "./development/lab/access/program";\n$&')
-      .replace("const app =", "lab.useLabAuthority();\n$&")
-      .replace("app.synth();", "lab.addNotes(app);\n$&"),
-  );
+  declareOnly(project, [SERVICE]);
+  const file = path.join(project, "main.ts");
+  const main = fs
+    .readFileSync(file, "utf8")
+    .replace("function main", 'import * as lab from "./development/lab/access/program";\n$&')
+    .replace("const app =", "lab.useLabAuthority();\n$&")
+    .replace("app.synth();", "lab.addNotes(app);\n$&");
+  fs.writeFileSync(file, main);
 }
 
 /** Puts the image of that task into the lab's registry. */
