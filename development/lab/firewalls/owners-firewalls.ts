@@ -82,7 +82,9 @@ async function play(options: RunOptions): Promise<Run> {
         await cdktf(project, ["destroy", ...STACK, SKIP_SYNTH]);
         // without the packages that came with the node, the rules could not be listed
         await Promise.all(hosts.map((host) => install(host, ["iptables", "nftables"])));
-        await Promise.all(hosts.map((host, index) => sameRules(host, rules[index] ?? "")));
+        const ends = await Promise.allSettled(hosts.map((host, at) => sameRules(host, rules[at] ?? "")));
+        const changed = ends.flatMap((end) => (end.status === "rejected" ? [String(end.reason)] : []));
+        if (changed.length > 0) throw new Error(changed.join("\n"));
       });
     } finally {
       await project.close();
