@@ -95,7 +95,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(28);
+    expect(Object.keys(env)).toHaveLength(29);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
