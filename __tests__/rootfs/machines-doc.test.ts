@@ -18,7 +18,7 @@ const TABLES = {
 };
 
 /** Named there, and not on every machine, or not ours. */
-const ELSEWHERE = ["/dev/null", "/usr/local/bin/mesos-dns", "/etc/systemd/system/docker.service"];
+const ELSEWHERE = ["/dev/null", "/usr/local/bin/mesos-dns", "/opt/weave"];
 
 const LETTERS = { master: "M", agent: "A" } as const;
 const ROLES = Object.keys(LETTERS) as (keyof typeof LETTERS)[];
