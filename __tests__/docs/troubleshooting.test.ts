@@ -4,7 +4,7 @@ import { join } from "node:path";
 const ROOT = join(__dirname, "../..");
 const PAGE = readFileSync(join(ROOT, "docs/troubleshooting.md"), "utf8");
 
-/** Messages of other programs: AWS, Terraform, cdktf, ssh, curl, Docker registries and Mesos. */
+/** Messages of other programs: AWS, Terraform, cdktf, ssh, curl, systemd, Docker registries and Mesos. */
 const OF_OTHERS = [
   "502 Bad Gateway",
   "AbortError: The operation was aborted",
@@ -32,6 +32,7 @@ const OF_OTHERS = [
   "Terraform CLI not present - Please install a current version",
   "UnauthorizedOperation",
   "VcpuLimitExceeded",
+  "Warning: The unit file … changed on disk",
   "curl: (28)",
   "curl: (7)",
   'error executing "…": Process exited with status 1',
