@@ -38,15 +38,20 @@ export async function footprints(hosts: readonly PlainHost[]): Promise<Footprint
 /**
  * Compares the hosts with their footprints.
  *
+ * @param ignored lines that may differ
  * @throws Error with the lines that differ, by host
  */
-export async function changedSince(hosts: readonly PlainHost[], before: Footprints): Promise<void> {
+export async function changedSince(
+  hosts: readonly PlainHost[],
+  before: Footprints,
+  ignored?: RegExp,
+): Promise<void> {
   const now = await footprints(hosts);
   const differences = hosts.flatMap(({ host, role }) => {
     const [old, current] = [before.get(host) ?? NONE, now.get(host) ?? NONE];
     const gone = [...old].filter((line) => !current.has(line)).map((line) => `- ${line}`);
     const added = [...current].filter((line) => !old.has(line)).map((line) => `+ ${line}`);
-    const lines = [...gone, ...added];
+    const lines = [...gone, ...added].filter((line) => ignored?.test(line) !== true);
     return lines.length === 0 ? [] : [`${role} ${host}:`, ...lines.slice(0, SHOWN), `${lines.length} in all`];
   });
   if (differences.length > 0) throw new Error(differences.join("\n"));

@@ -13,6 +13,9 @@ import { type Steps, TRAFFIC } from "./steps";
 
 const ENV = { CDKTF_MESOS_COPIES: "2", CDKTF_MESOS_SHOP_ROUTES: "false", CDKTF_MESOS_SHOP_VOLUMES: "false" };
 
+/** Lines of the footprint that a restart of the owner's container changes. */
+const OF_RESTART = /interface veth[0-9a-f]{7}$| \/var\/lib\/containerd\//;
+
 /** How long the owner's container may take to run again, in seconds. */
 const START_SEC = 60;
 
@@ -53,7 +56,7 @@ export async function ownDocker(source: string, { lab, standIns, directory }: La
     "a destroy leaves Docker and every file as they were": async () => {
       await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH], ENV);
       await docker.isAlone();
-      await changedSince([host], before);
+      await changedSince([host], before, OF_RESTART);
     },
   };
   return { project, steps };

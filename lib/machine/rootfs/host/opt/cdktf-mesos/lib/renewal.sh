@@ -45,6 +45,8 @@ renewal_restart() {
   for unit in "${ROLE_UNITS[@]}"; do
     if [[ $unit != weave ]] && ! renewal_spares "$unit"; then systemctl restart "$unit.service"; fi
   done
+  # it may want units that are new
+  systemctl start --no-block cdktf-mesos.target
   "$ROOT/bin/node-status" --wait 300
 }
 
