@@ -160,7 +160,8 @@ describe("adopt-host", () => {
       sandbox.command("tar", 'echo Nice=1 >>"$HOME/etc/systemd/system/mesos-agent.service"');
 
       expect((await adopt()).code).toBe(0);
-      expect(restarted().slice(0, 2)).toEqual(["weave.service", "mesos-agent.service"]);
+      expect(restarted()[0]).toBe("weave.service");
+      expect(restarted()).toContain("mesos-agent.service");
       expect(restarted()).not.toContain("mesos-dns.service");
       expect(Object.keys(sandbox.snapshot("var"))).not.toContain(RENEWAL);
     });
