@@ -14,7 +14,10 @@ async function play(options: RunOptions): Promise<Run> {
   const outcomes: Outcome[] = [];
   const run = recorder(outcomes, print);
   const succeeded = await inLab(options, async (place) => {
-    const office = await Office.open(place, options);
+    const office = await Office.open(place, options).catch(async (error: unknown) => {
+      await place.lab.close();
+      throw error;
+    });
     try {
       const hosts = [office.master, office.agent];
       const before = await footprints(hosts);
