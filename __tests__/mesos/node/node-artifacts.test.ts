@@ -237,8 +237,8 @@ describe("artifactsFile", () => {
 });
 
 it("takes the lab's sources in place of the default ones", () => {
-  const weave = [{ kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) }];
-  const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { weave } } });
+  const mesosDns = [{ kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) }];
+  const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { mesosDns } } });
 
-  expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), weave });
+  expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), mesosDns });
 });
