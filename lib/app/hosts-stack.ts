@@ -55,16 +55,8 @@ export class HostsStack extends TerraformStack {
       router: hasShopRoutes(settings, defaultsVersion) ? SHOP_ROUTER : undefined,
       rebootHours: settings.rebootHours || undefined,
       agentResources: agentResources(settings),
-      weave: defaultSettings(settings).includes("weaveRange")
-        ? undefined
-        : new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange, mtu: HOST_MTU }),
-      ssh: {
-        user,
-        privateKeyFile: variables.privateKeyFile,
-        port: variables.sshPort,
-        connectTimeoutSec: variables.sshTimeoutSec,
-        ...bastionAccess(bastion),
-      },
+      weave: this.createWeave(settings),
+      ssh: { user, ...variables.ssh, ...bastionAccess(bastion) },
       clusterSecret: variables.clusterSecret,
     });
     this.openShop(cluster, settings, variables.shopCidrs);
@@ -73,6 +65,11 @@ export class HostsStack extends TerraformStack {
     this.addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
+  }
+
+  private createWeave(settings: Settings): WeaveNetwork | undefined {
+    if (defaultSettings(settings).includes("weaveRange")) return undefined;
+    return new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange, mtu: HOST_MTU });
   }
 
   private openShop(cluster: HostCluster, settings: Settings, cidrs: string[]): void {

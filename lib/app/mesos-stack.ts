@@ -162,12 +162,7 @@ export class MesosStack extends TerraformStack {
         : new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange }),
       network: network === undefined ? this.createNetwork(settings) : importNetwork(this, network),
       keyName: variables.keyName,
-      ssh: {
-        privateKeyFile: variables.privateKeyFile,
-        port: variables.sshPort,
-        connectTimeoutSec: variables.sshTimeoutSec,
-        ...{ bastionHost: bastion?.host, bastionPort: bastion?.port },
-      },
+      ssh: { ...variables.ssh, bastionHost: bastion?.host, bastionPort: bastion?.port },
       adminCidrs: variables.adminCidrs,
       bastionSecurityGroupId: bastion?.securityGroupId,
       outbound,

@@ -237,7 +237,9 @@ describe("artifactsFile", () => {
 });
 
 it("takes the lab's sources in place of the default ones", () => {
-  const mesosDns = [{ kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) }];
+  const mesosDns = [
+    { kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) },
+  ];
   const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { mesosDns } } });
 
   expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), mesosDns });

@@ -417,10 +417,12 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
   agent: {
     ...ANSWERS,
     ...Object.fromEntries(
-      [`${OPT}/images/bin/curl`, `${OPT}/lib/registry.sh`, `${OPT}/lib/layers.sh`, `${SECRETS}/docker.json`].map((file) => [
-        file,
-        "is only needed to pull an image, and those of this drill are simulated",
-      ]),
+      [
+        `${OPT}/images/bin/curl`,
+        `${OPT}/lib/registry.sh`,
+        `${OPT}/lib/layers.sh`,
+        `${SECRETS}/docker.json`,
+      ].map((file) => [file, "is only needed to pull an image, and those of this drill are simulated"]),
     ),
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
     "/etc/systemd/journald@mesos-tasks.conf": "sets limits of a journal that works without them",

@@ -1,4 +1,5 @@
 import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableConfig, Token } from "cdktf";
+import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import { regionConditions } from "../settings/cluster-zones";
 import {
   SETTING_NAMES,
@@ -82,6 +83,11 @@ export class Variables {
       default: "",
     }).stringValue;
     for (const key of SETTING_NAMES) this.setting(key, settings[key]);
+  }
+
+  /** The options of SSH that variables set. */
+  public get ssh(): Pick<SshAccess, "privateKeyFile" | "port" | "connectTimeoutSec"> {
+    return { privateKeyFile: this.privateKeyFile, port: this.sshPort, connectTimeoutSec: this.sshTimeoutSec };
   }
 
   private declare(name: string, config: TerraformVariableConfig): TerraformVariable {
