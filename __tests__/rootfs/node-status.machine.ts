@@ -155,7 +155,7 @@ describe("node-status", () => {
 
     expect((await checks()).artifacts).toMatchObject({
       outcome: "waiting",
-      detail: expect.stringContaining("weave by onImage;mesosDns by no way yet;mesos by apt"),
+      detail: expect.stringContaining("weaveImages by onImage;mesosDns by no way yet;mesos by apt"),
     });
   });
 
