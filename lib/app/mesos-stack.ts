@@ -33,6 +33,7 @@ import type { ArtifactSettings } from "./settings/artifact-settings";
 import { readTags, tagScaledMachines } from "./settings/cluster-tags";
 import { readZones } from "./settings/cluster-zones";
 import { addGroups, type GroupSettings } from "./settings/group-settings";
+import { bastionAccess } from "./settings/host-settings";
 import { machineImageOf } from "./settings/machine-system";
 import type { NetworkSettings } from "./settings/network-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
@@ -162,7 +163,7 @@ export class MesosStack extends TerraformStack {
         : new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange }),
       network: network === undefined ? this.createNetwork(settings) : importNetwork(this, network),
       keyName: variables.keyName,
-      ssh: { ...variables.ssh, bastionHost: bastion?.host, bastionPort: bastion?.port },
+      ssh: { ...variables.ssh, ...bastionAccess(bastion) },
       adminCidrs: variables.adminCidrs,
       bastionSecurityGroupId: bastion?.securityGroupId,
       outbound,
