@@ -12,7 +12,7 @@ const on = (counts: string, hours: string) => ({
   output: hours,
 });
 
-/** What a stack does about reboots. */
+/** The parts of a stack that concern reboots. */
 function planOf(stack: TerraformStack) {
   const { resource, output } = configurationOf(stack);
   const [, ready] =

@@ -26,13 +26,13 @@ function replace(library: string, functions: string): void {
 }
 
 describe("the first master", () => {
-  /** What the machines report: those that are named need a reboot. */
+  /** Sets the reports of the machines: those that are named need a reboot. */
   function report(needing: readonly string[], boot = "b1"): void {
     for (const address of [...MASTERS, ...AGENTS])
       write(`says/${address}`, `${needing.includes(address) ? "needs" : "fine"} ${address} ${boot} host\n`);
   }
 
-  /** What the leader knows: a task on the first agent, if one is given. */
+  /** Sets the leader's state, with a task on the first agent if one is given. */
   function runs(task?: object, framework = "mesos-execute instance"): void {
     const slaves = AGENTS.map((hostname) => ({ id: hostname, hostname, active: true }));
     const tasks = task === undefined ? [] : [{ state: "TASK_RUNNING", slave_id: AGENT, ...task }];

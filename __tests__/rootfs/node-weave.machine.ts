@@ -26,7 +26,7 @@ describe("node-weave", () => {
       INVOCATION_ID: "1",
     });
   const options = () => sandbox.calls("chroot").flat().join(" ");
-  /** What changes something in the router. */
+  /** The requests that change something in the router. */
   const requests = () =>
     sandbox
       .calls("curl")

@@ -11,7 +11,7 @@ const [IS_REBOOTING, IS_OLD] = [3, 4];
 
 const AGAIN_MS = 5_000;
 
-/** What `status` reports about the reboots that the first master orders: nothing if all is well, or they are off. */
+/** The report of `status` on reboots at night. It is empty if all is well, or if they are turned off. */
 export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]> {
   const run = await onFirstMaster(cluster, "reboot-status");
   if (run === undefined) return [];

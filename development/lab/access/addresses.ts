@@ -2,7 +2,7 @@ import type { LabMachine } from "../../../tools/lab";
 import { within } from "../../../tools/lab/within";
 import { mustSucceed } from "../lab-cluster";
 
-/** What netplan has made of the machine's settings. A change there leaves the disk as it is. */
+/** The network settings that netplan has generated. A change there leaves the disk as it is. */
 const SETTINGS = "/run/systemd/network/10-netplan-eth0.network";
 
 /**

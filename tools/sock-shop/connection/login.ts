@@ -1,7 +1,7 @@
 import type { DeployedCluster } from "../deployed-cluster";
 import type { Bastion } from "./bastion";
 
-/** Where and as whom ssh logs in. */
+/** The address, user and key for one SSH login. */
 export interface Login {
   readonly address: string;
   readonly port: string;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # sourced, so used elsewhere
-# What the first master remembers about reboots, also through its own. Sourced after reboots.sh.
+# The first master's records of reboots, which survive its own reboot. Sourced after reboots.sh.
 #
 # Only this machine's clock counts.
 
