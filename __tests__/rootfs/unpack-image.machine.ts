@@ -42,8 +42,8 @@ describe("unpack-image", () => {
     files.set("manifests/3", files.get(`manifests/${index}`) as Buffer);
     const settings = { "insecure-registries": [registry], "registry-mirrors": [`http://${registry}/`] };
     sandbox.write("etc/docker/daemon.json", JSON.stringify(settings));
-    sandbox.write("root/.docker/config.json", JSON.stringify({ auths: { [registry]: { auth: LOGIN } } }));
-    sandbox.relocate("opt/cdktf-mesos/bin/unpack-image", "/root/.docker");
+    sandbox.write("~root/.docker/config.json", JSON.stringify({ auths: { [registry]: { auth: LOGIN } } }));
+    sandbox.relocate("opt/cdktf-mesos/bin/unpack-image", "~root/.docker");
     // whatever goes wrong, no request leaves this computer
     sandbox.command("curl", '[[ ${*: -1} == http://127.0.0.1:* ]] || exit 7\nexec /usr/bin/curl "$@"');
     mkdirSync(sandbox.path("image"));

@@ -34,8 +34,8 @@ const ORACLE = {
   rules: read("oracle.rules"),
   setUp: 'iptables-restore <<<"$1"',
   printed: "iptables, table ip filter, chain INPUT: -A INPUT -j REJECT",
-  save: "iptables-save --table filter >/root/rules.v4",
-  reload: "iptables-restore </root/rules.v4",
+  save: "iptables-save --table filter >/etc/rules.v4",
+  reload: "iptables-restore </etc/rules.v4",
 };
 
 /** Each gets an agent. */
