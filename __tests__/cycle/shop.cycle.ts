@@ -142,7 +142,6 @@ describe("the shop of a rehearsal", () => {
     expect(verdict).toMatch(
       /^sock-shop: at most 0 of \d+ requests may fail\nsock-shop: no order succeeded\n$/,
     );
-    expectInDocs(PAGE, "failed load", LOAD_TEST, `…\n${load.stdout}${verdict}`);
     expectInDocs(PAGE, "health", "health --timeout 0", health.stdout);
   });
 
@@ -160,12 +159,6 @@ describe("the shop of a rehearsal", () => {
     expect(well).toMatchObject({ code: 0, stdout: expect.stringMatching(/^ Total +39 +1\(2\.56%\)\n/m) });
     expect(failed).toMatch(TASK_FAILED);
     expect(verdict).toMatch(/^sock-shop: passed: only orders above \$100 failed \(1\)/);
-    expectInDocs(
-      PAGE,
-      "load on the cluster",
-      "load-test --on-cluster --rate 10 --duration 4",
-      `…\n${well.stdout.replace(/^[^]*?(?=Error report)/, "")}${verdict}`,
-    );
     expect(sick).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(

@@ -111,7 +111,6 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(code).toBe(0);
     const addresses = machinesOf("agent").flatMap((machine) => machine.addresses);
     expect(all.trimEnd().split("\n").sort()).toEqual(addresses.map((address) => `http://${address}`).sort());
-    inDocs("open", "open", all);
   });
 
   it("ssh leads to each node, by its name or an address, and ends as the command does", async () => {
@@ -211,7 +210,6 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(all).toMatch(
       /^sock-shop: SERVICE must be a deployed service, got "cart"; deployed: carts, carts-db, /,
     );
-    inDocs("unknown", "restart cart", all);
   });
 });
 

@@ -23,6 +23,8 @@ const OF_OTHERS = [
   "Host key verification failed",
   "InvalidKeyPair.NotFound",
   "Invoking Terraform CLI failed with exit code 1",
+  "No route to host",
+  "No space left on device",
   "No user exists for uid …",
   "Permission denied",
   "Permission denied (publickey)",
@@ -46,13 +48,14 @@ const OF_OTHERS = [
 const COMPOSED: Readonly<Record<string, readonly string[]>> = {
   "… answers 429": ["$registry answers "],
   "no sufficient offer within …": ["sufficient offer", "within"],
+  "not (failed)": ["`not (${"],
   "GET /catalogue answered 200 without socks for $95 or less": ["without socks for $"],
   "POST /orders answered 500": ["answered "],
 };
 
-/** The messages of each table, row by row. */
-function tables(): string[][][] {
-  return PAGE.split("\n| message | cause | fix |\n|---|---|---|\n")
+/** The messages of each table with this head, row by row. */
+function tables(head = "| message | what to do |"): string[][][] {
+  return PAGE.split(`\n${head}\n|---|---|\n`)
     .slice(1)
     .map((text) => (text.split("\n\n")[0] ?? "").trimEnd().split("\n"))
     .map((rows) =>
@@ -77,7 +80,7 @@ function sources(): string[] {
 }
 
 describe("docs/troubleshooting.md", () => {
-  const messages = tables().flat(2);
+  const messages = [...tables("| symptom | next step |"), ...tables()].flat(2);
 
   it("lists messages as the code prints them", () => {
     const texts = sources();

@@ -37,6 +37,28 @@ Exit codes:
      could not reach a master
   2  the command failed: no cluster found, no answer, or a wrong argument`;
 
+const JSON_HELP = `
+--json prints an array with these fields for each copy:
+  task, service, image, restarts
+  unit             state of its systemd unit
+  state            last state that the unit saw
+  mesos            its tasks, each with framework, state, declared, healthy,
+                   agent, reachable, address, and well if all is in order
+  last_state, why  if it runs nowhere: how it ended, and the reason
+  routes           its routes, with their responses and times
+  volumes          each with name, path, state (ok, no-disk, no-data, no-answer
+                   or unknown), used_bytes, free_bytes, backup (none, ok or
+                   failed) and backup_time
+
+With --jobs, it has these for each job:
+  job, schedule, timeZone, next, failed, late
+  waits            why a run does not start
+  succeeded        end of its last success
+  last             its last run: task, state, began, ended, seconds, exitCode
+                   and message
+
+Times are in seconds since 1970.`;
+
 const SSH_HELP = `${PLACE}
 
 Exit codes:
@@ -77,6 +99,7 @@ function statusCommand(): Command {
     .option("--json", "print JSON, for programs")
     .option("--jobs", "show only the jobs; JSON has them only with this option")
     .option("--watch", "repeat it every 2 seconds until Ctrl-C")
+    .addHelpText("after", JSON_HELP)
     .addHelpText("after", HELP)
     .action(async (options: StatusOptions) => status(await cluster(), options));
 }

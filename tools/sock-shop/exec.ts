@@ -20,7 +20,8 @@ const VARIABLES = '[.command.environment.variables[]? | select(.type != "SECRET"
 
 const HELP = `
 The command has the user, variables, limits and rights of the task's main
-process. It gets a terminal if input and output are one.
+process. It gets a terminal if input and output are one. Otherwise they pass
+unchanged, and it gets SIGHUP when you press Ctrl-C or the connection ends.
 
 Exit codes:
   0 to 254  that of the command or shell; also 2 if it did not run, and 127 if

@@ -19,11 +19,15 @@ interface LoadTestOptions extends Omit<Load, "url"> {
 
 const HELP = `
 Each client registers, logs in, puts a pair of socks into its basket and orders
-it, then starts again as a new customer.
+it, then starts again as a new customer. A request fails with any status but
+2xx, without an answer in 30 seconds, or with a catalogue without socks.
+
+--on-cluster takes no limits, and at most 10 minutes. It passes if no request
+fails, except for some orders that the shop declines.
 
 Exit codes:
   0  the results are within the limits
-  1  a limit was exceeded
+  1  a limit was exceeded, or requests failed and no order succeeded
   2  the test could not run, or was interrupted`;
 
 /** How long the first answer of the shop may take, in milliseconds. */

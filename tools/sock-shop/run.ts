@@ -19,6 +19,7 @@ Exit codes:
   2    it did not run, or its agent was lost
   124  the command reached its time limit
   130  you pressed Ctrl-C
+  137  the command was killed, or ran out of memory
   255  the connection to the master failed`;
 
 type RunOptions = Pick<ImageRun, "cpus" | "memory" | "user" | "timeLimit"> & {

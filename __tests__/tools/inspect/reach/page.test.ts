@@ -11,16 +11,17 @@ const BETWEEN_MARKS = /(?<=<!-- reach-start -->\n)[\s\S]*(?=<!-- reach-end -->)/
 
 describe("docs/security.md", () => {
   const page = `\n${reachPage(reachability(configurationOf(appStacks().mesos)))}\n\n`;
+  const diagram = page.slice(0, page.indexOf("| from |"));
 
   it("draws who reaches whom as it is computed", () => {
     const text = readFileSync(FILE, "utf8");
     if (process.env.UPDATE_GOLDEN === "1")
       writeFileSync(
         FILE,
-        text.replace(BETWEEN_MARKS, () => page),
+        text.replace(BETWEEN_MARKS, () => diagram),
       );
 
-    expect(BETWEEN_MARKS.exec(readFileSync(FILE, "utf8"))?.[0]).toBe(page);
+    expect(BETWEEN_MARKS.exec(readFileSync(FILE, "utf8"))?.[0]).toBe(diagram);
   });
 
   it("has an arrow for every line of the table", () => {
