@@ -12,9 +12,9 @@ import { type Block, configurationOf } from "../support/template";
 const DOCS = join(__dirname, "../../docs");
 const PAGE = readFileSync(join(DOCS, "settings.md"), "utf8");
 
-/** Cells of the rows about settings and variables, which have at least five, by the name in the first one. */
+/** Cells of the rows about settings and variables, which have at least four, by the name in the first one. */
 const ROWS = new Map(
-  [...PAGE.matchAll(/^\| `(\w+)` \|((?:[^|\n]*\|){4,})$/gm)].map(
+  [...PAGE.matchAll(/^\| `(\w+)` \|((?:[^|\n]*\|){3,})$/gm)].map(
     ([, name = "", cells = ""]): [string, string[]] => [name, cells.split("|").map((cell) => cell.trim())],
   ),
 );
