@@ -11,6 +11,8 @@ export interface Verdict {
 export interface Findings {
   /** The results, as Markdown. */
   readonly text: string;
+  /** Further figures, which are printed but not written into the manual. */
+  readonly details?: string;
   readonly verdicts: readonly Verdict[];
   /** Pictures that the text shows, by their file names beside the page. */
   readonly pictures?: Readonly<Record<string, string>>;

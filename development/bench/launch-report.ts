@@ -1,4 +1,4 @@
-import { atMost, type Verdict } from "./goal";
+import { atMost, type Findings, type Verdict } from "./goal";
 import type { LaunchRun } from "./launch-run";
 import { markdownTable } from "../results/markdown-table";
 
@@ -22,7 +22,7 @@ export interface LaunchResults {
 }
 
 /** Formats the results as Markdown. */
-export function launchTables({ runs, ours, slow, chain }: LaunchResults): string {
+export function launchTables({ runs, ours, slow, chain }: LaunchResults): Pick<Findings, "text" | "details"> {
   const [our, slowly] = [runOf(runs, ours), runOf(runs, slow)];
   const ways = [...runs].map(([name, { figures }]) => [
     name,
@@ -37,17 +37,18 @@ export function launchTables({ runs, ours, slow, chain }: LaunchResults): string
     seconds(took),
     seconds(slowly.services[name] ?? NaN),
   ]);
-  return [
-    markdownTable(
-      ["way", "first deploy", "ratio to ours", "its services' part", "second deploy", "destroy"],
-      ways,
-    ),
+  const text = markdownTable(
+    ["way", "first deploy", "ratio to ours", "its services' part", "second deploy", "destroy"],
+    ways,
+  );
+  const details = [
     connections(our),
     unchanged(our),
     `Longest chain of links: ${chain.services.join(", ")}. With a start of ${chain.startSec} s and ` +
       `${chain.stableSec} s of running it takes ${chainSeconds(chain)} s at the least.`,
     markdownTable(["service", "ours", `starts of ${chain.startSec} s`], services.sort()),
   ].join("\n\n");
+  return { text, details };
 }
 
 /** Compares the results with the goals of the project. */

@@ -36,7 +36,7 @@ export async function measureLaunch(): Promise<Findings> {
     waves: many.waves.name,
     chain: { services: longestChain(SOCK_SHOP_SERVICES), startSec: START_SEC, stableSec: stableSeconds() },
   };
-  return { text: launchTables(results), verdicts: launchVerdicts(results) };
+  return { ...launchTables(results), verdicts: launchVerdicts(results) };
 }
 
 /** Ways with independent tasks: few, many, and many at Terraform's default parallelism. */

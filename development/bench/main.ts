@@ -48,9 +48,10 @@ function forgetSettings(): void {
 }
 
 async function play(part: string, write: boolean, mesosMaster?: string): Promise<void> {
-  const { text, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
+  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
   const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].join("\n\n");
   process.stdout.write(`${results}\n\n`);
+  if (details !== undefined) process.stdout.write(`${details}\n\n`);
   if (write) {
     writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), part, results));
     for (const [name, picture] of Object.entries(pictures)) writeFileSync(join(dirname(PAGE), name), picture);

@@ -19,13 +19,16 @@ export function agentsApp(agents: number): Program {
   return { ...ourApp(String(agents)), env };
 }
 
-/** An app that declares the given number of tasks. */
+/** An app that declares the given number of tasks, in pairs of which one waits for the other. */
 export function tasksApp(tasks: number): Program {
   const args = ["--require", "tsx/cjs", join(__dirname, "task-app.ts"), String(tasks)];
   return { name: String(tasks), args, directory: REPOSITORY };
 }
 
-/** The same resources in a project like cdktf's own template, which ts-node type-checks at every run. */
+/**
+ * The same resources in a project like cdktf's own template, which ts-node type-checks at every run. The template's `npx` and its
+ * copying of assets are left out, in its favour.
+ */
 export function stockApp(name: string, directory: string): Program {
   return { name, args: [require.resolve("ts-node/dist/bin.js"), "main.ts"], directory };
 }

@@ -1,5 +1,5 @@
 import type { Medians } from "./comparison";
-import { atLeast, atMost, type Verdict } from "./goal";
+import { atLeast, atMost, type Findings, type Verdict } from "./goal";
 import { markdownTable } from "../results/markdown-table";
 import type { Measurement } from "./measurement";
 
@@ -15,7 +15,12 @@ export interface SynthResults {
 }
 
 /** Formats the results as Markdown tables. */
-export function synthTables({ ways, ourWay, agents, tasks }: SynthResults): string {
+export function synthTables({
+  ways,
+  ourWay,
+  agents,
+  tasks,
+}: SynthResults): Pick<Findings, "text" | "details"> {
   const ours = ways.get(ourWay) as Measurement;
   const rows = [...ways].map(([name, { seconds, peakMiB }]) => [
     name,
@@ -24,11 +29,13 @@ export function synthTables({ ways, ourWay, agents, tasks }: SynthResults): stri
     `${peakMiB.toFixed(0)} MiB`,
     `${(peakMiB / ours.peakMiB).toFixed(1)} ×`,
   ]);
-  return [
+  const [ofAgents, ofTasks] = [agents, tasks].map((curve) => at(curve, 1000).seconds.toFixed(2));
+  const text = [
     markdownTable(["way", "time", "time, ratio to ours", "peak memory", "memory, ratio to ours"], rows),
-    curveTable("agents", "an agent", agents),
-    curveTable("`MesosTask`s", "a task", tasks),
-  ].join("\n\n");
+    `1000 agents take ${ofAgents} s, and 1000 \`MesosTask\`s ${ofTasks} s.`,
+  ];
+  const details = [curveTable("agents", "an agent", agents), curveTable("`MesosTask`s", "a task", tasks)];
+  return { text: text.join("\n\n"), details: details.join("\n\n") };
 }
 
 /** Compares the results with the goals of the project. */

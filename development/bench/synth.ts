@@ -21,7 +21,7 @@ export async function measureSynth(): Promise<Findings> {
     agents: await curve(agentsApp),
     tasks: await curve(tasksApp),
   };
-  return { text: synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
+  return { ...synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
 }
 
 /** Creates the stock project, and makes sure that it declares the same stacks as ours. */

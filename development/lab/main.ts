@@ -17,7 +17,7 @@ import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
 import { COUNTED_RUNS } from "./jobs/counted-runs";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
-import { resultsTable } from "./results-table";
+import { DEFAULT_COUNT, resultsTable } from "./results-table";
 import { SERVED_ROUTES } from "./routes/served-routes";
 import { UPGRADES } from "./upgrades/upgrades";
 import { KEPT_DATA } from "./volumes/kept-data";
@@ -87,8 +87,8 @@ function command(): Command {
     .addArgument(
       new Argument("[parts...]", "parts to run").choices(Object.keys(PARTS)).default(Object.keys(PARTS)),
     )
-    .option("--masters <number>", "number of masters", wholeNumber, 3)
-    .option("--agents <number>", "number of agents", wholeNumber, 3)
+    .option("--masters <number>", "number of masters", wholeNumber, DEFAULT_COUNT)
+    .option("--agents <number>", "number of agents", wholeNumber, DEFAULT_COUNT)
     .option(
       "--keep",
       "run no drills: only deploy, keep everything running until Ctrl-C, and print how to log in",
@@ -100,7 +100,7 @@ function command(): Command {
     .addOption(systemOption())
     .addOption(programsOption())
     .option("--list", "list the drills")
-    .option("--write", "put the results into docs/contributing/lab.md")
+    .option("--write", "put a summary of the results into docs/contributing/lab.md")
     .addHelpText("after", HELP)
     .action(main);
 }
@@ -124,7 +124,9 @@ async function play(name: string, { write, ...options }: Options): Promise<void>
   const { succeeded, outcomes } = await part.play({ source: REPOSITORY, print, ...options });
   ["", `${name}:`, ...outcomes.map(outcomeLine), ""].forEach(print);
   if (!succeeded) process.exitCode = 1;
-  if (write) writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), name, resultsTable(outcomes)));
+  if (!write) return;
+  const results = resultsTable(outcomes, part.drills, options);
+  writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), name, results));
 }
 
 function list(parts: readonly string[]): void {

@@ -2,7 +2,9 @@ import { launchTables, launchVerdicts, type LaunchResults } from "../../../devel
 
 describe("the report on launches", () => {
   it("compares every way with ours, and tells connections, the longest chain and each service", () => {
-    expect(launchTables(results())).toBe(
+    const { text, details } = launchTables(results());
+
+    expect(text).toBe(
       [
         "| way | first deploy | ratio to ours | its services' part | second deploy | destroy |",
         "| --- | ---: | ---: | ---: | ---: | ---: |",
@@ -11,7 +13,10 @@ describe("the report on launches", () => {
         "| few | 16.0 s | 1.0 × | 10.0 s | 4.0 s | 5.0 s |",
         "| many | 16.0 s | 1.0 × | 25.0 s | 4.0 s | 5.0 s |",
         "| waves | 16.0 s | 1.0 × | 95.0 s | 4.0 s | 5.0 s |",
-        "",
+      ].join("\n"),
+    );
+    expect(details).toBe(
+      [
         "SSH connections: 12 in the first deploy, 7 of them for the services and their launcher (3.5 a service); 0 in " +
           "the second; 3 in the destroy.",
         "",

@@ -2,13 +2,20 @@ import { type SynthResults, synthTables, synthVerdicts } from "../../../developm
 
 describe("the report on synths", () => {
   it("compares every way with ours, and every number of agents and of tasks by the piece", () => {
-    expect(synthTables(results())).toBe(
+    const { text, details } = synthTables(results());
+
+    expect(text).toBe(
       [
         "| way | time | time, ratio to ours | peak memory | memory, ratio to ours |",
         "| --- | ---: | ---: | ---: | ---: |",
         "| ours | 0.50 s | 1.0 × | 100 MiB | 1.0 × |",
         "| stock | 10.00 s | 20.0 × | 1500 MiB | 15.0 × |",
         "",
+        "1000 agents take 4.00 s, and 1000 `MesosTask`s 2.00 s.",
+      ].join("\n"),
+    );
+    expect(details).toBe(
+      [
         "| agents | time | time an agent | peak memory |",
         "| --- | ---: | ---: | ---: |",
         "| 100 | 1.00 s | 10.0 ms | 120 MiB |",

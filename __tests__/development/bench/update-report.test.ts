@@ -14,9 +14,12 @@ describe("the report on updates", () => {
       },
     };
 
-    expect(updateTables(results).split("\n")).toEqual([
+    const { text, details } = updateTables(results);
+
+    expect(text).toBe(
       "The new version answers a customer 14.6 s after the command. A deploy without changes takes 8.5 s.",
-      "",
+    );
+    expect(details?.split("\n")).toEqual([
       "| step of an update | takes | done after | takes without changes |",
       "| --- | ---: | ---: | ---: |",
       "| start of cdktf | 1.0 s | 1.0 s | 1.0 s |",

@@ -2,7 +2,7 @@ import { DRILLS } from "../../../development/lab/drills";
 import { APPLICATIONS } from "../../../development/lab/images/applications";
 import { MISSED_FILES } from "../../../development/lab/files/missed-files";
 import { VOLUME_DRILLS } from "../../../development/lab/hosts/volume-drills";
-import { outcomeLine, timed } from "../../../development/lab/outcome";
+import { type Outcome, outcomeLine, timed } from "../../../development/lab/outcome";
 import { chosen } from "../../../development/lab/part";
 import { REFUSED_MACHINES } from "../../../development/lab/refusals/refused-machines";
 import { resultsTable } from "../../../development/lab/results-table";
@@ -56,11 +56,29 @@ describe("an outcome", () => {
     expect(outcomeLine(well)).toBe("   32 s  all reboot");
     expect(outcomeLine(bad)).toBe("  150 s  FAILED: all reboot: 2 masters lead");
   });
+});
 
-  it("is a row of the docs", () => {
-    expect(resultsTable([well, bad]).split("\n").slice(-2)).toEqual([
-      "| all reboot | 32 |",
-      "| all reboot | FAILED |",
-    ]);
+describe("the results for the manual", () => {
+  const drills = [{ name: "route-update", title: "an update" }];
+  const passed = (title: string): Outcome => ({ title, seconds: 31.6, failure: undefined });
+
+  it("count all steps, and have rows only for recorded drills and failures", () => {
+    const outcomes = [
+      passed("an update: 0 of 9 requests failed"),
+      passed("an update of the port"),
+      { title: "all reboot", seconds: 150, failure: "2 masters lead" },
+    ];
+    const [summary, ...table] = resultsTable(outcomes, drills, { masters: 3, agents: 3 }).split("\n");
+
+    expect(summary).toMatch(/^Last run \(\d+ cores, \d+ GiB, load [\d.]+\): 2 of 3 steps passed\.$/);
+    expect(table.slice(3)).toEqual(["| an update: 0 of 9 requests failed | 32 |", "| all reboot | FAILED |"]);
+  });
+
+  it("name the options that differ from their defaults, but no folder", () => {
+    const setup = { masters: 1, agents: 2, system: "debian-13", programs: "/home/me/programs" } as const;
+
+    expect(resultsTable([passed("a deploy")], drills, setup)).toMatch(
+      /^Last run \(`--masters 1 --agents 2 --system debian-13 --programs`, [^/]+ 1 of 1 steps passed\.$/,
+    );
   });
 });

@@ -1,23 +1,34 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DRILLS } from "../../../development/lab/drills";
+import { CHANGED_MACHINES } from "../../../development/lab/changes/changed-machines";
+import { DEPLOYED_CLUSTER } from "../../../development/lab/drills/deployed-cluster";
 import { FILE_CASES, NOT_TAKEN } from "../../../development/lab/files/file-cases";
 import { PLAYED_CASES } from "../../../development/lab/files/played-cases";
-import { REFUSALS } from "../../../development/lab/refusals/refusals";
+import { COUNTED_RUNS } from "../../../development/lab/jobs/counted-runs";
+import { RECORDED_DRILLS } from "../../../development/lab/results-table";
+import { SERVED_ROUTES } from "../../../development/lab/routes/served-routes";
+import { KEPT_DATA } from "../../../development/lab/volumes/kept-data";
+import { withResults } from "../../../development/results/results-page";
 
-const PAGE = readFileSync(join(__dirname, "../../../docs/contributing/lab.md"), "utf8");
+const read = (path: string): string => readFileSync(join(__dirname, "../../..", path), "utf8");
+
+const PAGE = read("docs/contributing/lab.md");
 
 describe("docs/contributing/lab.md", () => {
-  it("has a figure for each drill, or lists the drill as not measured", () => {
-    const [table = ""] = PAGE.split("<!-- end of drills -->");
-    const missing = DRILLS.filter(({ title }) => !table.includes(`| ${title} |`)).map(({ name }) => name);
-    const [, listed = ""] = /they have no figure: (.+)\. /.exec(PAGE) ?? [];
+  it("has a place for the results of each part", () => {
+    const [, list = ""] = /^const PARTS.*\n([^}]+)/m.exec(read("development/lab/main.ts")) ?? [];
+    const parts = [...list.matchAll(/(\w+):/g)].map(([, name = ""]) => name);
 
-    expect([...listed.matchAll(/`([a-z-]+)`/g)].map(([, name]) => name)).toEqual(missing);
+    expect(parts).toContain("drills");
+    for (const part of parts) expect(withResults(PAGE, part, "NEW RESULTS")).toContain("NEW RESULTS");
   });
 
-  it("has a figure for each refusal", () => {
-    expect(REFUSALS.filter(({ title }) => !PAGE.includes(`| ${title}`))).toEqual([]);
+  it.each(RECORDED_DRILLS)("has a figure for the drill %s", (name) => {
+    const drills = [DEPLOYED_CLUSTER, CHANGED_MACHINES, KEPT_DATA, SERVED_ROUTES, COUNTED_RUNS].flatMap(
+      (part) => part.drills,
+    );
+
+    expect(PAGE).toContain(`| ${drills.find((drill) => drill.name === name)?.title}`);
   });
 
   it("counts the files on a master and on an agent, and the cases", () => {

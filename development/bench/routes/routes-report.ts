@@ -9,7 +9,7 @@ export interface MasterFigures {
   /** Keeping the view with routes and publishing them, as the only master and as one of three. */
   readonly oneMaster: number;
   readonly threeMasters: number;
-  /** Answering all agents, beyond what a server needs that nobody asks. */
+  /** Answering all agents without TLS, beyond what a server needs that nobody asks. */
   readonly serving: number;
   readonly isRealMesos: boolean;
   readonly requestsPerSec: number;
@@ -21,7 +21,10 @@ export interface MasterFigures {
   readonly lookSec: { readonly plain: number; readonly routed: number };
 }
 
-/** Measurements of an agent. Seconds are processor time. */
+/**
+ * Measurements of an agent on which each route has a name with a certificate. Seconds are processor time, and those of a
+ * configuration include HAProxy's check of it.
+ */
 export interface AgentFigures {
   readonly firstSec: number;
   readonly laterSec: number;

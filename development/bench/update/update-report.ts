@@ -1,5 +1,5 @@
 import { markdownTable } from "../../results/markdown-table";
-import { atMost, type Verdict } from "../goal";
+import { atMost, type Findings, type Verdict } from "../goal";
 import type { DeployTimes, UpdateTimes } from "./update-run";
 
 /** Medians of all deploys without changes, and of all updates. */
@@ -10,7 +10,10 @@ export interface UpdateResults {
 
 type Step = keyof UpdateTimes;
 
-/** Names of the steps, in their order. */
+/**
+ * Names of the steps, in their order. Most end at a line in the output of cdktf or in the master's journal: `install` when the new
+ * unit has started, and `running` at `TASK_RUNNING`.
+ */
 const STEPS: Readonly<Record<Step, string>> = {
   cli: "start of cdktf",
   synth: "synth",
@@ -24,8 +27,8 @@ const STEPS: Readonly<Record<Step, string>> = {
   end: "end of the deploy",
 };
 
-/** Formats the results as Markdown. */
-export function updateTables({ unchanged, update }: UpdateResults): string {
+/** Formats the results as Markdown. "done after" counts from the command, and "takes" from the step before. */
+export function updateTables({ unchanged, update }: UpdateResults): Pick<Findings, "text" | "details"> {
   const [ofUpdate, ofUnchanged] = [durations(update), durations(unchanged)];
   const rows = (Object.keys(STEPS) as Step[]).map((step) => [
     STEPS[step],
@@ -33,11 +36,12 @@ export function updateTables({ unchanged, update }: UpdateResults): string {
     seconds(update[step]),
     seconds(ofUnchanged.get(step)),
   ]);
-  return [
-    `The new version answers a customer ${seconds(update.shopAnswer)} after the command. A deploy without changes ` +
+  return {
+    text:
+      `The new version answers a customer ${seconds(update.shopAnswer)} after the command. A deploy without changes ` +
       `takes ${seconds(unchanged.end)}.`,
-    markdownTable(["step of an update", "takes", "done after", "takes without changes"], rows),
-  ].join("\n\n");
+    details: markdownTable(["step of an update", "takes", "done after", "takes without changes"], rows),
+  };
 }
 
 /** Compares the results with the goal of the project. */

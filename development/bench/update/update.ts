@@ -18,7 +18,7 @@ export async function measureUpdate(): Promise<Findings> {
   const project = await startRehearsedProject({ source: SOURCE, directory, connected: true });
   try {
     const results = await deployInTurn(project, recommendedParallelism());
-    return { text: updateTables(results), verdicts: updateVerdicts(results) };
+    return { ...updateTables(results), verdicts: updateVerdicts(results) };
   } finally {
     process.stderr.write("\n");
     await project.close();

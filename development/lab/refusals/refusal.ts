@@ -12,7 +12,7 @@ export interface RefusalWorld {
 /** A fault that keeps a machine from becoming a node, and the report that it must cause. */
 export interface Refusal {
   readonly name: string;
-  /** Description for people, in a table of docs/contributing/lab.md. */
+  /** Description for people. */
   readonly title: string;
   /** Whether it takes less than a minute on two cores, so that CI plays it. */
   readonly short?: boolean;
