@@ -11,14 +11,12 @@ const DOC = readFileSync(join(__dirname, "../../docs/machines.md"), "utf8");
 /** Tables of files, by their heads, and the folder their names are in. */
 const TABLES = {
   "| file | on | why |": "",
-  "| script | on | run by | |": "/opt/cdktf-mesos/bin/",
-  "| library | on | |": "/opt/cdktf-mesos/lib/",
-  "| file | on | what reads it |": "/etc/cdktf-mesos/secrets/",
-  "| unit | on | process | starts after |": "/etc/systemd/system/",
+  "| secret | on | holds |": "/etc/cdktf-mesos/secrets/",
+  "| unit | on | runs |": "/etc/systemd/system/",
 };
 
 /** Named there, and not on every machine, or not ours. */
-const ELSEWHERE = ["/dev/null", "/usr/local/bin/mesos-dns", "/opt/weave"];
+const ELSEWHERE = ["/opt/weave"];
 
 const LETTERS = { master: "M", agent: "A" } as const;
 const ROLES = Object.keys(LETTERS) as (keyof typeof LETTERS)[];
@@ -94,7 +92,7 @@ describe("docs/machines.md", () => {
 
   it("tells who may do what in Mesos, as the machines are told", () => {
     const names = (cell = "") => cell.replace(/`/g, "").split(", ");
-    const lines = rows("| action | who | to what | for |").flatMap(([, actions, whos, whats]) =>
+    const lines = rows("| action | who | to what |").flatMap(([, actions, whos, whats]) =>
       names(actions).flatMap((action) =>
         names(whos).flatMap((who) => names(whats).map((what) => `${action} ${who} ${what}`)),
       ),

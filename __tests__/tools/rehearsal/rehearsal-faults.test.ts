@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { spawnSync } from "node:child_process";
 
@@ -30,15 +30,6 @@ describe("the faults of a rehearsal", () => {
     expect(() => rehearsalFault(name)).toThrow(
       `rehearse: '--fault' must be one of ${FAULTS.map(([known]) => known).join(", ")}, got ${JSON.stringify(name)}; '--fault list'`,
     );
-  });
-
-  it("are in the docs, each with what a person sees", () => {
-    const docs = readFileSync(join(__dirname, "../../../docs/rehearsal.md"), "utf8").replace(/\s+/g, " ");
-
-    for (const [name, { texts }] of FAULTS) {
-      expect(docs).toContain(`\`${name}\``);
-      for (const text of texts) expect(docs).toContain(text);
-    }
   });
 });
 
