@@ -213,7 +213,10 @@ function replaceCommand(): Command {
 
 function backupCommand(): Command {
   return new Command("backup")
-    .description("Back up volumes: a disk as a snapshot in AWS, or any volume to a repository of restic.")
+    .description(
+      "Back up volumes: a disk as a snapshot in AWS, or any volume to a repository of restic. " +
+        "If one fails, it goes on with the others, and exits with 2.",
+    )
     .argument("[volume...]", "default: all")
     .option("--to <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
     .addHelpText("after", HELP)
