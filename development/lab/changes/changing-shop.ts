@@ -79,12 +79,13 @@ export class ChangingShop {
     cloud.remove("aws_instance", id);
   }
 
-  private async cdktf(...args: string[]): Promise<void> {
-    await cdktf(this.project, args, this.env());
-  }
-
-  private env(): Record<string, string> {
+  /** Its settings as environment variables. */
+  public env(): Record<string, string> {
     const entries = Object.entries(this.settings) as [SettingName, string][];
     return Object.fromEntries(entries.map(([name, value]) => [settingEnvName(name), value]));
+  }
+
+  private async cdktf(...args: string[]): Promise<void> {
+    await cdktf(this.project, args, this.env());
   }
 }

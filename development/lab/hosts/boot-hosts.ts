@@ -24,10 +24,15 @@ export interface PlainHost {
   readonly machine: LabMachine;
 }
 
-/** Boots Debian machines without any user-data. The last agent is alone in the second network. */
+/**
+ * Boots Debian machines without any user-data. The last agent is alone in the second network.
+ *
+ * @param options.clones whether all have the same machine id
+ */
 export async function bootHosts(
   lab: Lab,
   counts: { readonly masters: number; readonly agents: number },
+  { clones = true } = {},
 ): Promise<PlainHost[]> {
   for (const { id, cidr } of NETWORKS) {
     await lab.hooks.created?.("aws_subnet", { id, cidr_block: cidr });
@@ -50,7 +55,7 @@ export async function bootHosts(
       return { role, host, machine: lab.machine(id) as LabMachine };
     }),
   );
-  await Promise.all(hosts.map(({ machine }) => booted(machine)));
+  await Promise.all(hosts.map(({ machine }) => booted(machine, clones)));
   return hosts;
 }
 
@@ -63,13 +68,13 @@ export function hostsContext(hosts: readonly PlainHost[]): object {
 /** Id that all machines have, as clones of one have. Weave would give their routers the same name. */
 const MACHINE_ID = "0123456789abcdef0123456789abcdef";
 
-async function booted(machine: LabMachine): Promise<void> {
+async function booted(machine: LabMachine, isClone: boolean): Promise<void> {
   await within(BOOT_SEC, machine.address, () => {
     const { errors } = bootVerdict(machine) ?? { errors: ["it has not ended"] };
     if (errors.length > 0) throw new Error(`cloud-init: ${errors.join("; ")}`);
   });
   const clone = `echo ${MACHINE_ID} >/etc/machine-id && systemctl restart systemd-journald`;
-  await mustSucceed(machine, "bash", "-c", clone);
+  if (isClone) await mustSucceed(machine, "bash", "-c", clone);
   // sudo notes in a file that somebody has used it
   await machine.run(["su", "--login", USER, "--command", "sudo true"]);
 }

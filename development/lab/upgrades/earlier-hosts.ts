@@ -1,27 +1,32 @@
 import type { LabPlace } from "../../../tools/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/project/narrated-run";
+import { updateApp } from "../../package/update-app";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { startEarlier, upgrade } from "./earlier-release";
+import { startEarlier } from "./earlier-release";
 import { dockerIsOn, keepingIdentities } from "./identities";
 import { OwnersDocker } from "./owners-docker";
 import { type Steps, TRAFFIC } from "./steps";
 
-/** One with a copy on each agent, and a database. */
-const SERVICES = ["payment", "carts-db"];
-
-const ENV = { CDKTF_MESOS_COPIES: "2", CDKTF_MESOS_SHOP_ROUTES: "false" };
+/** The agents offer room for the whole shop, however small the lab's host is. */
+const ENV = {
+  CDKTF_MESOS_COPIES: "2",
+  CDKTF_MESOS_SHOP_ROUTES: "false",
+  CDKTF_MESOS_AGENT_CPUS: "8",
+  CDKTF_MESOS_AGENT_MEMORY_MIB: "16000",
+};
 
 /** Takes over hosts of your own on which an earlier commit has installed Docker. Their owner uses it on both agents. */
 export async function earlierHosts(commit: string, place: LabPlace): Promise<Steps> {
-  const all = await bootHosts(place.lab, { masters: 1, agents: 2 });
+  // in 5f41f44, the routers of cloned agents have the same name, and only one of them can connect
+  const all = await bootHosts(place.lab, { masters: 1, agents: 2 }, { clones: false });
   const [master, first, second] = all as [PlainHost, PlainHost, PlainHost];
   const hosts = { user: "admin", masters: [master.host], agents: [first.host, second.host] };
-  const project = await startEarlier(place, { commit, services: SERVICES, context: { hosts } });
+  const project = await startEarlier(place, commit, { hosts });
   const cluster = new LabCluster(place.lab);
   const deploy = () => cdktf(project, ["deploy", ...BOTH_STACKS], ENV);
   const plain = await footprints([master]);
@@ -36,7 +41,7 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
       for (const host of [first, second]) dockers.push(await OwnersDocker.use(host, master.host));
     },
     "a deploy of this version changes no host and no task": async () => {
-      upgrade(project, SERVICES);
+      updateApp(project.project);
       await keepingIdentities(cluster, deploy);
       await dockerIsOn(cluster, cluster.all);
       await dockersAreSame();
