@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 
+import { spreadNeeded } from "../../lib/mesos/task-definitions/spread";
 import { Sandbox, type SeenTask } from "./sandbox";
 
 const TASK = "web-1-20260101000000";
@@ -267,6 +268,25 @@ describe("wait-service", () => {
         "to see more, ",
       ].join("\n"),
     );
+  });
+
+  it("names the agents that cannot keep the copies of a task apart", async () => {
+    const resources = { cpus: 2, mem: 6144 };
+    const agent = { ...AGENT, resources, used_resources: resources };
+    const renewed = { ...agent, hostname: "10.0.1.6", resources: { ...resources, spread: "[0-999999]" } };
+    sandbox.write(`launcher/tasks/${TASK}.json`, JSON.stringify({ resources: [spreadNeeded({})] }));
+    answers({
+      "5050/state": state(),
+      "5050/api/v1": { get_tasks: {} },
+      "5050/slaves": { slaves: [agent, renewed] },
+    });
+
+    const { stderr } = await wait("0");
+
+    expect(stderr).toContain(
+      "the agent at 10.0.1.5 was set up by an earlier release, and cannot keep copies apart",
+    );
+    expect(stderr).not.toContain("the agent at 10.0.1.6");
   });
 
   it("tells of every copy that is not as it should be, and shows the first one", async () => {

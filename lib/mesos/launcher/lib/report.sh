@@ -17,6 +17,7 @@ report_copy() {
       report_folder_image "$attempts"
     else
       report_part "what is free on the agents:" report_free
+      report_without_spread "$task"
     fi
     sed -n "/its volumes/s/^wait /$copy waits: /p" "$run/decision" 2>/dev/null || true
     echo "to see more, on the master at ${leader:-the address that leads}: sudo journalctl -u $(launcher_unit "$task")"
@@ -96,6 +97,14 @@ report_folder_image() {
     address=$(mesos_agent_address "$agent") || continue
     echo "the agent at ${address%:*} was set up by an earlier release, and cannot get images from a folder; renew the agents: npx cdktf-mesos renew"
   done < <(grep -i 'resolve host: cdktf-mesos\.local' <<<"$1" | cut -f 3 | sort --unique)
+}
+
+# Agents of the first release do not offer the resource that keeps copies apart: report_without_spread TASK
+report_without_spread() {
+  grep --quiet --no-messages '"name":"spread"' "$LAUNCHER_TASKS/$1.json" || return 0
+  mesos_ask /slaves | jq --raw-output '.slaves[] | select(.active and .resources.spread == null)
+    | "the agent at \(.hostname) was set up by an earlier release, and cannot keep copies apart; add new agents, "
+    + "or deploy without spread (in the app: with one copy) and renew the agents: npx cdktf-mesos renew"' 2>/dev/null || true
 }
 
 # What is free on each agent.
