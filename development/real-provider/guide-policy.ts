@@ -26,6 +26,7 @@ const UNSEEN = [
   "ec2:MonitorInstances",
   "ec2:Replace*",
   "ec2:StartInstances",
+  "ec2:StopInstances",
   "ec2:UnmonitorInstances",
   "ec2:UpdateSecurityGroupRuleDescriptions*",
   "iam:UntagInstanceProfile",
