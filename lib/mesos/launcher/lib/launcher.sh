@@ -121,8 +121,10 @@ launcher_wanted() {
 # jq takes a tenth of a second to start on a small machine, and each deploy asks for these values many times. Within a text of
 # the user, quotes have a backslash, so WORDS that end with a quote are found only where they are meant.
 launcher_after() {
-  local rest=${1##*"$2"}
-  if [[ $rest != "$1" ]]; then printf '%s\n' "${rest%%\"*}"; fi
+  # ${1##*"$2"} would take seconds for a large definition
+  local before=${1%"$2"*} rest
+  rest=${1:${#before}+${#2}}
+  if [[ $before != "$1" ]]; then printf '%s\n' "${rest%%\"*}"; fi
 }
 
 # The hash and the update strategy in a definition's file, each on a line.
