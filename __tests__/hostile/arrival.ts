@@ -50,12 +50,12 @@ function said(value: unknown, read = saidByText): unknown {
   return { entries: Object.entries(value).map(([name, member]) => [name, said(member, read)]) };
 }
 
-/** The settings inside the monitoring page, which its script reads. */
-const PAGE_SETTINGS = /<script type="application\/json" id="settings">([^]*?)<\/script>/;
+/** The settings of the monitoring page, which its script reads. */
+const PAGE_SETTINGS = /^\{"cluster":"[\w-]+","charts":[^]*/;
 
 /** What a text of JSON says: no template any more. */
 const asItIs = (text: string): unknown => {
-  const settings = PAGE_SETTINGS.exec(text)?.[1];
+  const settings = PAGE_SETTINGS.exec(text)?.[0];
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
 

@@ -17,6 +17,7 @@ import {
   type LoadBalancerProps,
   MachineImage,
   Monitoring,
+  type MailOptions,
   type MonitoringProps,
   type MesosClusterProps,
   type MesosHost,
@@ -130,6 +131,15 @@ const monitoring = (stack: TerraformStack, props: Partial<MonitoringProps>) =>
     cluster: importedCluster(stack, { agentCount: 1 }),
     tasks: [],
     ...props,
+  });
+const mail = (stack: TerraformStack, options: Partial<MailOptions>) =>
+  monitoring(stack, {
+    alerts: {
+      mail: {
+        ...{ to: ["a@example.org"], sender: "b@example.org", server: "example.org", user: "c" },
+        ...{ password: TaskSecret.fromParameter("/mail"), ...options },
+      },
+    },
   });
 const cluster = (stack: TerraformStack, props: Partial<MesosClusterProps>) => void testCluster(stack, props);
 const masters = (stack: TerraformStack, host: string, instanceId?: string) =>
@@ -614,6 +624,31 @@ export const TEXTS: Places<string> = {
   },
   "ContainerOptions.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
+  "MailOptions.sender": {
+    like: ["shop@example.com"],
+    put: (stack, sender) => mail(stack, { sender }),
+    named: "alerts.mail.sender",
+  },
+  "MailOptions.server": {
+    like: ["smtp.example.com"],
+    put: (stack, server) => mail(stack, { server }),
+    named: "alerts.mail.server",
+  },
+  "MailOptions.to": {
+    like: ["me@example.com"],
+    put: (stack, address) => mail(stack, { to: [address] }),
+    named: "alerts.mail.to",
+  },
+  "MailOptions.user": {
+    like: ["a-login"],
+    put: (stack, user) => mail(stack, { user }),
+    named: "alerts.mail.user",
+  },
+  "MonitoringOptions.secretsVersion": {
+    like: ["a version"],
+    put: (stack, secretsVersion) =>
+      monitoring(stack, { secretsVersion, alerts: { slack: TaskSecret.fromParameter("/slack") } }),
+  },
   "MonitoredTask.taskName": {
     like: ["a-task"],
     put: (stack, taskName) => monitoring(stack, { tasks: [{ taskName }] }),
@@ -1055,6 +1090,15 @@ export const NUMBERS: Places<number> = {
   "MesosTaskProps.startTimeoutSec": {
     like: [77],
     put: (stack, startTimeoutSec) => task(stack, { startTimeoutSec }),
+  },
+  "MailOptions.port": {
+    like: [2525],
+    put: (stack, port) => mail(stack, { port }),
+    named: "alerts.mail.port",
+  },
+  "MonitoringOptions.historyGiB": {
+    like: [77],
+    put: (stack, historyGiB) => monitoring(stack, { historyGiB }),
   },
   "MonitoredTask.copies": {
     like: [7],

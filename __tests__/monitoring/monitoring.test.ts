@@ -1,15 +1,28 @@
 import { readdirSync } from "node:fs";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import type { TerraformStack } from "cdktf";
 
+import { RouteCertificate, TaskSecret } from "../../lib";
+import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
 import { Monitoring, type MonitoringProps } from "../../lib/monitoring/monitoring";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
-import { sha256 } from "../../lib/private/hash";
+import { watchedTasks } from "../../lib/monitoring/watched-tasks";
+import { reachability, reachText } from "../../tools/inspect/reach";
 import { Sandbox } from "../rootfs/sandbox";
-import { importedCluster, testStack } from "../support/stacks";
-import { type Block, resourcesById } from "../support/template";
+import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
+import { allResources, type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
+
+const SECRET = TaskSecret.fromParameter("/alerts");
+const MAIL = { to: ["me@example.com"], sender: "shop@example.com", server: "smtp.example.com" };
+
+/** The ways out of a cluster, besides those that all have. */
+function waysOut(stack: TerraformStack): string[] {
+  const ways = reachability(configurationOf(stack)).map(reachText);
+  return ways.filter((way) => !/> [a-z-]+-(agents|masters)|tcp (80|443) /.test(way));
+}
 
 /** The definitions of all copies of the tasks that watch a task `web`, by the name of the task. */
 function tasksOf(
@@ -61,56 +74,151 @@ describe("Monitoring", () => {
     ]);
   });
 
-  it("starts the same tasks as the releases before, so that an upgrade restarts none", () => {
-    const { monitoring, "agent-metrics": agents } = tasksOf();
+  it("watches all tasks that were declared before it, if you name none", () => {
+    const [rules = ""] =
+      /^\{"groups".*/m.exec(tasksOf({ tasks: undefined }).monitoring?.[0].command.value) ?? [];
 
-    expect(sha256(JSON.stringify({ monitoring, "agent-metrics": agents }))).toBe(
-      "ecc041551d3de4c64e2cd2e7faf502ed1286485d4a4f6a652926f50caf75a7c1",
-    );
-  });
-
-  it("measures masters, Mesos and Weave if you ask for it", () => {
-    const { monitoring, "agent-metrics": agents } = tasksOf({ clusterMetrics: true });
-    const { CONFIG = "", RULES = "", PAGE } = variables(monitoring?.[0]);
-
-    expect(JSON.parse(CONFIG).scrape_configs.at(-1)).toEqual({
-      job_name: "masters",
-      metrics_path: "/masters",
-      file_sd_configs: [{ files: ["masters.json"] }],
+    expect(JSON.parse(rules).groups[0].rules[0]).toEqual({
+      record: "task:copies:declared",
+      expr: "vector(1)",
+      labels: { task: "web" },
     });
-    expect(RULES).toContain("max(mesos_master_slaves_active) < 2");
-    expect(PAGE).toContain("Mesos and Weave on the agents");
-    expect(agents?.[0]?.command.value).toContain(":6781/agent");
   });
 
-  it("has commands for it that find the agent, and leave no old metrics", async () => {
+  it("lets no tasks that need each other excuse each other", () => {
+    const specs = Object.entries({ web: ["api"], api: ["db", "web"], db: [] }).map(([taskName, links]) => ({
+      ...{ taskName, replicas: 2 },
+      links: links.map((other) => ({ taskName: other, port: 80 })),
+    }));
+
+    expect(watchedTasks(specs, specs)).toMatchObject([
+      { copies: 2, needs: [], affects: ["api"] },
+      { needs: ["db"], affects: ["web"] },
+      { needs: [], affects: ["web", "api"] },
+    ]);
+  });
+
+  it("has a command for the agents that leaves no old metrics", async () => {
     const sandbox = new Sandbox();
     sandbox.write("etc/resolv.conf", "search weave.local\nnameserver 10.0.1.7\n");
     sandbox.command("node_exporter", "");
-    sandbox.command("prometheus", "");
     // ends the loop after its first round
     sandbox.command("sleep", "kill $PPID");
     sandbox.command("wget", 'printf "mesos_up 1" >"$5"; [[ ! -e $HOME/silent ]]');
-    const { monitoring, "agent-metrics": agents } = tasksOf({ clusterMetrics: true });
-    const command = (info?: Block) =>
-      info?.command.value.replace(/\/(?=(etc|tmp)\/)/g, `${sandbox.directory}/`).replaceAll("exec ", "");
-    const run = (info?: Block) => sandbox.run(sandbox.write("start", command(info)), [], variables(info));
+    const info = tasksOf()["agent-metrics"]?.[0];
+    const script = sandbox.write(
+      "start",
+      info.command.value.replace(/\/(?=(etc|tmp)\/)/g, `${sandbox.directory}/`),
+    );
     try {
-      expect(await run(monitoring?.[0])).toMatchObject({ code: 0, stderr: "" });
-      expect(JSON.parse(sandbox.read("etc/prometheus/masters.json"))).toEqual([
-        { targets: ["10.0.1.7:6781"] },
-      ]);
-
-      expect(await run(agents?.[0])).toMatchObject({ code: 0, stderr: "" });
+      expect(await sandbox.run(script, [], variables(info))).toMatchObject({ code: 0, stderr: "" });
       expect(sandbox.calls("wget")[0]?.at(-1)).toBe("http://10.0.1.7:6781/agent");
+      expect(sandbox.read("tmp/metrics/agent.prom")).toBe('agent_address{address="10.0.1.7"} 1\n');
       expect(sandbox.read("tmp/metrics/mesos.prom")).toBe("mesos_up 1");
 
       sandbox.write("silent", "");
-      expect(await run(agents?.[0])).toMatchObject({ code: 0 });
+      expect(await sandbox.run(script, [], variables(info))).toMatchObject({ code: 0 });
       expect(readdirSync(sandbox.path("tmp/metrics"))).not.toContain("mesos.prom");
     } finally {
       sandbox.remove();
     }
+  });
+
+  it("adds two copies of Alertmanager and of Prometheus for alerts, on different agents", () => {
+    const tasks = tasksOf({ alerts: { slack: SECRET } }, { agentCount: 3 });
+    const apart = (name: string) => tasks[name]?.map(({ resources }) => resources.at(-1).name);
+
+    // for each of the two masters
+    expect(apart("monitoring-alerts")).toEqual(Array(4).fill("spread"));
+    expect(apart("monitoring-standby")).toEqual(Array(4).fill("spread"));
+    expect(tasks["monitoring-standby"]?.[0].command.value).toBe(tasks.monitoring?.[0].command.value);
+    expect(Object.keys(tasksOf({ alerts: { slack: SECRET } }, { agentCount: 1 }))).not.toContain(
+      "monitoring-standby",
+    );
+  });
+
+  it("keeps its data on a disk of a cluster on AWS, which gets the old data before the task starts", () => {
+    const stack = testStack();
+    new Monitoring(stack, "Monitoring", { cluster: testCluster(stack), historyGiB: 20 });
+    const find = (id: string) => allResources(stack).find((resource) => resource.id.includes(id));
+    const history = find("Monitoring_History");
+
+    expect(find("monitoring-history_Disk")?.block).toMatchObject({ size: 20, encrypted: true });
+    expect(history?.block.provisioner[0]["local-exec"]).toMatchObject({
+      command: expect.stringMatching(
+        /copy-history" monitoring \/prometheus \/var\/lib\/cdktf-mesos-volumes\/demo\/monitoring-history$/,
+      ),
+      environment: { VOLUME_AGENT: "0" },
+    });
+    expect(find("Monitoring_Prometheus")?.block.depends_on).toContain(`terraform_data.${history?.id}`);
+  });
+
+  it.each([
+    ["587", {}, undefined, ["internet: tcp 587 over the internet"]],
+    [
+      "another port",
+      { port: 465 },
+      [{ port: 53, cidrs: ["192.0.2.0/24"] }],
+      ["192.0.2.0/24: tcp 53 over the internet", "internet: tcp 465 over the internet"],
+    ],
+    [
+      "no port that has a rule",
+      {},
+      [{ port: 587, cidrs: ["192.0.2.0/24"] }],
+      ["192.0.2.0/24: tcp 587 over the internet"],
+    ],
+  ])("opens %s for mail, as `reach` sees it", (_name, port, outbound, ways) => {
+    const stack = testStack();
+    new Monitoring(stack, "Monitoring", {
+      cluster: testCluster(stack, { outbound }),
+      alerts: { mail: { ...MAIL, ...port } },
+    });
+
+    expect(waysOut(stack)).toEqual(ways.map((way) => `demo-agents > ${way}`));
+  });
+
+  it.each<[Partial<MonitoringProps>, string]>([
+    [
+      { alerts: {} },
+      "'alerts' must have one of mail, slack, teams, discord, ntfy, webhook, heartbeat, got none",
+    ],
+    [{ alerts: { slak: SECRET } as object }, `'alerts' must have only the properties mail, slack`],
+    [
+      { alerts: { slack: "https://canary" } as object },
+      "'alerts.slack' must be a TaskSecret, got something else",
+    ],
+    [
+      { alerts: { ntfy: TaskSecret.fromTerraform("https://canary") } },
+      "'alerts.ntfy' must be a Terraform value",
+    ],
+    [{ alerts: { mail: { ...MAIL, to: [] } } }, "'alerts.mail.to' must hold an address, got []"],
+    [
+      { alerts: { mail: { ...MAIL, server: "smtp.example.com:587" } } },
+      "'alerts.mail.server' must be a host like",
+    ],
+    [{ alerts: { mail: { ...MAIL, user: "me" } } }, "'alerts.mail.user' must come with 'password'"],
+    [
+      { alerts: { mail: { ...MAIL, user: "me", password: SECRET, requireTls: false } } },
+      "'alerts.mail.requireTls' must be true with a password",
+    ],
+    [{ route: { host: "status.example.com" } }, "'route.password' must be given"],
+    [{ route: { password: "canary" } }, "'route.host' must be a string, got nothing"],
+    [{ route: { host: "*.example.com" } }, "'route.host' must be one name"],
+    [
+      { route: { host: "status.example.com", path: "/a" } },
+      "'route' must have only the properties host, password",
+    ],
+    [
+      { route: { host: "a.example.com", password: "canary", certificate: RouteCertificate.none() } },
+      "the password needs HTTPS",
+    ],
+    [
+      { tasks: Array.from({ length: 200 }, (_, index) => ({ taskName: `task-${index}` })) },
+      "for 200 tasks; watch fewer tasks",
+    ],
+  ])("refuses wrong options, and names no secret: %#", (props, message) => {
+    expect(() => tasksOf(props)).toThrow(message);
+    expect(() => tasksOf(props)).not.toThrow("canary");
   });
 
   it("takes images from another registry", () => {
@@ -127,12 +235,9 @@ describe("Monitoring", () => {
 
   it("passes the text of a chart to the page as it is", () => {
     const chart = { title: '</script>{{ .X }} ${a} %{b} "ü"', query: 'sum(x{y="{{"})' };
-    const { PAGE = "" } = variables(tasksOf({ charts: [chart] }).monitoring?.[0]);
-    const json = /id="settings">([^]*?)<\/script>/.exec(PAGE)?.[1] ?? "";
+    const { SETTINGS: json = "" } = variables(tasksOf({ charts: [chart] }).monitoring?.[0]);
 
-    expect(JSON.parse(json).charts).toEqual([chart]);
-    // Prometheus would take it for a template
-    expect(PAGE).not.toContain("{{");
+    expect(JSON.parse(json)).toEqual({ cluster: "demo", charts: [chart] });
   });
 
   it.each([
@@ -157,11 +262,65 @@ describe("SockShop", () => {
     expect(ids(false)).toEqual(ids());
   });
 
-  it("has it too if you ask for masters, Mesos and Weave", () => {
+  it("has it too with clusterMetrics", () => {
     const stack = testStack();
     const cluster = importedCluster(stack, { agentCount: 3 });
     const shop = new SockShop(stack, "Shop", { cluster, clusterMetrics: true });
 
     expect(shop.node.tryFindChild("Monitoring")).toBeInstanceOf(Monitoring);
+  });
+});
+
+describe("the app", () => {
+  const stacks = (context: Record<string, unknown>) => {
+    const app = testApp();
+    const { settings, hosts } = readContext({}, context);
+    const state = StateLocation.from("/nowhere", undefined, {});
+    const mesos = hosts
+      ? new HostsStack(app, "mesos", settings, state, hosts)
+      : new MesosStack(app, "mesos", settings, state);
+    return { mesos, shop: new SockShopStack(app, "sock-shop", settings, state) };
+  };
+
+  it("takes alerts and a published page from cdktf.json, and their secrets from ephemeral variables", () => {
+    const alerts = { mail: { ...MAIL, user: "me" }, slack: true, teams: false };
+    const { mesos, shop } = stacks({ alerts, monitoringPage: { host: "status.example.com" } });
+    const text = JSON.stringify(configurationOf(shop));
+
+    for (const stack of [mesos, shop]) {
+      const variables = Object.entries<Block>(configurationOf(stack).variable).filter(([name]) =>
+        /^(alerts|monitoring)_/.test(name),
+      );
+      expect(Object.fromEntries(variables.map(([name, { ephemeral }]) => [name, ephemeral]))).toEqual({
+        ...{ alerts_mail_password: true, alerts_slack_url: true, monitoring_password: true },
+      });
+    }
+    expect(waysOut(mesos)).toEqual(["sock-shop-agents > internet: tcp 587 over the internet"]);
+    expect(configurationOf(mesos).output.cluster.value.monitoring).toBe(true);
+    expect(text).toContain("volume-monitoring-history@agent-1");
+    expect(text).toContain("https://status.example.com/consoles/services.html");
+  });
+
+  it("keeps the history on the host of the shop's volumes", () => {
+    const hosts = {
+      user: "me",
+      masters: ["192.0.2.1"],
+      agents: ["192.0.2.2", "192.0.2.3"],
+      volumeHost: "192.0.2.3",
+    };
+    const { mesos, shop } = stacks({ hosts, monitoring: true });
+    const history = allResources(mesos).find(({ id }) => id.includes("_History"));
+
+    expect(history?.block.provisioner[0]["local-exec"].environment.VOLUME_AGENT).toBe("1");
+    expect(JSON.stringify(configurationOf(shop))).toContain("volume-monitoring-history@192.0.2.3");
+  });
+
+  it("refuses a URL in cdktf.json without repeating it, and a published page without routers", () => {
+    expect(() => stacks({ alerts: { slack: "https://canary" } })).toThrow(
+      /^context.alerts.slack in cdktf.json must be true or false, as others may read that file; write true, and run: export TF_VAR_alerts_slack_url=URL$/,
+    );
+    expect(() => stacks({ defaultsVersion: 3, monitoringPage: { host: "status.example.com" } })).toThrow(
+      'add "shopRoutes": true',
+    );
   });
 });

@@ -1,106 +1,97 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { renameSync } from "node:fs";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
 
-import { alertRules } from "../../lib/monitoring/alert-rules";
-import type { MeasuredCluster } from "../../lib/monitoring/cluster-metrics";
-import type { MonitoredTask } from "../../lib/monitoring/monitored-task";
-import { monitoringPage } from "../../lib/monitoring/page";
-import { prometheusConfig, RULES_FILE } from "../../lib/monitoring/prometheus-config";
-import { SOCK_SHOP_CHARTS } from "../../lib/sock-shop/charts";
-
-/** One result of a query. */
-export interface Result {
-  readonly metric: Readonly<Record<string, string>>;
-  readonly value: readonly [time: number, value: string];
-}
+import type { MonitoringChart } from "../../lib/monitoring/monitoring-chart";
+import { prometheusTask } from "../../lib/monitoring/own-tasks";
+import type { ClusterModel } from "./cluster-model";
+import { StartedTask } from "./started-task";
 
 interface Job {
   readonly job_name: string;
 }
 
-/** A real Prometheus with our configuration. It reads the addresses of the copies from files instead of DNS. */
-export class PrometheusServer {
-  private constructor(
-    private readonly child: ChildProcess,
-    private readonly directory: string,
-    public readonly url: string,
-  ) {}
+/** Options of a Prometheus. */
+export interface ServerOptions {
+  readonly charts?: MonitoringChart[];
+  /** Settings that replace those of its configuration. */
+  readonly config?: object;
+}
 
-  /** Writes the configuration, the rules, the page and no addresses yet; returns the folder. */
-  public static files(tasks: readonly MonitoredTask[], cluster?: MeasuredCluster): string {
-    const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-prometheus-"));
-    const config = prometheusConfig(tasks, cluster !== undefined) as {
-      readonly scrape_configs: readonly Job[];
-    };
+/** A real Prometheus, started as our task, that scrapes a small server for each target of a model. Files take the place of DNS. */
+export class PrometheusServer extends StartedTask {
+  public url = "";
+  private readonly servers = new Map<string, Server>();
+
+  constructor(private readonly cluster: ClusterModel) {
+    super();
+  }
+
+  public async open({ charts, config: changed }: ServerOptions = {}): Promise<void> {
+    const task = prometheusTask({ ...this.cluster.props, charts }, this.cluster.tasks);
+    const config = JSON.parse(task.environment?.CONFIG as string) as { scrape_configs: Job[] };
     const jobs = config.scrape_configs.map((job) => ({
-      ...job,
-      dns_sd_configs: undefined,
-      scrape_interval: "1s",
-      scrape_timeout: "1s",
-      file_sd_configs: [{ files: [join(directory, `${job.job_name}.targets.json`)], refresh_interval: "1s" }],
+      ...{ ...job, dns_sd_configs: undefined, static_configs: undefined, metrics_path: undefined },
+      file_sd_configs: [{ files: [this.path(`targets/${job.job_name}.json`)] }],
     }));
-    for (const { job_name: name } of jobs) writeFileSync(join(directory, `${name}.targets.json`), "[]");
-    writeFileSync(join(directory, "prometheus.yml"), JSON.stringify({ ...config, scrape_configs: jobs }));
-    writeFileSync(join(directory, RULES_FILE), JSON.stringify(alertRules(tasks, cluster)));
-    writeFileSync(join(directory, "services.html"), monitoringPage(SOCK_SHOP_CHARTS, cluster));
-    return directory;
+    const program = execFileSync("sh", ["-c", "command -v prometheus"], { encoding: "utf8" }).trim();
+    this.command("prometheus", `exec ${program} "$@" --web.listen-address=127.0.0.1:0`);
+    await this.follow();
+    this.url = await this.launch(task, {
+      CONFIG: JSON.stringify({ ...config, alerting: undefined, scrape_configs: jobs, ...changed }),
+    });
+    this.list("own_metrics", [new URL(this.url).host]);
   }
 
-  public static async start(
-    tasks: readonly MonitoredTask[],
-    cluster?: MeasuredCluster,
-  ): Promise<PrometheusServer> {
-    const directory = PrometheusServer.files(tasks, cluster);
-    const address = `127.0.0.1:${await freePort()}`;
-    const flags = {
-      "config.file": join(directory, "prometheus.yml"),
-      "storage.tsdb.path": join(directory, "data"),
-      "web.console.templates": directory,
-      "web.listen-address": address,
-    };
-    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-    const child = spawn("prometheus", args, { stdio: "ignore" });
-    const server = new PrometheusServer(child, directory, `http://${address}`);
-    server.find("monitoring", [address]);
-    await until(async () => (await fetch(`${server.url}/-/ready`).catch(() => undefined))?.ok === true);
-    return server;
+  /** Has it find the copies and targets that the model has now. */
+  public async follow(): Promise<void> {
+    const found: Record<string, string[]> = {};
+    // these are only counted
+    for (const [task, copies] of Object.entries(this.cluster.listed))
+      found[task] = Array.from({ length: copies }, (_, index) => `127.0.0.1:${index + 1}`);
+    const targets = this.cluster.targets(Date.now() / 1000);
+    for (const { job } of targets) found[job] = [];
+    for (const { job, instance } of targets) found[job]?.push(await this.serve(instance));
+    for (const [job, addresses] of Object.entries(found))
+      this.list(job === "masters" ? "of_masters" : job, addresses);
   }
 
-  /** Sets the addresses at which copies of a task are found. */
-  public find(task: string, targets: readonly string[]): void {
-    writeFileSync(join(this.directory, `${task}.targets.json`), JSON.stringify([{ targets }]));
-  }
-
-  /** @throws Error with the message of Prometheus when it refuses the query */
-  public async query(query: string): Promise<readonly Result[]> {
+  /** Number of the results of a query; 0 until it is ready. */
+  public async count(query: string): Promise<number> {
     const answer = await fetch(`${this.url}/api/v1/query?${new URLSearchParams({ query })}`);
-    const { data, error } = (await answer.json()) as { data?: { result: Result[] }; error?: string };
-    if (data === undefined) throw new Error(`${query}: ${error}`);
-    return data.result;
+    return answer.ok ? ((await answer.json()) as { data: { result: unknown[] } }).data.result.length : 0;
   }
 
-  public async close(): Promise<void> {
-    this.child.kill("SIGKILL");
-    await once(this.child, "exit");
-    rmSync(this.directory, { recursive: true });
+  public override remove(): void {
+    super.remove();
+    for (const server of this.servers.values()) server.close().closeAllConnections();
   }
-}
 
-/** Waits until a check passes; the time limit of the test ends it. */
-export async function until(check: () => Promise<boolean>): Promise<void> {
-  while (!(await check())) await sleep(200);
-}
+  private list(job: string, targets: readonly string[]): void {
+    renameSync(
+      this.write(`targets/${job}.new`, JSON.stringify([{ targets }])),
+      this.path(`targets/${job}.json`),
+    );
+  }
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
+  private async serve(instance: string): Promise<string> {
+    let server = this.servers.get(instance);
+    if (server === undefined) {
+      server = createServer((_, response) => {
+        const { series } =
+          this.cluster.targets(Date.now() / 1000).find((one) => one.instance === instance) ?? {};
+        if (series === undefined) return void response.destroy();
+        response.end(
+          Object.entries(series)
+            .map(([name, value]) => `${name} ${value}\n`)
+            .join(""),
+        );
+      });
+      this.servers.set(instance, server);
+      await once(server.listen(0, "127.0.0.1"), "listening");
+    }
+    return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
 }

@@ -1,4 +1,4 @@
-import { MeasuredAgent } from "./measured-agent";
+import { AGENT_STATE, MeasuredAgent, statistics } from "./measured-agent";
 
 const SNAPSHOT = {
   "master/elected": 1,
@@ -50,6 +50,21 @@ describe("tell-metrics", () => {
       'mesos_up{agent="10.0.1.7"} 1',
       'weave_connected_peers{agent="10.0.1.7"} 1',
       'weave_peers{agent="10.0.1.7"} 3',
+    ]);
+  });
+
+  it("tells what each task uses and has reserved, and when it was deployed and started", async () => {
+    agent.serve({ "10.0.1.7:5051/state": AGENT_STATE, "10.0.1.7:5051/monitor/statistics": statistics(0) });
+    const own = (task: string) => `{agent="10.0.1.7",task="${task}",copy="2",version="20261221120000"}`;
+
+    expect((await lines("/agent")).filter((line) => line.startsWith("mesos_task_"))).toEqual([
+      `mesos_task_cpu_seconds_total${own("my-web")} 12.5`,
+      `mesos_task_cpus_reserved${own("my-web")} 0.5`,
+      `mesos_task_deployed_seconds${own("db")} 1797854400`,
+      `mesos_task_deployed_seconds${own("my-web")} 1797854400`,
+      `mesos_task_memory_bytes${own("my-web")} 52428800`,
+      `mesos_task_memory_reserved_bytes${own("my-web")} 536870912`,
+      `mesos_task_started_seconds${own("my-web")} 1797854410`,
     ]);
   });
 

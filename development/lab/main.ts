@@ -7,6 +7,7 @@ import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";
 import { withResults } from "../results/results-page";
 import { REACHED_HOSTS } from "./access/reached-hosts";
+import { SENT_ALERTS } from "./alerts/sent-alerts";
 import { CHANGED_MACHINES } from "./changes/changed-machines";
 import { APPLICATIONS } from "./images/applications";
 import { DEPLOYED_CLUSTER, keepCluster } from "./drills/deployed-cluster";
@@ -36,6 +37,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   volumes: KEPT_DATA,
   routes: SERVED_ROUTES,
   jobs: COUNTED_RUNS,
+  alerts: SENT_ALERTS,
   upgrades: UPGRADES,
   firewalls: OWNERS_FIREWALLS,
 };
@@ -60,6 +62,7 @@ Parts, each in a lab of its own:
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  alerts    stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
   upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
   firewalls deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
 

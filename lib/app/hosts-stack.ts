@@ -21,6 +21,7 @@ import type { ArtifactSettings } from "./settings/artifact-settings";
 import { bastionAccess, type HostSettings } from "./settings/host-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
+import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
@@ -61,6 +62,7 @@ export class HostsStack extends TerraformStack {
     });
     this.openShop(cluster, settings, variables.shopCidrs);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
+    prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);

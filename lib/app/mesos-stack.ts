@@ -38,6 +38,7 @@ import { machineImageOf } from "./settings/machine-system";
 import type { NetworkSettings } from "./settings/network-settings";
 import { defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
+import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
@@ -109,6 +110,7 @@ export class MesosStack extends TerraformStack {
     const cluster = this.createCluster(versioned, artifacts, variables, { network, bastion, outbound });
     addGroups(cluster, groups);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
+    prepareMonitoring(cluster, settings);
     tagScaledMachines(this, tags);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     const urls = this.openShop(cluster, settings, variables.shopCidrs);

@@ -22,6 +22,7 @@ import { type GroupSettings, groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
 import type { Settings } from "./settings/settings";
+import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
 import type { StateLocation } from "./state/state-location";
@@ -58,9 +59,9 @@ export class SockShopStack extends TerraformStack {
       repair: variables.repair,
       forget: settings.forgetCluster,
     });
-    const { copies, monitoring, clusterMetrics } = settings;
     const shop = new SockShop(this, "SockShop", {
-      ...{ cluster, copies, monitoring, clusterMetrics, volumes: volumesOf(cluster, settings) },
+      ...{ cluster, copies: settings.copies, volumes: volumesOf(cluster, settings) },
+      monitoringOptions: monitoringOptions(cluster, settings, variables),
       routes: routesOf(cluster, settings),
       startTimeoutSec: variables.taskTimeoutSec,
     });
@@ -68,7 +69,11 @@ export class SockShopStack extends TerraformStack {
     addOutput(this, "services", "Names of the services", shop.serviceNames);
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
-    const checked = requireDefaults(record, settings, cluster, deployed);
+    const checked = requireMonitoring(
+      requireDefaults(record, settings, cluster, deployed),
+      settings,
+      deployed,
+    );
     checkPrivateKeyFirst(this, variables.privateKeyFile, checked);
   }
 }

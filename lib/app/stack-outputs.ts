@@ -6,6 +6,7 @@ import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
 import type { JumpHost } from "./settings/context-objects";
 import type { Settings } from "./settings/settings";
 import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
+import { hasMonitoring } from "./shop-monitoring";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
 
 /** Port of the shop on every agent, where the router or the shop's edge router listens. */
@@ -35,6 +36,7 @@ export function addClusterOutputs(
     ...bastionOutput(bastion, variables.sshPort),
     defaults_version: RECORDED_DEFAULTS,
     ...(settings.shopRoutes === true && { shop_routes: true }),
+    ...(hasMonitoring(settings) && { monitoring: true }),
   };
   const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) => hosts.map(({ host }) => host));
   const ssh = sshLineThrough(bastion, cluster, variables);

@@ -236,6 +236,11 @@ export class Launcher extends Construct {
     return this.props.routers !== undefined && this.props.routers.options === undefined;
   }
 
+  /** The services declared so far. */
+  public get specs(): readonly TaskSpec[] {
+    return this.tasks.specs;
+  }
+
   /** Names of the services declared so far. */
   public get services(): readonly string[] {
     return this.tasks.specs.map(({ taskName }) => taskName);

@@ -317,6 +317,17 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.firewall.allowFromGroup("agents", id, port, securityGroupId, why);
   }
 
+  /**
+   * Lets tasks connect to a TCP port of any address, unless `outbound` has a rule for that port.
+   *
+   * @internal
+   */
+  public _allowOutbound(port: number, why: string): void {
+    const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules: [] };
+    const outbound = this.node.tryFindChild("Outbound") ?? new Outbound(this, "Outbound", props);
+    (outbound as Outbound).allowPort(port, why);
+  }
+
   private createVolumes(
     { clusterName, forget = false }: MesosClusterProps,
     { ssh }: ClusterPlan,

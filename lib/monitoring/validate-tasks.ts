@@ -3,6 +3,10 @@ import { ValidationError } from "../errors";
 import { validateTaskName } from "../mesos/task-properties/task-spec";
 import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitored-task";
+import type { OwnTask } from "./own-tasks";
+
+/** Linux allows 128 KiB for an argument, and Mesos needs some of that itself. */
+const MOST_BYTES = 115_000;
 
 /** Refuses tasks with which Prometheus would not start, or would find nothing. */
 export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]): void {
@@ -20,4 +24,20 @@ export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]
         "tasks of its own",
     );
   }
+}
+
+/**
+ * Refuses a task that Mesos could not start. Its executor passes the command in one argument, as JSON, with the variables in it twice.
+ *
+ * @param count number of the tasks that it watches
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `launchTaskSubprocess`
+ */
+export function validateSize(scope: IConstruct, { shellCommand, environment }: OwnTask, count: number): void {
+  const bytes = Buffer.byteLength(JSON.stringify([shellCommand, environment, environment]));
+  if (bytes <= MOST_BYTES) return;
+  throw new ValidationError(
+    scope,
+    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${count} tasks; ` +
+      "watch fewer tasks",
+  );
 }

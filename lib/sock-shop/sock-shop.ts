@@ -7,6 +7,7 @@ import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import type { TaskRoute } from "../mesos/task-properties/task-route";
 import type { IVolume } from "../mesos/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
+import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
 import { SOCK_SHOP_CHARTS } from "./charts";
@@ -68,7 +69,13 @@ export interface SockShopProps {
    */
   readonly monitoring?: boolean;
   /**
-   * Whether the monitoring page also shows the masters, Mesos and Weave. This includes `monitoring`.
+   * Alerts, a route and a volume for the monitoring. This includes `monitoring`.
+   *
+   * @default - those of `Monitoring`
+   */
+  readonly monitoringOptions?: MonitoringOptions;
+  /**
+   * The same as `monitoring`.
    *
    * @default false
    */
@@ -122,22 +129,20 @@ export class SockShop extends Construct {
       volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes),
     };
     for (const service of enabled) this.createTask(service, shop, services[service.name] ?? {});
-    if (props.monitoring === true || props.clusterMetrics === true) this.monitor(enabled, props);
+    const { monitoring, clusterMetrics, monitoringOptions } = props;
+    if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
+      this.monitor(enabled, props);
   }
 
   private monitor(services: readonly SockShopService[], shop: SockShopProps): void {
-    const { cluster, registry, startTimeoutSec, clusterMetrics } = shop;
+    const { cluster, registry, startTimeoutSec } = shop;
     new Monitoring(this, "Monitoring", {
+      ...shop.monitoringOptions,
       cluster,
-      clusterMetrics,
       registry,
       startTimeoutSec,
       charts: [...SOCK_SHOP_CHARTS],
-      tasks: services.map((service) => ({
-        taskName: service.name,
-        copies: copiesOf(service, shop).replicas,
-        metricsPort: service.metricsPort,
-      })),
+      tasks: services.map(({ name: taskName, metricsPort }) => ({ taskName, metricsPort })),
     });
   }
 

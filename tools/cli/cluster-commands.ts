@@ -8,7 +8,8 @@ import { images } from "../sock-shop/images/images";
 import { rollback } from "../sock-shop/images/rollback";
 import { logs, type LogsOptions } from "../sock-shop/logs";
 import { lostMachinesCommand } from "../sock-shop/lost-machines/lost-machines";
-import { openMonitoring } from "../sock-shop/monitoring";
+import { alertsCommand, silenceCommand } from "../sock-shop/monitoring/alert-commands";
+import { openMonitoring } from "../sock-shop/monitoring/open-page";
 import { open, openRoutes } from "../sock-shop/open";
 import { readPastTime } from "../sock-shop/past-time";
 import { renew, type RenewOptions } from "../sock-shop/renew/renew";
@@ -87,6 +88,8 @@ export function clusterCommands(): Command[] {
     runCommand(cluster),
     execCommand(cluster),
     healthCommand(cluster),
+    alertsCommand(cluster),
+    silenceCommand(cluster),
     lostMachinesCommand(stackOf),
   ];
 }
@@ -98,6 +101,11 @@ function statusCommand(): Command {
     )
     .option("--json", "print JSON, for programs")
     .option("--jobs", "show only the jobs; JSON has them only with this option")
+    .addOption(
+      new Option("--usage", "show the CPUs and memory that each copy uses, beside its limits").conflicts(
+        "jobs",
+      ),
+    )
     .option("--watch", "repeat it every 2 seconds until Ctrl-C")
     .addHelpText("after", JSON_HELP)
     .addHelpText("after", HELP)

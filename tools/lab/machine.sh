@@ -79,7 +79,7 @@ mount_overlay() {
 # Lends the machine programs of the host, for the images of Prometheus: their packages would start services there.
 lend_programs() {
   local program
-  for program in /usr/bin/prometheus /usr/bin/prometheus-node-exporter; do
+  for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager}; do
     if [[ -x $program ]]; then LENT+=(--bind-ro="$program"); fi
   done
 }

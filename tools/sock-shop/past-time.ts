@@ -4,6 +4,12 @@ const AGO = /^(\d{1,6})([smhd])$/;
 const DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)?$/;
 
+/** Reads a length of time, such as `90m`, in seconds; undefined if the text is none. */
+export function readDuration(text: string): number | undefined {
+  const [, amount, unit] = AGO.exec(text) ?? [];
+  return unit === undefined ? undefined : Number(amount) * SECONDS[unit as keyof typeof SECONDS];
+}
+
 /**
  * Reads a time: how long ago it was, such as `90m`, or a date with or without a time of day, such as `2026-12-21T10:00`. Without a
  * zone, that is local time.
@@ -11,9 +17,8 @@ const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)?$/;
  * @returns seconds since 1970; undefined if the text is no time
  */
 export function readPastTime(text: string, now = Date.now()): number | undefined {
-  const [, amount, unit] = AGO.exec(text) ?? [];
-  if (unit !== undefined)
-    return Math.max(0, Math.floor(now / 1000) - Number(amount) * SECONDS[unit as keyof typeof SECONDS]);
+  const ago = readDuration(text);
+  if (ago !== undefined) return Math.max(0, Math.floor(now / 1000) - ago);
   if (!DATE.test(text) && !TIME.test(text)) return undefined;
   // JavaScript takes a date alone as that of UTC
   const ms = Date.parse(DATE.test(text) ? `${text}T00:00` : text);

@@ -4,6 +4,7 @@ import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askJobs, isJobWell, jobRemarks, jobTable } from "./jobs/job-states";
+import { askUsage, usageLines } from "./monitoring/usage";
 import { rebootRemarks } from "./night-reboots";
 import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "./route-states";
 import { statusLines } from "./status-table";
@@ -15,6 +16,8 @@ export interface StatusOptions {
   readonly watch?: boolean;
   /** Prints only the jobs. */
   readonly jobs?: boolean;
+  /** Prints only the CPUs and memory that each copy uses. */
+  readonly usage?: boolean;
 }
 
 /** Interval between updates with `--watch`, in milliseconds. */
@@ -27,9 +30,11 @@ interface Report {
 }
 
 /** Prints the status of all copies and jobs. The exit code is 0 if all copies are healthy and no job has failed or is late, otherwise 1. */
-export async function status(cluster: DeployedCluster, { json, watch, jobs }: StatusOptions): Promise<void> {
+export async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
+  const { json, watch, jobs, usage } = options;
+  const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
   const tell = async () => {
-    const { lines, well } = await (jobs === true ? jobReport : fullReport)(cluster, json === true);
+    const { lines, well } = await report(cluster, json === true);
     process.stdout.write(`${lines.join("\n")}\n`);
     process.exitCode = well ? 0 : 1;
   };
@@ -75,6 +80,12 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
   if (jobs.length === 0) onMaster(cluster, "true");
   const lines = jobs.length === 0 ? ["the cluster has no jobs"] : [...jobTable(jobs), ...jobRemarks(jobs)];
   return { lines: json ? [JSON.stringify(jobs)] : lines, well: jobs.every(isJobWell) };
+}
+
+async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
+  const copies = askCopies(cluster);
+  const usages = await askUsage(cluster, copies);
+  return { lines: json ? [JSON.stringify(usages)] : usageLines(usages), well: copies.every(isWell) };
 }
 
 function withStates(copy: CopyStatus, seen: readonly SeenVolume[], routes: readonly RouteState[]): object {

@@ -27,9 +27,14 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
     mesos: [{ state, agent: "10.0.16.4" }],
   }));
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
+  const answers = Object.keys(services)
+    .filter((service) => services[service] === "TASK_RUNNING")
+    .map((service) => `if [[ $* == *' ${service}.mesos'*/-/healthy* ]]; then echo '200 b2s='; fi\n`);
+  // No master answers if there is a standby.
+  const master = "monitoring-standby" in services ? "exit 255" : `echo '${JSON.stringify(copies)}'`;
   program(
     "ssh",
-    `${BEGINS}\nif [[ $* == */bin/status* ]]; then echo '${JSON.stringify(copies)}'; fi\n` +
+    `${BEGINS}\nif [[ $* == */bin/status* ]]; then ${master}; fi\nif [[ $* == *'bash -s'* ]]; then cat >/dev/null; fi\n${answers.join("")}` +
       'while (($# > 0)); do if [[ $1 == -L ]]; then echo "forwards $2"; fi; shift; done',
   );
   const { status, stdout, stderr } = spawnSync(process.execPath, [COMMAND, "open", "--monitoring", ...args], {
@@ -50,6 +55,16 @@ describe("the command sock-shop open --monitoring", () => {
         "http://localhost:29091/consoles/services.html\nuntil Ctrl-C\n" +
         "forwards localhost:29091:monitoring.mesos-executeinstance.weave.local:9090\n",
       stderr: "",
+    });
+  });
+
+  it("takes a standby if the first Prometheus is gone, also without a master", () => {
+    const services = { monitoring: "TASK_UNREACHABLE", "monitoring-standby": "TASK_RUNNING" };
+
+    expect(openMonitoring(services, "--port", "29091")).toEqual({
+      status: 0,
+      stdout: expect.stringContaining("forwards localhost:29091:monitoring-standby.mesos"),
+      stderr: "monitoring does not answer; monitoring-standby has the page too, with less history\n",
     });
   });
 

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
-import { CLUSTER_CHARTS, clusterQueries } from "../../../lib/monitoring/cluster-metrics";
+import { HISTORY_VOLUME } from "../../../lib/monitoring/history";
 import { SOCK_SHOP_CHARTS } from "../../../lib/sock-shop/charts";
 import type { Lab } from "../../../tools/lab";
 import type { LabMachine } from "../../../tools/lab/machine";
@@ -35,29 +35,46 @@ export async function pageTells(project: SimulatedProject<Lab>): Promise<void> {
     if (!(orders > 0)) throw new Error(`there must be orders, got ${orders} a minute`);
   });
   await within(SOON, "all machines on the page", () => machinesTell(agent, cluster));
-  const alerts = () => query(agent, `ALERTS{alertstate="firing", task="${STOPPED}"}`);
+  const alerts = () => query(agent, `ALERTS{alertname="CopiesMissing", who="${STOPPED}"}`);
   await within(SOON, "no alert", async () => expectCount(await alerts(), 0));
   await sockShop(project, ["stop", STOPPED]);
   await within(SOON, `the alert for ${STOPPED}`, async () => expectCount(await alerts(), 1));
   await sockShop(project, ["start", STOPPED]);
   await cluster.untilWell();
-  await within(SOON, "the end of the alert", async () => expectCount(await alerts(), 0));
+  // If the start was so slow that the alert has fired, it goes on for two minutes.
+  await within(SOON + 120, "the end of the alert", async () => expectCount(await alerts(), 0));
 }
 
-/** Every query about masters, Mesos and Weave must have a value for each machine that it is about. */
+/** The series that the page shows must have a value for each machine, and for the database and the volume of Prometheus. */
 async function machinesTell(agent: LabMachine, { masters, agents }: LabCluster): Promise<void> {
-  const queries = clusterQueries({ masterCount: masters.length, agentCount: agents.length });
-  const ofMasters = ["masterUp", "leads", "masterLoad", "uptime"];
-  for (const [name, text] of Object.entries(queries)) {
+  const ofAgents = [
+    "agent:up == 1",
+    "agent:cpu:ratio",
+    "agent:memory:ratio",
+    "agent:cpus_reserved:ratio",
+    "agent:mem_reserved:ratio",
+  ];
+  const ofTasks = [
+    "task:cpus:used",
+    "task:memory:used",
+    "task:memory:reserved",
+    "copy:started:seconds",
+    "task:deployed:seconds",
+  ];
+  const expected = [
+    ...ofAgents.map((text) => [text, agents.length] as const),
+    [`weave_connected_peers >= ${masters.length + agents.length - 1}`, agents.length],
+    ...["mesos_up{master!=''} == 1", "mesos_master_uptime_secs", "mesos_system_load_1min{master!=''}"].map(
+      (text) => [text, masters.length] as const,
+    ),
+    ...ofTasks.map((name) => [`${name}{task="${STOPPED}"}`, 1] as const),
+    ["mesos_master_elected == 1", 1],
+    [`volume:present{volume="${HISTORY_VOLUME}"} == 1`, 1],
+  ] as const;
+  for (const [text, count] of expected) {
     const found = await query(agent, text);
-    const count = (ofMasters.includes(name) ? masters : agents).length;
-    if (found.length !== count) throw new Error(`${name} must have ${count} values, got ${found.length}`);
+    if (found.length !== count) throw new Error(`${text} must have ${count} values, got ${found.length}`);
   }
-  for (const { title, query: text } of CLUSTER_CHARTS) {
-    if ((await query(agent, text)).length === 0) throw new Error(`${title} must have a value`);
-  }
-  const isolated = await query(agent, `${queries.connected} < ${queries.others}`);
-  if (isolated.length > 0) throw new Error(`Weave must connect all agents, got ${isolated.length} others`);
 }
 
 function expectCount(found: readonly number[], count: number): void {
@@ -65,7 +82,7 @@ function expectCount(found: readonly number[], count: number): void {
 }
 
 /** Values of the results of a query. */
-async function query(agent: LabMachine, text: string): Promise<number[]> {
+export async function query(agent: LabMachine, text: string): Promise<number[]> {
   const answer = await curl(
     agent,
     "--get",

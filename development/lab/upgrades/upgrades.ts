@@ -28,14 +28,19 @@ const DRILLS: readonly Upgrade[] = [
 ];
 
 /** Clusters of earlier releases, and hosts with a Docker of their own. Each drill has its own lab, and its own number of machines. */
-export const UPGRADES: Part = { drills: DRILLS, play };
+export const UPGRADES: Part = inOwnLabs(DRILLS);
 
-async function play(options: RunOptions): Promise<Run> {
+/** A part that plays each drill in a lab of its own. */
+export function inOwnLabs(drills: readonly Upgrade[]): Part {
+  return { drills, play: (options) => play(drills, options) };
+}
+
+async function play(drills: readonly Upgrade[], options: RunOptions): Promise<Run> {
   const outcomes: Outcome[] = [];
   const run = recorder(outcomes, options.print);
   let succeeded = true;
   let stopped = false;
-  for (const { start } of chosen(DRILLS, options)) {
+  for (const { start } of chosen(drills, options)) {
     if (stopped) break;
     const clean = await inLab(options, async (place) => {
       const { project, steps } = await start(place, options);

@@ -8,7 +8,7 @@ type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
 /**
  * Settings whose defaults are not compared with the last deploy. `forgetCluster` only affects a destroy, `allowSameName` a first deploy,
- * and no data is lost without monitoring. `defaultsVersion` has checks of its own.
+ * and the monitoring has no data of customers. `defaultsVersion` has checks of its own.
  */
 const UNCOMPARED: readonly SettingName[] = [
   ...(["forgetCluster", "allowSameName", "monitoring", "clusterMetrics"] as const),

@@ -6,6 +6,8 @@ import { type NetworkSettings, readNetwork } from "./network-settings";
 import { keyReader, readSettings } from "./read-settings";
 import type { Settings } from "./settings";
 
+const MONITORING_KEYS = ["alerts", "monitoringPage", "monitoringGiB", "monitoringSecretsVersion"] as const;
+
 /** Settings of the cluster in `context` of cdktf.json and in the environment. */
 export interface ContextSettings extends NetworkSettings {
   readonly settings: Settings;
@@ -32,7 +34,8 @@ export function readContext(
   const read = keyReader(env, context);
   const given = readSettings(env, context);
   const hosts = readHosts(context, given);
-  const settings = settingsWithHosts(given, hosts);
+  const monitoring = MONITORING_KEYS.filter((key) => key in context).map((key) => [key, read(key)] as const);
+  const settings = { ...settingsWithHosts(given, hosts), ...Object.fromEntries(monitoring) };
   return {
     ...{ settings, hosts },
     artifacts: { artifacts: read("artifacts"), artifactMirror: read("artifactMirror") },

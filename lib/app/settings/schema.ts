@@ -1,8 +1,18 @@
 import { SOURCES } from "./artifact-settings";
 import { BASTION, GROUPS, HOSTS, NETWORK, OUTBOUND } from "./context-objects";
 import { commaList, LIST_FORMS } from "./context-text";
-import { COUNT, type Kind, MEMORY_MIB, number, type PlainKind, TEXT, TRUE_OR_FALSE } from "./kinds";
+import {
+  COUNT,
+  type Kind,
+  MEMORY_MIB,
+  number,
+  type PlainKind,
+  TEXT,
+  TRUE_OR_FALSE,
+  wholeNumber,
+} from "./kinds";
 import { DEFAULT_SYSTEM, MACHINE_SYSTEM } from "./machine-system";
+import { ALERTS, MONITORING_PAGE } from "./monitoring-settings";
 import { S3_STATE } from "./s3-state";
 
 /** A key of `context` in cdktf.json. */
@@ -127,7 +137,7 @@ const SETTINGS = {
     name: "cluster_metrics",
     kind: TRUE_OR_FALSE,
     default: false,
-    description: "true for the page of monitoring, with masters, Mesos and Weave",
+    description: "The same as monitoring",
   },
   machineImage: {
     name: "machine_image",
@@ -261,6 +271,13 @@ const OTHERS = {
     description: "The most that the cluster may cost",
     excludesHosts: true,
   },
+  alerts: { kind: ALERTS, description: "Where the monitoring sends its alerts" },
+  monitoringPage: {
+    kind: MONITORING_PAGE,
+    description: "Host name at which the monitoring page is published",
+  },
+  monitoringGiB: { kind: wholeNumber(1, 16384), description: "Size of the volume of Prometheus" },
+  monitoringSecretsVersion: { kind: TEXT, description: "Changes when a secret of the monitoring does" },
   artifacts: { kind: SOURCES, description: "Sources from which machines download their programs" },
   artifactMirror: { kind: TEXT, description: "Mirror for these downloads" },
   state: { kind: S3_STATE, description: "Keeps Terraform's states in S3" },

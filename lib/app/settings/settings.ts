@@ -1,8 +1,9 @@
 import type { HostSettings } from "./context-objects";
+import type { MonitoringSettings } from "./monitoring-settings";
 import { SETTING_NAMES, SETTING_VARIABLES, type SettingName, type SettingValues } from "./schema";
 
 /** The settings of the app, and which of them the user has set. */
-export interface Settings extends SettingValues {
+export interface Settings extends SettingValues, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */
   readonly given?: readonly SettingName[];
   /** Whether the cluster is on hosts of the user, and not on AWS. */

@@ -1,6 +1,7 @@
 import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableConfig, Token } from "cdktf";
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import { regionConditions } from "../settings/cluster-zones";
+import { monitoringVariables } from "../settings/monitoring-settings";
 import {
   SETTING_NAMES,
   SETTING_VARIABLES,
@@ -83,6 +84,12 @@ export class Variables {
       default: "",
     }).stringValue;
     for (const key of SETTING_NAMES) this.setting(key, settings[key]);
+    for (const name of monitoringVariables(settings)) this.secret(name, "Secret of the monitoring");
+  }
+
+  /** Value of a variable that `monitoringVariables` names. */
+  public monitoringSecret(name: string): string {
+    return (this.stack.node.findChild(name) as TerraformVariable).stringValue;
   }
 
   /** The options of SSH that variables set. */

@@ -12,6 +12,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { sha256 } from "../../private/hash";
 import { tags } from "../../private/tags";
+import { INTERNET_PORTS } from "./firewall";
 import { warnOfQuota } from "./outbound-checks";
 import { OutboundProtocol, type OutboundRule } from "./outbound-rule";
 
@@ -43,6 +44,14 @@ export class Outbound extends Construct {
     super(cluster, id);
     for (const [index, rule] of props.rules.entries()) this.allow(`outbound[${index}]`, rule);
     warnOfQuota(cluster, this.entries.size);
+  }
+
+  /** Opens a TCP port to all addresses, unless every cluster has it open or an entry has a rule for it. */
+  public allowPort(port: number, description: string): void {
+    const covers = ({ port: first, lastPort = first, protocol }: OutboundRule) =>
+      protocol !== OutboundProtocol.UDP && first <= port && port <= lastPort;
+    if ([...INTERNET_PORTS.map((open) => ({ port: open.port })), ...this.props.rules].some(covers)) return;
+    this.allow(description, { port, cidrs: ["0.0.0.0/0"], description });
   }
 
   private allow(name: string, rule: OutboundRule): void {

@@ -72,14 +72,21 @@ export function validateSecrets(
   secrets: Record<string, TaskSecret>,
 ): void {
   validateVariableNames(scope, property, secrets);
-  for (const [name, { _value, _stored }] of Object.entries(secrets)) {
-    const secret = `${property}.${name}`;
-    if (_stored !== undefined) validateStoredSecret(scope, secret, _stored);
-    else if (!Token.isUnresolved(_value)) {
-      throw new ValidationError(
-        scope,
-        `'${secret}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
-      );
-    } else warnOfForeignSecret(scope, secret, _value as string);
-  }
+  for (const [name, secret] of Object.entries(secrets))
+    validateTaskSecret(scope, `${property}.${name}`, secret);
+}
+
+/** @throws ValidationError if the secret is a literal text, or has a name that none in AWS can have */
+export function validateTaskSecret(
+  scope: Construct,
+  property: string,
+  { _value, _stored }: TaskSecret,
+): void {
+  if (_stored !== undefined) validateStoredSecret(scope, property, _stored);
+  else if (!Token.isUnresolved(_value)) {
+    throw new ValidationError(
+      scope,
+      `'${property}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
+    );
+  } else warnOfForeignSecret(scope, property, _value as string);
 }

@@ -75,6 +75,11 @@ export class VolumeHost extends Construct {
     });
   }
 
+  /** Its machine. */
+  public get machine(): MesosHost {
+    return this.props.machine;
+  }
+
   /**
    * Has the agent offer a volume.
    *

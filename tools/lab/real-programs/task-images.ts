@@ -10,7 +10,11 @@ export const DOCKER_HUB = "registry-1.docker.io";
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Programs of the host that are in the images of Prometheus, if the host has them. */
-const PROMETHEUS = ["/usr/bin/prometheus", "/usr/bin/prometheus-node-exporter"];
+const PROMETHEUS = [
+  "/usr/bin/prometheus",
+  "/usr/bin/prometheus-node-exporter",
+  "/usr/bin/prometheus-alertmanager",
+];
 
 /**
  * Builds the images of the simulated services, because a real Mesos pulls images from a registry.

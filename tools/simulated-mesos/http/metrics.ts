@@ -1,10 +1,13 @@
 import { availableParallelism, freemem, loadavg, totalmem } from "node:os";
 import { ClusterState, Framework, isActive, liveTasks, sum } from "../cluster-state";
-import { amount, type Resources } from "../resources";
+import { amount, parseResources, type Resources } from "../resources";
 import type { TaskState } from "../status-update";
 import type { JsonObject } from "./json";
 
 const LIVE_STATES = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"] as const;
+
+/** An agent counts these resources for the executor of each task, and a master does not. */
+const EXECUTOR = parseResources("cpus:0.1;mem:32");
 
 const NOTHING_KNOWN: Pick<ClusterState, "agents" | "frameworks" | "lostAgents"> = {
   agents: [],
@@ -60,7 +63,13 @@ export function agentMetrics(
   return {
     "slave/registered": isRegistered ? 1 : 0,
     "slave/tasks_running": tasks.length,
-    ...resourceMetrics("slave", total, sum(tasks.map((resources) => ({ resources })))),
+    "slave/executors_running": tasks.length,
+    "slave/executors_registering": 0,
+    ...resourceMetrics(
+      "slave",
+      total,
+      sum(tasks.flatMap((resources) => [{ resources }, { resources: EXECUTOR }])),
+    ),
     ...systemMetrics(),
   };
 }

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
-import { askCopies, copyName, isWell } from "../copies";
+import { askCopies, copyName, type CopyStatus, isWell } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedProject } from "../deployed-project";
+import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "../monitoring/quiet-renewal";
 import { holdReboots } from "../night-reboots";
 import { StackFolder } from "../stack-folder";
 import { finishCarrying } from "../volumes/carry";
@@ -52,11 +53,12 @@ export async function renew(project: DeployedProject, options: RenewOptions): Pr
   for (const line of stack.groups.flatMap(refreshAdvice)) say(line);
   if (todo.length + found.length + waiting.length + stack.groups.length === 0) say("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
-  await untilWell(project);
+  const copies = await untilWell(project);
   await replaceAll(project, stack, todo, options);
   await changeAll(project, hosts, options);
   // those that were replaced need none any more
   await rebootAll(project, await waitingMachines(await project.cluster()), options);
+  if (sendsAlerts(copies)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
   say("done; all services are well");
   if (stack.hasFormerSubnets)
     say("the stack has subnets that are empty now; to remove them, run cdktf deploy");
@@ -125,14 +127,21 @@ function requireTime(window: TimeWindow | undefined, left: readonly { readonly n
   throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
 }
 
-/** Comes before and after each machine, so it also keeps the cluster from rebooting one by itself. */
-async function untilWell({ cluster }: DeployedProject): Promise<void> {
+/**
+ * Comes before and after each machine, so it also keeps the cluster from rebooting one by itself, and from sending alerts.
+ *
+ * @returns the copies
+ */
+async function untilWell({ cluster }: DeployedProject): Promise<readonly CopyStatus[]> {
   const deployed = await cluster();
   await holdReboots(deployed, say);
   const deadline = Date.now() + WELL_SEC * 1000;
   for (;;) {
-    const sick = unwell(deployed);
-    if (sick.length === 0) return;
+    const { copies, sick } = unwell(deployed);
+    if (sick.length === 0) {
+      if (sendsAlerts(copies)) silenceRenewal(deployed, MACHINE_SEC);
+      return copies;
+    }
     if (Date.now() > deadline) {
       throw new Error(
         `all services must be well within ${WELL_SEC} s before the next machine goes, got ` +
@@ -143,14 +152,13 @@ async function untilWell({ cluster }: DeployedProject): Promise<void> {
   }
 }
 
-/** Names of copies that are not well, or why nobody knows. While masters change, none may lead. */
-function unwell(cluster: DeployedCluster): string[] {
+/** All copies, and the names of those that are not well, or why nobody knows. While masters change, none may lead. */
+function unwell(cluster: DeployedCluster): { copies: CopyStatus[]; sick: string[] } {
   try {
-    return askCopies(cluster)
-      .filter((copy) => !isWell(copy))
-      .map(copyName);
+    const copies = askCopies(cluster);
+    return { copies, sick: copies.filter((copy) => !isWell(copy)).map(copyName) };
   } catch (error) {
-    return [(error as Error).message];
+    return { copies: [], sick: [(error as Error).message] };
   }
 }
 

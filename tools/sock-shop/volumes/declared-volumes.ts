@@ -25,7 +25,8 @@ export function declareVolumes(project: DeployedProject): DeclaredTask[] {
   const { folder, stack } = project;
   const isApp = readStack(stackFolder(folder, stack)).variable?.shop_volumes !== undefined;
   const declared = declaredTasks(project);
-  if (declared.length > 0 || !isApp) return declared;
+  // The monitoring has a volume also in a shop without any.
+  if (declared.some(({ name }) => name !== "monitoring") || !isApp) return declared;
   progress('setting "shopVolumes" in cdktf.json, and synthesizing');
   const settings = readCdktfJson(folder);
   settings.context = { ...settings.context, shopVolumes: true };

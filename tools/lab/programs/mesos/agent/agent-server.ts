@@ -53,6 +53,7 @@ async function answer(
     return void response.writeHead(503).end("Agent has not finished recovery");
   }
   if (asked === "/flags") return json(response, { flags: shownFlags(agent.flags) });
+  if (asked === "/monitor/statistics") return json(response, agent.statistics);
   const seen = { ...agent.view, ...agent.frameworks(may) };
   const locate = (inside: string) => path.join(agent.sandboxes, inside);
   const call = {

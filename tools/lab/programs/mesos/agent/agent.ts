@@ -27,6 +27,7 @@ import { destroyContainer, startContainer } from "./container";
 import { ImageStore } from "./image-store";
 import type { MasterLink } from "./master-link";
 import { Networks } from "./network/container-network";
+import { processUsage } from "./process-usage";
 
 /** Interval at which it checks that its executors still run, in milliseconds. */
 const WATCH_MS = 1000;
@@ -197,6 +198,17 @@ export class Agent {
   private placed({ framework, task, container, state, statuses }: KeptTask): Task {
     const place = { agent: this.id ?? "", machine: this.address.hostname, resources: resourcesOf(task) };
     return { info: task, framework, container, state, statuses, ...place };
+  }
+
+  /** The CPU time and the memory that each task has used, as in `/monitor/statistics`. */
+  public get statistics(): JsonObject[] {
+    return this.running
+      .filter(({ pid }) => pid > 0)
+      .map(({ framework, task, container, pid }) => ({
+        framework_id: framework,
+        executor_id: task.task_id.value,
+        statistics: { timestamp: now(), ...processUsage(this.checkpoint.commandOf(container) || pid) },
+      }));
   }
 
   /** The user of a framework; undefined once the framework has ended. */

@@ -226,6 +226,7 @@ const SERVICES = {
   monitoring: {
     "GET /": notInstalled,
     "GET /-/ready": notInstalled,
+    "GET /-/healthy": notInstalled,
     "GET /consoles/services.html": notInstalled,
   },
   "queue-master": health("queue-master", "rabbitmq", { name: "queue-master-rabbitmq" }),

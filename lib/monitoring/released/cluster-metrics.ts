@@ -1,6 +1,6 @@
-import { METRICS_PORT } from "../mesos/node/ports";
+import { METRICS_PORT } from "../../mesos/node/ports";
 import { alert } from "./alert";
-import type { MonitoringChart } from "./monitoring-chart";
+import type { MonitoringChart } from "../monitoring-chart";
 
 /** Job of Prometheus that measures the masters. */
 export const MASTERS_JOB = "masters";

@@ -1,6 +1,6 @@
 import { alert } from "./alert";
 import { clusterAlerts, MASTERS_JOB, type MeasuredCluster } from "./cluster-metrics";
-import type { MonitoredTask } from "./monitored-task";
+import type { MonitoredTask } from "../monitored-task";
 
 /** Names of the alerts, with what each reports of a task. */
 export const ALERT_TITLES = {

@@ -1,6 +1,6 @@
-import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../mesos/task-definitions/task-domain";
 import { mastersJob } from "./cluster-metrics";
-import type { MonitoredTask } from "./monitored-task";
+import type { MonitoredTask } from "../monitored-task";
 
 /** File with the alerts, beside the configuration. */
 export const RULES_FILE = "rules.yml";

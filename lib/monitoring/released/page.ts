@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { machineText } from "../machine/machine-text";
+import { machineText } from "../../machine/machine-text";
 import { ALERT_TITLES } from "./alert-rules";
 import {
   CLUSTER_ALERT_TITLES,
@@ -7,13 +7,11 @@ import {
   clusterQueries,
   type MeasuredCluster,
 } from "./cluster-metrics";
-import type { MonitoringChart } from "./monitoring-chart";
+import type { MonitoringChart } from "../monitoring-chart";
 import { TABLE_QUERIES, TASK_CHARTS, TASK_PLACEHOLDER } from "./page-queries";
 
 /**
- * The page that shows all tasks. Prometheus serves it, and its script queries Prometheus.
- *
- * Without the cluster's part, it must stay as it was released: another page would restart Prometheus on every live cluster.
+ * The page of an earlier release. The library no longer uses this folder: it is here because programs of that release may import it.
  *
  * @param cluster the measured cluster, if the page also shows masters, Mesos and Weave
  */

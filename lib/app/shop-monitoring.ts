@@ -1,0 +1,90 @@
+import type { HostCluster } from "../mesos/hosts/host-cluster";
+import { Volume } from "../mesos/imported-volume";
+import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import { TaskSecret } from "../mesos/task-properties/task-secret";
+import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
+import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_VOLUME } from "../monitoring/history";
+import { openMailPort } from "../monitoring/mail-port";
+import type { MonitoringOptions } from "../monitoring/monitoring-props";
+import type { TerraformData } from "../private/terraform-data";
+import { hasShopRoutes } from "./live-cluster-rules/cluster-defaults";
+import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
+import type { Settings } from "./settings/settings";
+import type { Variables } from "./variables/variables";
+
+/** Whether any of the settings asks for monitoring. */
+export function hasMonitoring({ monitoring, clusterMetrics, alerts, monitoringPage }: Settings): boolean {
+  return monitoring || clusterMetrics || alerts !== undefined || monitoringPage !== undefined;
+}
+
+/** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
+export function prepareMonitoring(cluster: MesosCluster | HostCluster, settings: Settings): void {
+  if (!hasMonitoring(settings)) return;
+  const volume = addHistoryVolume(
+    cluster,
+    settings.monitoringGiB ?? DEFAULT_HISTORY_GIB,
+    settings.volumeHost,
+  );
+  copyHistory(volume, cluster, volume);
+  if (cluster instanceof MesosCluster) openMailPort(cluster, settings.alerts?.mail);
+}
+
+/**
+ * Options of the shop's monitoring; undefined if it has none.
+ *
+ * @throws Error if the page is to be published on a cluster without routers
+ */
+export function monitoringOptions(
+  cluster: IMesosCluster,
+  settings: Settings,
+  variables: Variables,
+): MonitoringOptions | undefined {
+  if (!hasMonitoring(settings)) return undefined;
+  const { alerts, monitoringPage: page } = settings;
+  if (page !== undefined && !hasShopRoutes(settings, cluster._launcher.defaultsVersion)) {
+    throw new Error(
+      'context.monitoringPage in cdktf.json needs the routers, got a shop with its edge router; add "shopRoutes": true there',
+    );
+  }
+  return {
+    volume: Volume.fromId(cluster, `${HISTORY_VOLUME}@${settings.volumeHost ?? "agent-1"}`),
+    historyGiB: settings.monitoringGiB,
+    secretsVersion: settings.monitoringSecretsVersion,
+    alerts: alerts && alertOptions(alerts, variables),
+    route: page && { ...page, password: variables.monitoringSecret(PAGE_PASSWORD) },
+  };
+}
+
+function alertOptions({ mail, ...channels }: AlertSettings, variables: Variables): AlertOptions {
+  const secret = (channel: string) =>
+    TaskSecret.fromTerraform(variables.monitoringSecret(channelVariable(channel)));
+  return {
+    ...Object.fromEntries(URL_CHANNELS.filter((name) => channels[name]).map((name) => [name, secret(name)])),
+    mail: mail && { ...mail, password: mail.user === undefined ? undefined : secret("mail") },
+  };
+}
+
+/**
+ * Stops a plan of the stack `sock-shop` while the stack `mesos` lacks the volume of Prometheus, for which the task would wait in vain, or
+ * while the published page lacks its password.
+ *
+ * @param record resource that Terraform checks first
+ * @param output expression for the output of `mesos` about the cluster
+ * @returns the record
+ */
+export function requireMonitoring(record: TerraformData, settings: Settings, output: string): TerraformData {
+  if (!hasMonitoring(settings)) return record;
+  const volume = {
+    condition: `\${${output}.name == "" || try(${output}.monitoring, false)}`,
+    errorMessage:
+      "The monitoring needs a volume, which its cluster does not have yet. Deploy both stacks: npx cdktf deploy mesos sock-shop",
+  };
+  const password = {
+    condition: `\${var.${PAGE_PASSWORD} != ""}`,
+    errorMessage: `The published monitoring page needs a password. Run: export TF_VAR_${PAGE_PASSWORD}=…`,
+  };
+  const { precondition = [], ...lifecycle } = record.lifecycle ?? {};
+  const checks = settings.monitoringPage === undefined ? [volume] : [volume, password];
+  record.lifecycle = { ...lifecycle, precondition: [...precondition, ...checks] };
+  return record;
+}

@@ -1,0 +1,79 @@
+import type { IMesosCluster } from "../mesos/mesos-cluster";
+import type { TaskRoute } from "../mesos/task-properties/task-route";
+import type { IVolume } from "../mesos/volumes/volume";
+import type { AlertOptions } from "./alert-options";
+import type { MonitoredTask } from "./monitored-task";
+import type { MonitoringChart } from "./monitoring-chart";
+
+/** Options for monitoring, of your own tasks or of Sock Shop. */
+export interface MonitoringOptions {
+  /**
+   * Where alerts are sent. This adds two copies of Alertmanager and two more of Prometheus, so that messages survive the loss of any agent.
+   *
+   * @default - alerts are only shown on the page
+   */
+  readonly alerts?: AlertOptions;
+  /**
+   * Route at which the page is published, to which messages then link. It needs `host` and `password`, and may have `user`, `cidrs` and
+   * `certificate`. The cluster needs a `router`.
+   *
+   * @default - the page is closed to other networks: `npx cdktf-mesos open --monitoring` opens it
+   */
+  readonly route?: TaskRoute;
+  /**
+   * Version of the secrets in `alerts` and `route`, any text. Change it when one of them changes.
+   *
+   * @default - none
+   */
+  readonly secretsVersion?: string;
+  /**
+   * Volume for the data of Prometheus.
+   *
+   * @default - a new one on the first agent, which is deleted with the monitoring: a disk on AWS, else a folder. On an imported cluster
+   * there is none, and the data is gone when the task ends
+   */
+  readonly volume?: IVolume;
+  /**
+   * Size of that volume in GiB, from 1 to 16384. Prometheus keeps 31 days, or as many as fit into three quarters of it.
+   *
+   * @default 10
+   */
+  readonly historyGiB?: number;
+}
+
+/** Properties for `Monitoring`. */
+export interface MonitoringProps extends MonitoringOptions {
+  /** The cluster with the tasks, which also runs Prometheus. */
+  readonly cluster: IMesosCluster;
+  /**
+   * The tasks to watch.
+   *
+   * @default - all tasks of the cluster that this stack has declared before the monitoring, without metrics of their own
+   */
+  readonly tasks?: MonitoredTask[];
+  /**
+   * Charts at the top of the page.
+   *
+   * @default - none
+   */
+  readonly charts?: MonitoringChart[];
+  /**
+   * Has no effect: the page shows masters, Mesos and Weave whenever the agents measure them.
+   *
+   * @default false
+   */
+  readonly clusterMetrics?: boolean;
+  /**
+   * Registry for the images, with a path if they are below one: `registry.example:5000/mirror`. The repositories must have
+   * their full names there: `prom/prometheus-linux-amd64`, `prom/node-exporter-linux-amd64`, `prom/alertmanager-linux-amd64`.
+   *
+   * @default - Docker Hub
+   */
+  readonly registry?: string;
+  /**
+   * Seconds that each of its own tasks may take to start, including the pull of the image.
+   *
+   * @default 600
+   */
+  readonly startTimeoutSec?: number;
+}

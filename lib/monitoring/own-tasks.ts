@@ -1,0 +1,137 @@
+import { join } from "node:path";
+import { machineText } from "../machine/machine-text";
+import type { MesosTaskProps } from "../mesos/mesos-task";
+import { METRICS_PORT } from "../mesos/node/ports";
+import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
+import { HealthCheck } from "../mesos/task-properties/health-check";
+import type { AlertOptions } from "./alert-options";
+import { alertmanagerConfig, channelSecrets, NTFY_QUERY } from "./alertmanager-config";
+import { DEFAULT_HISTORY_GIB } from "./history";
+import type { MonitoredTask } from "./monitored-task";
+import type { MonitoringProps } from "./monitoring-props";
+import {
+  AGENT_TASK,
+  ALERTMANAGER_PORT,
+  ALERTS_TASK,
+  NODE_EXPORTER_PORT,
+  PAGE_PATH,
+  PAGE_TASK,
+  PROMETHEUS_PORT,
+  STANDBY_TASK,
+} from "./names";
+import { pageFiles } from "./page-files";
+import { prometheusConfig } from "./scrape-config";
+import { rules } from "./rules/rules";
+import { shippedText } from "./shipped-text";
+import type { WatchedTask } from "./watched-tasks";
+
+/** A task of the monitoring, apart from its cluster. */
+export type OwnTask = Omit<MesosTaskProps, "cluster">;
+
+/**
+ * Images for a single processor architecture, because Mesos supports no others. Alertmanager before 0.28 shows the URLs of some channels
+ * to every task.
+ *
+ * @see https://github.com/prometheus/prometheus/blob/v2.42.0/Makefile.common
+ */
+const PROMETHEUS = "prom/prometheus-linux-amd64:v2.42.0";
+const NODE_EXPORTER = "prom/node-exporter-linux-amd64:v1.5.0";
+const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
+
+/** Port at which the copies of Alertmanager talk to each other. */
+const GOSSIP_PORT = 9094;
+
+/** The tasks of the monitoring, which it watches like the others. */
+export function watchedOwnTasks({ cluster: { agentCount }, alerts }: MonitoringProps): MonitoredTask[] {
+  const copies = Math.min(agentCount ?? 1, 2);
+  return [
+    { taskName: PAGE_TASK, copies: 1 },
+    ...(agentCount === undefined
+      ? []
+      : [{ taskName: AGENT_TASK, copies: agentCount, metricsPort: NODE_EXPORTER_PORT }]),
+    ...(alerts === undefined ? [] : [{ taskName: ALERTS_TASK, copies, metricsPort: ALERTMANAGER_PORT }]),
+    // Nothing keeps a task away from a certain agent, so only two copies make sure that one is not beside the first Prometheus.
+    ...(alerts === undefined || copies === 1 ? [] : [{ taskName: STANDBY_TASK, copies }]),
+  ];
+}
+
+/** Prometheus with the page, without its volume and its route. */
+export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTask[]): OwnTask {
+  const { cluster, alerts, route, charts = [], historyGiB = DEFAULT_HISTORY_GIB } = props;
+  const labels = {
+    cluster: cluster.clusterName,
+    ...(route && { page: `https://${route.host}${PAGE_PATH}` }),
+  };
+  return {
+    taskName: PAGE_TASK,
+    image: PROMETHEUS,
+    shellCommand: startPrometheus({ "rules.yml": JSON.stringify(rules(tasks)), ...pageFiles() }),
+    environment: {
+      CONFIG: JSON.stringify(prometheusConfig(tasks, alerts && labels)),
+      SETTINGS: JSON.stringify({ cluster: cluster.clusterName, charts }),
+      METRICS_PORT: `${METRICS_PORT}`,
+      KEEP_TIME: "31d",
+      // While it merges its files, it needs room for both the old and the new ones.
+      KEEP_SIZE: `${historyGiB * 768}MB`,
+    },
+    memoryMiB: 512,
+    ports: [PROMETHEUS_PORT],
+    // After a crash, it reads its log before it is ready.
+    healthCheck: HealthCheck.http(PROMETHEUS_PORT, "/-/ready", { graceSec: 300 }),
+  };
+}
+
+/**
+ * The script that starts Prometheus, with our own large files in it. In variables they would count twice: see `validateSize`.
+ *
+ * @param files their texts by their paths
+ */
+function startPrometheus(files: Readonly<Record<string, string>>): string {
+  const written = Object.entries(files).map(
+    ([path, text]) => `cat >${path} <<'END_OF_FILE'\n${text}\nEND_OF_FILE`,
+  );
+  return ["write_files() {", ...written, "}", shippedText("start/prometheus")].join("\n");
+}
+
+/** Further copies of a Prometheus, with just enough history for the alerts. */
+export function standbyTask(prometheus: OwnTask, replicas: number): OwnTask {
+  const environment = { ...prometheus.environment, KEEP_TIME: "1d", KEEP_SIZE: "1GB" };
+  return { ...prometheus, taskName: STANDBY_TASK, environment, cpus: 0.1, replicas, spread: true };
+}
+
+/** The node exporter, on each agent. */
+export function exporterTask(replicas: number): OwnTask {
+  return {
+    ...{ taskName: AGENT_TASK, image: NODE_EXPORTER, cpus: 0.05, memoryMiB: 64, replicas, spread: true },
+    shellCommand: shippedText("start/node-exporter"),
+    environment: { METRICS_PORT: `${METRICS_PORT}` },
+    ports: [NODE_EXPORTER_PORT],
+    healthCheck: HealthCheck.http(NODE_EXPORTER_PORT, "/"),
+  };
+}
+
+/** Alertmanager. An update starts a new copy first, which learns from the others what was sent and what is silenced. */
+export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
+  const secrets = channelSecrets(options);
+  return {
+    ...{
+      taskName: ALERTS_TASK,
+      image: ALERTMANAGER,
+      cpus: 0.05,
+      memoryMiB: 128,
+      replicas,
+      spread: replicas > 1,
+    },
+    shellCommand: shippedText("start/alertmanager"),
+    environment: {
+      CONFIG: JSON.stringify(alertmanagerConfig(options)),
+      MESSAGES: machineText(join(__dirname, "messages.tmpl")),
+      SECRETS: secrets.map(([channel]) => channel).join(" "),
+      PEERS: `${ALERTS_TASK}.${TASK_DOMAIN}:${GOSSIP_PORT}`,
+      NTFY_QUERY,
+    },
+    secrets: Object.fromEntries(secrets.map(([channel, secret]) => [`SECRET_${channel}`, secret])),
+    ports: [ALERTMANAGER_PORT],
+    healthCheck: HealthCheck.http(ALERTMANAGER_PORT, "/-/ready"),
+  };
+}

@@ -1,0 +1,34 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import type { TaskRoute } from "../mesos/task-properties/task-route";
+import { refuseUnknown, validateKind } from "../private/property-kinds";
+
+/**
+ * Refuses a route that would show the metrics to strangers, or with which the page would not find its files. The task checks the rest.
+ *
+ * @throws ValidationError naming the property and the fix
+ */
+export function validatePageRoute(scope: Construct, route: TaskRoute): void {
+  validateKind(scope, "route", route, { kind: "object" });
+  refuseUnknown(scope, "route", route, ["host", "password", "user", "cidrs", "certificate"]);
+  const { host, password, certificate } = route;
+  validateKind(scope, "route.host", host, { kind: "text", isRequired: true });
+  if (host?.startsWith("*")) {
+    throw new ValidationError(
+      scope,
+      `'route.host' must be one name, to which messages link, got ${JSON.stringify(host)}`,
+    );
+  }
+  if (password === undefined) {
+    throw new ValidationError(
+      scope,
+      "'route.password' must be given, got nothing; Prometheus asks for none, so anyone could read all metrics",
+    );
+  }
+  if (certificate?._kind === "none") {
+    throw new ValidationError(
+      scope,
+      "'route.certificate' must not be RouteCertificate.none(), as the password needs HTTPS; leave it out, or use .own(…)",
+    );
+  }
+}

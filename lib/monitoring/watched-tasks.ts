@@ -1,0 +1,42 @@
+import type { TaskSpec } from "../mesos/task-properties/task-spec";
+import type { MonitoredTask } from "./monitored-task";
+
+/** A task with all that the rules need to know about it. */
+export interface WatchedTask extends MonitoredTask {
+  readonly copies: number;
+  /** Watched tasks to which it has a link, except those that need it in turn. */
+  readonly needs: readonly string[];
+  /** Watched tasks that need it, directly or through others. */
+  readonly affects: readonly string[];
+}
+
+/**
+ * Completes tasks with their copies and links.
+ *
+ * @param specs the tasks that the program has declared so far; others may be in another stack
+ */
+export function watchedTasks(
+  tasks: readonly MonitoredTask[],
+  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "links">[],
+): WatchedTask[] {
+  const names = tasks.map(({ taskName }) => taskName);
+  const specOf = (name: string) => specs.find(({ taskName }) => taskName === name);
+  const linked = (name: string) =>
+    names.filter((other) => specOf(name)?.links.some(({ taskName }) => taskName === other));
+  const reached = new Map(names.map((name) => [name, reachedFrom(name, linked)]));
+  const reaches = (from: string, to: string) => reached.get(from)?.has(to) === true;
+  return tasks.map(({ taskName, copies, metricsPort }) => ({
+    ...{ taskName, metricsPort },
+    copies: copies ?? specOf(taskName)?.replicas ?? 1,
+    // Tasks that need each other would each explain the other's failure, and none would be reported.
+    needs: linked(taskName).filter((other) => !reaches(other, taskName)),
+    affects: names.filter((other) => other !== taskName && reaches(other, taskName)),
+  }));
+}
+
+function reachedFrom(name: string, linked: (name: string) => readonly string[]): ReadonlySet<string> {
+  const found = new Set(linked(name));
+  // a set also visits what is added on the way
+  for (const one of found) for (const next of linked(one)) found.add(next);
+  return found;
+}

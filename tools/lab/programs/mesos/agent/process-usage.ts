@@ -1,0 +1,39 @@
+import { readFileSync } from "node:fs";
+
+/** Ticks of the kernel's clock in a second, and bytes of a page, on the machines of the lab. */
+const [TICKS, PAGE] = [100, 4096];
+
+/**
+ * Use of a process and its descendants, in the fields of Mesos. A real agent reads the task's control group, which the machines of a lab
+ * may not have.
+ */
+export function processUsage(pid: number): Record<string, number> {
+  const stats = family(pid).flatMap((one) => {
+    const fields = read(`/proc/${one}/stat`).replace(/^.*\) /s, "");
+    return fields === "" ? [] : [fields.split(" ").map(Number)];
+  });
+  // the fields of proc(5), whose numbers begin with 3 after the name
+  const total = (...numbers: number[]) =>
+    stats
+      .flatMap((fields) => numbers.map((number) => fields[number - 3] ?? 0))
+      .reduce((sum, value) => sum + value, 0);
+  return {
+    cpus_user_time_secs: total(14, 16) / TICKS,
+    cpus_system_time_secs: total(15, 17) / TICKS,
+    mem_rss_bytes: total(24) * PAGE,
+  };
+}
+
+function family(pid: number): number[] {
+  const children = read(`/proc/${pid}/task/${pid}/children`).split(" ").filter(Boolean).map(Number);
+  return [pid, ...children.flatMap(family)];
+}
+
+/** Empty if the process has ended. */
+function read(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch {
+    return "";
+  }
+}
