@@ -3,12 +3,14 @@ import type { LabMachine } from "../../../tools/lab";
 import type { LabPlace } from "../../../tools/lab/run-lab";
 import { within } from "../../../tools/lab/within";
 import { SKIP_SYNTH } from "../../../tools/project/narrated-run";
+import { declareOnly, sockShopCode } from "../../package/declare-services";
 import { SECOND_RELEASE } from "../../package/extract-commit";
+import { updateApp } from "../../package/update-app";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { query } from "../hosts/monitoring-page";
 import { LabCluster } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
-import { startEarlier, upgrade } from "../upgrades/earlier-release";
+import { startEarlier } from "../upgrades/earlier-release";
 import type { Steps } from "../upgrades/steps";
 
 const SERVICES = ["front-end", "session-db"];
@@ -18,11 +20,8 @@ const SOON = 120;
 
 /** Takes over a cluster whose Prometheus has its data in its container. */
 export async function keptHistory(place: LabPlace): Promise<Steps> {
-  const project = await startEarlier(place, {
-    commit: SECOND_RELEASE,
-    services: SERVICES,
-    context: { monitoring: true },
-  });
+  const project = await startEarlier(place, SECOND_RELEASE, { monitoring: true, agentCount: 2 });
+  declareOnly(project.project, SERVICES, sockShopCode(project.project));
   const cluster = new LabCluster(project.account);
   const deploy = () => cdktf(project, ["deploy", ...BOTH_STACKS]);
   let then = 0;
@@ -47,7 +46,8 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
       await hasHistory();
     },
     "a deploy of this version restarts only the tasks of the monitoring, and keeps its history": async () => {
-      upgrade(project, SERVICES);
+      updateApp(project.project);
+      declareOnly(project.project, SERVICES);
       const before = await cluster.tasks();
       await deploy();
       await cluster.untilWell();
