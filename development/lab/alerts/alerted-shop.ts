@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ALERTS_TASK, PAGE_TASK } from "../../../lib/monitoring/names";
+import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
+import { ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "../../../lib/monitoring/names";
 import type { Lab, LabMachine } from "../../../tools/lab";
 import type { LabPlace } from "../../../tools/lab/run-lab";
 import { WEB_ADDRESS } from "../../../tools/lab/vpc-services";
@@ -10,7 +11,9 @@ import { declareOnly, declareServices } from "../../package/declare-services";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
-import { LabCluster } from "../lab-cluster";
+import { query } from "../hosts/monitoring-page";
+import { LabCluster, mustSucceed } from "../lab-cluster";
+import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
 import type { Steps } from "../upgrades/steps";
 import { Inbox } from "./messages";
@@ -29,11 +32,14 @@ const MESSAGE_SEC = 240;
 /** How long a repair may take until it is reported: a boot, the two minutes that an alert goes on, and the next message. */
 const RESOLVED_SEC = 480;
 
-/** How long no further message may follow, in seconds: longer than the tasks of an agent are excused, and then missed. */
-const QUIET_SEC = 360;
+/** How long an incident lasts, in seconds: alerts for its consequences would wait 5 minutes at most. */
+const INCIDENT_SEC = 360;
 
-/** Deploys a shop with alerts on one master and three agents on AWS, and counts the messages for each event. */
-export async function alertedShop({ lab, standIns, directory }: LabPlace, source: string): Promise<Steps> {
+/** Deploys a shop with alerts on one master on AWS, and counts the messages for each event. */
+export async function alertedShop(
+  { lab, standIns, directory }: LabPlace,
+  { source, agents, print }: RunOptions,
+): Promise<Steps> {
   // It ends with the lab.
   const inbox = await Inbox.open(
     (argv) => lab.network.start(argv, { stdio: ["ignore", "pipe", "inherit"] }),
@@ -46,10 +52,11 @@ export async function alertedShop({ lab, standIns, directory }: LabPlace, source
     port: MAIL_PORT,
     requireTls: false,
   };
-  const context = { artifacts: standIns.routes, alerts: { mail, webhook: true, heartbeat: true } };
+  const alerts = { mail, webhook: true, heartbeat: true };
+  const context = { artifacts: standIns.routes, agentCount: agents, alerts };
   const project = await SimulatedProject.start(lab, { source, directory, context });
   declareOnly(project.project, [SERVICE, DATABASE]);
-  return { project, steps: stepsOf(new AlertedShop(project, inbox), project) };
+  return { project, steps: stepsOf(new AlertedShop(project, inbox, print), project) };
 }
 
 function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps["steps"] {
@@ -81,7 +88,7 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps["step
     "so is the lost agent of Prometheus and of the database": async () =>
       loseAgent((await shop.agentsOf(PAGE_TASK))[0] as LabMachine),
     "so is the only master": () => lose(cluster.masters[0] as LabMachine, "The only master is down"),
-    "an update of the service and of its database sends none": () =>
+    "a deploy that updates the service, its database and Prometheus, and adds a copy, sends none": () =>
       shop.unnoticed(async () => {
         const changed = (name: string) =>
           [SERVICE, DATABASE].includes(name) ? { environment: { VERSION: "2" } } : { enabled: false };
@@ -89,10 +96,6 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps["step
           project.project,
           JSON.stringify(Object.fromEntries(SOCK_SHOP_SERVICES.map(({ name }) => [name, changed(name)]))),
         );
-        await shop.deploy();
-      }),
-    "nor does a deploy with more copies, which restarts Prometheus": () =>
-      shop.unnoticed(async () => {
         changeContext(project, { copies: 2 });
         await shop.deploy();
       }),
@@ -117,6 +120,7 @@ class AlertedShop {
   constructor(
     private readonly project: SimulatedProject<Lab>,
     private readonly inbox: Inbox,
+    private readonly print: (line: string) => void,
   ) {
     this.cluster = new LabCluster(project.account);
     this.env = {
@@ -154,9 +158,8 @@ class AlertedShop {
 
   /** @throws Error with the messages, if an action leads to any */
   public async unnoticed(act: () => Promise<unknown>): Promise<void> {
-    this.inbox.messages.length = 0;
     await act();
-    await sleep(QUIET_SEC * 1000);
+    await this.untilCalm();
     this.expect([]);
   }
 
@@ -171,20 +174,39 @@ class AlertedShop {
     harm: () => Promise<void>,
     repair: () => Promise<void>,
   ): Promise<void> {
-    this.inbox.messages.length = 0;
+    this.expect([]);
     const began = Date.now();
     await harm();
-    await within(MESSAGE_SEC - (Date.now() - began) / 1000, "the message", () =>
-      this.expect([false], summary),
-    );
+    await within(MESSAGE_SEC - secondsSince(began), "the message", () => this.expect([false], summary));
+    this.print(`"${summary}" arrived after ${secondsSince(began)} s`);
     await this.heartbeat();
-    await sleep(QUIET_SEC * 1000);
+    await sleep(Math.max(0, INCIDENT_SEC - secondsSince(began)) * 1000);
     this.expect([false], summary);
+    const repaired = Date.now();
     await repair();
     await within(RESOLVED_SEC, "the message that it is over", () => this.expect([false, true], summary));
+    this.print(`its end arrived ${secondsSince(repaired)} s after the repair began`);
     await this.cluster.untilWell();
-    await sleep(QUIET_SEC * 1000);
+    await this.untilCalm();
     this.expect([false, true], summary);
+    // The next step counts any message that comes later.
+    this.inbox.messages.length = 0;
+  }
+
+  /** Waits until each Prometheus finds all agents, and has no alert that fires or is about to. */
+  private untilCalm(): Promise<void> {
+    const { agents } = this.cluster;
+    const isCalm = `count(agent:present) == ${agents.length} unless on () ALERTS{severity!='none'}`;
+    return within(RESOLVED_SEC, "the end of all alerts", async () => {
+      const agent = agents[0] as LabMachine;
+      for (const task of [PAGE_TASK, STANDBY_TASK]) {
+        const found = await mustSucceed(agent, "getent", "hosts", `${task}.${TASK_DOMAIN}`);
+        for (const address of found.match(/^\S+/gm) ?? []) {
+          if ((await query(agent, isCalm, address)).length === 0)
+            throw new Error(`${task} at ${address} has alerts, or misses agents`);
+        }
+      }
+    });
   }
 
   /** @param resolved for each message that must be there, whether it says that the incident is over */
@@ -199,4 +221,8 @@ class AlertedShop {
       );
     }
   }
+}
+
+function secondsSince(time: number): number {
+  return Math.round((Date.now() - time) / 1000);
 }

@@ -13,7 +13,7 @@ const LABS = inOwnLabs([
     name: "messages",
     title:
       "a stopped database, a lost agent and a lost master are one message each; an update, a deploy and a renewal are none",
-    start: (place, { source }) => alertedShop(place, source),
+    start: alertedShop,
   },
   { name: "history", title: "the monitoring of an earlier release keeps its history", start: keptHistory },
 ]);

@@ -11,7 +11,7 @@ import { LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 
 /** Where `sock-shop open --monitoring` connects to, from an agent. */
-const PROMETHEUS = `http://monitoring.${TASK_DOMAIN}:9090`;
+const PROMETHEUS = `monitoring.${TASK_DOMAIN}`;
 
 const STOPPED = "catalogue-db";
 
@@ -82,13 +82,13 @@ function expectCount(found: readonly number[], count: number): void {
 }
 
 /** Values of the results of a query. */
-export async function query(agent: LabMachine, text: string): Promise<number[]> {
+export async function query(agent: LabMachine, text: string, host = PROMETHEUS): Promise<number[]> {
   const answer = await curl(
     agent,
     "--get",
     "--data-urlencode",
     `query=${text}`,
-    `${PROMETHEUS}/api/v1/query`,
+    `http://${host}:9090/api/v1/query`,
   );
   const { data } = JSON.parse(answer) as { data: { result: { value: [number, string] }[] } };
   return data.result.map(({ value: [, value] }) => Number(value));
