@@ -289,6 +289,28 @@ describe("wait-service", () => {
     expect(stderr).not.toContain("the agent at 10.0.1.6");
   });
 
+  it("names the agent with the volumes of a task if it is full, and how to make room", async () => {
+    const needs = { cpus: 0.2, mem: 512, "volume-data@agent-1": 1 };
+    const resources = Object.entries(needs).map(([name, value]) => ({ name, scalar: { value } }));
+    sandbox.write(`launcher/tasks/${TASK}.json`, JSON.stringify({ resources }));
+    const report = async (mem: number) => {
+      const other = { ...AGENT, resources: { cpus: 2, mem: 6144 }, used_resources: { cpus: 1.8, mem } };
+      const holder = { ...other, hostname: "10.0.1.6", resources: { ...needs, ...other.resources } };
+      answers({
+        "5050/state": state(),
+        "5050/api/v1": { get_tasks: {} },
+        "5050/slaves": { slaves: [other, holder] },
+      });
+      return (await wait("0")).stderr.match(/.*To make room.*/g);
+    };
+
+    expect(await report(5633)).toEqual([
+      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.6, which has its volumes. To make room, restart a service there " +
+        "that keeps no data (npx cdktf-mesos restart SERVICE), and deploy again",
+    ]);
+    expect(await report(5632)).toBeNull();
+  });
+
   it("tells of every copy that is not as it should be, and shows the first one", async () => {
     for (const copy of ["web-2", "web-10"]) {
       sandbox.write(`launcher/tasks/${copy}.wanted`, `${copy}-20260101000000 ${copy} 20260101000000\n`);

@@ -18,6 +18,7 @@ report_copy() {
     else
       report_part "what is free on the agents:" report_free
       report_without_spread "$task"
+      report_full_agent "$task"
     fi
     sed -n "/its volumes/s/^wait /$copy waits: /p" "$run/decision" 2>/dev/null || true
     echo "to see more, on the master at ${leader:-the address that leads}: sudo journalctl -u $(launcher_unit "$task")"
@@ -105,6 +106,17 @@ report_without_spread() {
   mesos_ask /slaves | jq --raw-output '.slaves[] | select(.active and .resources.spread == null)
     | "the agent at \(.hostname) was set up by an earlier release, and cannot keep copies apart; add new agents, "
     + "or deploy without spread (in the app: with one copy) and renew the agents: npx cdktf-mesos renew"' 2>/dev/null || true
+}
+
+# Names the agent with the volumes of a task, if other tasks have taken the room there: report_full_agent TASK
+report_full_agent() {
+  grep --quiet --no-messages '"name":"volume-' "$LAUNCHER_TASKS/$1.json" || return 0
+  mesos_ask /slaves | jq --raw-output --arg copy "${1%-*}" --slurpfile task "$LAUNCHER_TASKS/$1.json" '
+    ($task[0].resources | map({(.name): .scalar.value}) | add) as $needs | .slaves[] | .resources as $own
+    | select(.active and all($needs | keys[] | select(startswith("volume-")); $own[.] != null))
+    | select($own.cpus - .used_resources.cpus < $needs.cpus - 0.0001 or $own.mem - .used_resources.mem < $needs.mem)
+    | "\($copy) needs \($needs.cpus) CPUs and \($needs.mem) MiB on \(.hostname), which has its volumes. To make room, restart "
+    + "a service there that keeps no data (npx cdktf-mesos restart SERVICE), and deploy again"' 2>/dev/null || true
 }
 
 # What is free on each agent.
