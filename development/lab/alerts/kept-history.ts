@@ -13,7 +13,7 @@ import { sockShop } from "../sock-shop-command";
 import { startEarlier } from "../upgrades/earlier-release";
 import type { Steps } from "../upgrades/steps";
 
-const SERVICES = ["front-end", "session-db"];
+const SERVICES = ["carts", "carts-db"];
 
 /** How long Prometheus may take to find its first numbers, or to answer after a start, in seconds. */
 const SOON = 120;
@@ -29,10 +29,10 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
     within(SOON, "the numbers of the earlier release", async () => {
       const found = await query(
         cluster.agents[0] as LabMachine,
-        `task:copies:running{task="front-end"} @ ${then}`,
+        `task:copies:running{task="carts"} @ ${then}`,
       );
       if (found[0] !== 1)
-        throw new Error(`front-end must have had one copy at ${then}, got [${found.join()}]`);
+        throw new Error(`carts must have had one copy at ${then}, got [${found.join()}]`);
     });
   const steps = {
     [`${SECOND_RELEASE} makes a cluster with monitoring on AWS`]: async () => {
