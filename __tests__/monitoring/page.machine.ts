@@ -138,9 +138,14 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
   });
 
   testWith("chromium", "names a lost agent, and keeps it in sight", async () => {
+    // An alert that has fired stays on the page, and on a slow machine that of the database has.
+    Object.assign(cluster, { failing: 0 }).running.db = 1;
+    await prometheus.follow();
+    await until(async () => expect(await prometheus.count('ALERTS{alertname="CopiesMissing"}')).toBe(0));
     cluster.agents.set(AGENTS[0], "silent");
     await until(async () => expect(await prometheus.count(`agent:lost{agent="${AGENTS[0]}"} == 1`)).toBe(1));
     cluster.agents.set(AGENTS[0], "gone");
+    Object.assign(cluster, { failing: 1 }).running.db = 0;
 
     await expectProblem(
       `Agent ${AGENTS[0]} does not answer`,
@@ -164,6 +169,8 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
   testWith("chromium", "shows a service over 30 days, and says when Prometheus is gone", async () => {
     const [page] = pages as [Page];
     await page.click("td >> text=api");
+    // A chart under the pointer shows the values of another time.
+    await page.mouse.move(0, 0);
     const asked = page.waitForRequest((request) => request.url().includes(`step=${(30 * 86_400) / 180}`));
     await page.selectOption("#range", "30 days");
     await asked;

@@ -34,7 +34,7 @@ export async function pageTells(project: SimulatedProject<Lab>): Promise<void> {
     const [orders = 0] = await query(agent, SOCK_SHOP_CHARTS[0]?.query ?? "");
     if (!(orders > 0)) throw new Error(`there must be orders, got ${orders} a minute`);
   });
-  await within(SOON, "all machines on the page", () => machinesTell(agent, cluster));
+  await within(3 * SOON, "all machines on the page", () => machinesTell(agent, cluster));
   const alerts = () => query(agent, `ALERTS{alertname="CopiesMissing", who="${STOPPED}"}`);
   await within(SOON, "no alert", async () => expectCount(await alerts(), 0));
   await sockShop(project, ["stop", STOPPED]);

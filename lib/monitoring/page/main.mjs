@@ -59,7 +59,7 @@ async function showCharts(view, now) {
     now - drawn.at < Math.min(60, view.range.length / 720) || document.querySelector("svg:hover");
   if (hash === drawn.hash && isFresh) return;
   const cards = await Promise.all(
-    chartsOf(view, settings.charts).map((one) => chart(one, view.range.length, now)),
+    chartsOf(view, settings.charts).map((one) => chart(one, view.range.length, Math.floor(now))),
   );
   if (hash !== location.hash) return;
   byId("charts").replaceChildren(...el("div", cards).childNodes);
