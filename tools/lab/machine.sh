@@ -3,7 +3,7 @@
 #
 # Runs in the lab's namespaces. Takes MACHINE_DIRECTORY, MACHINE_NAME, MACHINE_MAC, MACHINE_GATEWAY (address/bits), TREE,
 # CONTROL_GROUPS (directories), MACHINE_HIERARCHY (v1, v2 or hybrid), and MACHINE_IMAGE (the disk of another machine),
-# MACHINE_PERSONALITY and MACHINE_VAR_MIB, which may be empty, from its environment.
+# LENT_NODE (Node.js for the simulators), MACHINE_PERSONALITY and MACHINE_VAR_MIB, which may be empty, from its environment.
 set -euo pipefail
 
 # Exit code of systemd-nspawn when the machine wants to reboot.
@@ -76,12 +76,13 @@ mount_overlay() {
   mount -t overlay -o "lowerdir=${MACHINE_IMAGE:+$MACHINE_IMAGE/upper:}$TREE,upperdir=$1/upper,workdir=$1/work" overlay "$2"
 }
 
-# Lends the machine programs of the host, for the images of Prometheus: their packages would start services there.
+# Lends the machine programs of the host: Node.js, and those for the images of Prometheus, whose packages would start services there.
 lend_programs() {
   local program
   for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager}; do
     if [[ -x $program ]]; then LENT+=(--bind-ro="$program"); fi
   done
+  if [[ -n $LENT_NODE ]]; then LENT+=(--bind-ro="$LENT_NODE:/usr/bin/node"); fi
 }
 
 # Creates a new network at each boot, because the addresses and rules of the last boot end with it. The link is named after the

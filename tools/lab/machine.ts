@@ -14,6 +14,7 @@ import {
 } from "../simulated-aws/account/process-family";
 import { findProgram } from "../terminal/find-program";
 import type { OddImage } from "./circumstances";
+import { lentNode } from "./lent-node";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
 import { SeedOptions, seedFiles } from "./seed";
@@ -237,6 +238,7 @@ export class LabMachine implements CloudMachine {
       CONTROL_GROUPS: this.groups.join(" "),
       MACHINE_IMAGE: image.disk ?? "",
       MACHINE_HIERARCHY: image.controlGroups ?? "v2",
+      LENT_NODE: lentNode() ?? "",
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),
     };

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cacheDirectory } from "./cache";
+import { lentNode } from "./lent-node";
 import { blobOf } from "./programs/package/image-registry";
 import { buildStandIns, StandInRoutes } from "./programs/package/stand-ins";
 import type { ProvidedPrograms } from "./real-programs/provide-programs";
@@ -35,6 +36,7 @@ export async function standInArtifacts(
     baseUrl: `https://${HOST}`,
     cache: path.join(cacheDirectory(process.env), "files"),
     system,
+    hasNode: lentNode() !== undefined,
   };
   const routes = await buildStandIns(place, real);
   if (real.taskBase !== undefined) {

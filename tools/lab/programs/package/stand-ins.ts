@@ -36,6 +36,12 @@ export interface StandInPlace {
    * @default "debian-12"
    */
   readonly system?: SystemName;
+  /**
+   * Whether the machines have Node.js already, on which the stand-ins run.
+   *
+   * @default false
+   */
+  readonly hasNode?: boolean;
 }
 
 const MESOS_HOME = "usr/libexec/mesos-stand-in";
@@ -43,8 +49,8 @@ const WEAVE_IMAGE_NAMES = ["avhost/weave", "avhost/weaveexec", "avhost/weavedb"]
 const WEAVE_TAG = "3.0.2";
 const WEAVER = "/home/weave/weaver";
 
-/** Dependencies of the real package besides libevent, and Node.js for its stand-in. */
-const MESOS_DEPENDS = ["nodejs", "jq", "libapr1", "libsvn1"];
+/** Dependencies of the real package besides libevent. */
+const MESOS_DEPENDS = ["jq", "libapr1", "libsvn1"];
 
 /**
  * Builds what no registry has: packages of Mesos and Mesos-DNS, an apt repository for them, the `weave` script and its images.
@@ -52,15 +58,16 @@ const MESOS_DEPENDS = ["nodejs", "jq", "libapr1", "libsvn1"];
  * @param real programs to take instead of stand-ins
  */
 export async function buildStandIns(place: StandInPlace, real: RealPrograms = {}): Promise<StandInRoutes> {
-  const { directory, baseUrl, system = DEFAULT_SYSTEM } = place;
+  const { directory, baseUrl, system = DEFAULT_SYSTEM, hasNode = false } = place;
   const build = SYSTEMS[system].mesos;
   fs.rmSync(directory, { recursive: true, force: true });
   fs.mkdirSync(directory, { recursive: true });
+  const node = hasNode ? [] : ["nodejs"];
   // the other stand-ins run on Node.js, which a real package does not bring
-  const mesos = real.mesos
-    ? await withDependency(real.mesos, "nodejs", directory)
-    : await buildDeb(mesosDeb(build), directory);
-  const dns = real.mesosDns ? copyTo(directory, real.mesosDns) : await buildDeb(mesosDnsDeb(), directory);
+  const realMesos = async (file: string): Promise<string> =>
+    hasNode ? copyTo(directory, file) : withDependency(file, "nodejs", directory);
+  const mesos = await (real.mesos ? realMesos(real.mesos) : buildDeb(mesosDeb(build, node), directory));
+  const dns = real.mesosDns ? copyTo(directory, real.mesosDns) : await buildDeb(mesosDnsDeb(node), directory);
   const debs = [mesos, dns].filter(isDeb);
   const { fingerprint } = await buildRepository(debs, build.codename, path.join(directory, "repository"));
   const weave = copyTo(directory, real.weave?.script ?? path.join(__dirname, "../weave/image/weave"));
@@ -103,12 +110,12 @@ function copyTo(directory: string, file: string): string {
   return target;
 }
 
-function mesosDeb({ suffix, libevent }: MesosBuild): Deb {
+function mesosDeb({ suffix, libevent }: MesosBuild, node: readonly string[]): Deb {
   return {
     name: "aventer-mesos",
     version: "1.11.0-0.7.1",
     build: suffix,
-    depends: [...MESOS_DEPENDS, ...libevent],
+    depends: [...node, ...MESOS_DEPENDS, ...libevent],
     description: "stands in for Mesos in the lab",
     async fill(root) {
       const home = path.join(root, MESOS_HOME);
@@ -124,11 +131,11 @@ function mesosDeb({ suffix, libevent }: MesosBuild): Deb {
   };
 }
 
-function mesosDnsDeb(): Deb {
+function mesosDnsDeb(node: readonly string[]): Deb {
   return {
     name: "mesos-dns",
     version: "0.9.0",
-    depends: ["nodejs"],
+    depends: [...node, "libc6"],
     description: "stands in for Mesos-DNS in the lab",
     fill: (root) => bundle(MESOS_DNS, path.join(root, "usr/bin")),
   };
