@@ -34,6 +34,7 @@ user_runs=unknown
 user_is_root() {
   local name=${1%-*} id='"task_id":{"value":"' copy hash last
   if [[ $user_runs == unknown ]]; then user_runs=$(user_ask "$name"); fi
+  [[ -n $user_runs ]] || return 1
   last=$(for copy in "$1" "$name-1"; do
     read -r hash _ < <(printf '%s' "${2/"$id$1"/$id$copy}" | sha256sum)
     grep "^$hash " <<<"$user_runs" || true
@@ -54,10 +55,11 @@ user_ask() {
       if ((SECONDS - begin >= ANSWER_SEC)); then break; fi
       sleep 1
     done
-    mapfile -t urls < <(jq --raw-output '.slaves[]? | select(.reregistered_time).pid | split("@")[1] + "/state"' <<<"$state")
+    if [[ $state == *'"reregistered_time"'* ]]; then
+      mapfile -t urls < <(jq --raw-output '.slaves[]? | select(.reregistered_time).pid | split("@")[1] + "/state"' <<<"$state")
+    fi
   fi
-  {
-    printf '%s' "$state"
-    if ((${#urls[@]} > 0)); then mesos_curl "${urls[@]}" || true; fi
-  } | jq --raw-output "$USER_RUNS" || true
+  if ((${#urls[@]} > 0)); then state+=$(mesos_curl "${urls[@]}") || true; fi
+  # A new service has no runs, and jq is slow to start.
+  if [[ $state == *"\"$1-"* ]]; then jq --raw-output "$USER_RUNS" <<<"$state" || true; fi
 }
