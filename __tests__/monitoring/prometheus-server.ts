@@ -34,6 +34,7 @@ export class PrometheusServer extends StartedTask {
     const config = JSON.parse(task.environment?.CONFIG as string) as { scrape_configs: Job[] };
     const jobs = config.scrape_configs.map((job) => ({
       ...{ ...job, dns_sd_configs: undefined, static_configs: undefined, metrics_path: undefined },
+      scrape_timeout: undefined,
       file_sd_configs: [{ files: [this.path(`targets/${job.job_name}.json`)] }],
     }));
     const program = execFileSync("sh", ["-c", "command -v prometheus"], { encoding: "utf8" }).trim();

@@ -129,6 +129,8 @@ const STORIES: Readonly<Record<string, Story & { readonly masters?: number }>> =
     events: [
       [60, masterIs(MASTER, "down")],
       [100, runs({}, 1)],
+      [170, (cluster) => void cluster.silent.add("masters")],
+      [180, (cluster) => cluster.silent.clear()],
       [400, masterIs(MASTER, "leads")],
       // DNS has no tasks until the agents have registered again
       [400, runs({ db: 0, api: 0, web: 0 })],

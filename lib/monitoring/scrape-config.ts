@@ -36,6 +36,8 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
         ...{
           job_name: "of_masters",
           metrics_path: "/masters",
+          // The agent waits 4 seconds for a master that is lost.
+          scrape_timeout: "9s",
           file_sd_configs: [{ files: ["masters.json"] }],
         },
         relabel_configs: [{ target_label: "job", replacement: MASTERS_JOB }],

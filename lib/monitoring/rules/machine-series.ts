@@ -29,7 +29,10 @@ export const MACHINE_SERIES: readonly Recording[] = [
   },
   {
     record: "masters:leaderless",
-    expr: `count(mesos_up{job='${MASTERS_JOB}'}) unless on () mesos_master_elected == 1`,
+    // A scrape that fails must not start the wait for the alert again.
+    expr:
+      `count(mesos_up{job='${MASTERS_JOB}'}) unless on () mesos_master_elected == 1 ` +
+      `or masters:leaderless and on () up{job='${MASTERS_JOB}'} == 0`,
   },
   ofAgents("agent:cpu:ratio", `1 - ${cpuTime("{mode='idle'}")} / ${cpuTime("")}`),
   ofAgents("agent:memory:ratio", "1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes"),
