@@ -79,7 +79,8 @@ mount_overlay() {
 # Lends the machine programs of the host: Node.js, and those for the images of Prometheus, whose packages would start services there.
 lend_programs() {
   local program
-  for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager}; do
+  # The last is the folder with the templates of Debian's Alertmanager.
+  for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager} /usr/share/prometheus/alertmanager; do
     if [[ -x $program ]]; then LENT+=(--bind-ro="$program"); fi
   done
   if [[ -n $LENT_NODE ]]; then LENT+=(--bind-ro="$LENT_NODE:/usr/bin/node"); fi

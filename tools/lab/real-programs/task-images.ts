@@ -14,6 +14,9 @@ const PROMETHEUS = [
   "/usr/bin/prometheus",
   "/usr/bin/prometheus-node-exporter",
   "/usr/bin/prometheus-alertmanager",
+  // Debian's build does not contain its templates.
+  "/usr/share/prometheus/alertmanager/default.tmpl",
+  "/usr/share/prometheus/alertmanager/email.tmpl",
 ];
 
 /**
@@ -52,7 +55,7 @@ async function layerOf(image: Image, root: string): Promise<Blob> {
   unpackImage(image, root);
   if (image.manifest.include?.includes("shared/prometheus")) {
     for (const program of PROMETHEUS.filter((file) => fs.existsSync(file))) {
-      fs.mkdirSync(path.join(root, "usr/bin"), { recursive: true });
+      fs.mkdirSync(path.join(root, path.dirname(program)), { recursive: true });
       fs.copyFileSync(program, path.join(root, program));
     }
   }
