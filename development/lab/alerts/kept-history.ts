@@ -31,8 +31,7 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
         cluster.agents[0] as LabMachine,
         `task:copies:running{task="carts"} @ ${then}`,
       );
-      if (found[0] !== 1)
-        throw new Error(`carts must have had one copy at ${then}, got [${found.join()}]`);
+      if (found[0] !== 1) throw new Error(`carts must have had one copy at ${then}, got [${found.join()}]`);
     });
   const steps = {
     [`${SECOND_RELEASE} makes a cluster with monitoring on AWS`]: async () => {
