@@ -50,5 +50,6 @@ it("status --usage has the agents measure each copy, and says which needs other 
     "java-1: close to the memory limit, at which Linux kills it; raise 'memoryMiB'",
     "my-web-2: far more memory reserved than used now; if that holds under load too, lower 'memoryMiB'",
     "java-1: far more CPUs reserved than used now; if that holds under load too, lower 'cpus'",
+    "db-2: not measured; Mesos reports nothing while a task starts, or without the cgroup controllers cpu and memory",
   ]);
 });

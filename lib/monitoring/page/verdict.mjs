@@ -47,7 +47,7 @@ function withoutProblems({ all, get }) {
   );
   if (starting.length > 0) {
     const rows = { Next: el("code", "npx cdktf-mesos status") };
-    return { tone: "warn", title: "Starting: " + some(starting, "services"), parts: [facts(rows)] };
+    return { tone: "warn", title: "Not running yet: " + some(starting, "services"), parts: [facts(rows)] };
   }
   const count = (number, noun) => number > 0 && number + " " + noun + (number === 1 ? "" : "s");
   const masters = namesIn(all("mesos_up"), "master");

@@ -81,8 +81,11 @@ export function alertReport(ask: AskService): Report {
 /** Sends the test message, and lists how each channel has taken it. */
 export async function testReport(ask: AskService): Promise<Report> {
   const results = [...(await sendTest(ask))];
-  if (results.length === 0)
-    return { lines: ["no channel has reported a result; see whether the message has arrived"], well: false };
+  if (results.length === 0) {
+    const line =
+      "this Alertmanager is too old to report results, as in the lab; see whether the message has arrived";
+    return { lines: [line], well: false };
+  }
   const well = results.every(([, result]) => result === "sent");
   const last = well
     ? "a second message follows in a few minutes, when the test is resolved"

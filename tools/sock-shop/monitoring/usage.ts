@@ -93,4 +93,8 @@ const REMARKS: readonly [applies: (usage: CopyUsage) => boolean, remark: string]
     ({ cpus, cpus_reserved: reserved = 0 }) => reserved >= 0.5 && (cpus ?? reserved) < reserved / 10,
     "far more CPUs reserved than used now; if that holds under load too, lower 'cpus'",
   ],
+  [
+    ({ memory_bytes: used }) => used === null,
+    "not measured; Mesos reports nothing while a task starts, or without the cgroup controllers cpu and memory",
+  ],
 ];
