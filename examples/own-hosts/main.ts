@@ -1,18 +1,17 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { HealthCheck, MesosCluster, MesosTask } from "cdktf-mesos";
+import { DefaultsVersion, HealthCheck, HostCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "own-hosts");
 new NullProvider(stack, "Null");
 
-const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
+const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "metal",
-  masters: [{ host: "10.1.0.11" }, { host: "10.1.0.12" }, { host: "10.1.0.13" }],
-  masterUrl: "zk://10.1.0.11:2181,10.1.0.12:2181,10.1.0.13:2181/mesos",
-  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
-  agentCount: 3,
-  agentResources: { cpus: 4, memoryMiB: 6144 },
+  defaultsVersion: DefaultsVersion.V5,
+  masters: [{ host: "192.168.1.11" }],
+  agents: [{ host: "192.168.1.12" }, { host: "192.168.1.13" }],
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
 });
 new MesosTask(stack, "Cache", {
   cluster,

@@ -43,6 +43,7 @@ function chartOfPython(): string {
 }
 
 const EXAMPLES = [
+  "existing-cluster",
   "existing-vpc",
   "minimal",
   "own-application",

@@ -1,0 +1,24 @@
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { App, TerraformStack } from "cdktf";
+import { HealthCheck, MesosCluster, MesosTask } from "cdktf-mesos";
+
+const app = new App();
+const stack = new TerraformStack(app, "existing-cluster");
+new NullProvider(stack, "Null");
+
+const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
+  clusterName: "metal",
+  masters: [{ host: "10.1.0.11" }, { host: "10.1.0.12" }, { host: "10.1.0.13" }],
+  masterUrl: "zk://10.1.0.11:2181,10.1.0.12:2181,10.1.0.13:2181/mesos",
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
+  agentCount: 3,
+  agentResources: { cpus: 4, memoryMiB: 6144 },
+});
+new MesosTask(stack, "Cache", {
+  cluster,
+  taskName: "cache",
+  image: "redis:6.0.17-alpine",
+  ports: [6379],
+  healthCheck: HealthCheck.tcp(6379),
+});
+app.synth();
