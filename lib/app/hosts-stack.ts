@@ -59,6 +59,8 @@ export class HostsStack extends TerraformStack {
       weave: this.createWeave(settings),
       ssh: { user, ...variables.ssh, ...bastionAccess(bastion) },
       clusterSecret: variables.clusterSecret,
+      registryAuth: variables.registryAuth,
+      registryAuthVersion: settings.registryAuthVersion,
     });
     this.openShop(cluster, settings, variables.shopCidrs);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);

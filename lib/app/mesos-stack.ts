@@ -170,6 +170,7 @@ export class MesosStack extends TerraformStack {
       bastionSecurityGroupId: bastion?.securityGroupId,
       outbound,
       clusterSecret: variables.clusterSecret,
+      registryAuth: variables.registryAuth,
     });
   }
 

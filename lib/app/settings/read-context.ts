@@ -6,7 +6,14 @@ import { type NetworkSettings, readNetwork } from "./network-settings";
 import { keyReader, readSettings } from "./read-settings";
 import type { Settings } from "./settings";
 
-const MONITORING_KEYS = ["alerts", "monitoringPage", "monitoringGiB", "monitoringSecretsVersion"] as const;
+/** Keys without a default, which the stacks get with the settings. */
+const OPTIONAL_KEYS = [
+  "alerts",
+  "monitoringPage",
+  "monitoringGiB",
+  "monitoringSecretsVersion",
+  "registryAuthVersion",
+] as const;
 
 /** Settings of the cluster in `context` of cdktf.json and in the environment. */
 export interface ContextSettings extends NetworkSettings {
@@ -34,8 +41,8 @@ export function readContext(
   const read = keyReader(env, context);
   const given = readSettings(env, context);
   const hosts = readHosts(context, given);
-  const monitoring = MONITORING_KEYS.filter((key) => key in context).map((key) => [key, read(key)] as const);
-  const settings = { ...settingsWithHosts(given, hosts), ...Object.fromEntries(monitoring) };
+  const optional = OPTIONAL_KEYS.filter((key) => key in context).map((key) => [key, read(key)] as const);
+  const settings = { ...settingsWithHosts(given, hosts), ...Object.fromEntries(optional) };
   return {
     ...{ settings, hosts },
     artifacts: { artifacts: read("artifacts"), artifactMirror: read("artifactMirror") },

@@ -278,6 +278,10 @@ const OTHERS = {
   },
   monitoringGiB: { kind: wholeNumber(1, 16384), description: "Size of the volume of Prometheus" },
   monitoringSecretsVersion: { kind: TEXT, description: "Changes when a secret of the monitoring does" },
+  registryAuthVersion: {
+    kind: TEXT,
+    description: "Gives agents the logins in the variable registry_auth; changes when these do",
+  },
   artifacts: { kind: SOURCES, description: "Sources from which machines download their programs" },
   artifactMirror: { kind: TEXT, description: "Mirror for these downloads" },
   state: { kind: S3_STATE, description: "Keeps Terraform's states in S3" },

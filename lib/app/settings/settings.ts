@@ -6,6 +6,8 @@ import { SETTING_NAMES, SETTING_VARIABLES, type SettingName, type SettingValues 
 export interface Settings extends SettingValues, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */
   readonly given?: readonly SettingName[];
+  /** Any text, which changes when the variable `registry_auth` does. Without it, there is no such variable. */
+  readonly registryAuthVersion?: string;
   /** Whether the cluster is on hosts of the user, and not on AWS. */
   readonly onOwnHosts?: boolean;
   /** The one of those hosts that holds the volumes of the shop. */

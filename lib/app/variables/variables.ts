@@ -38,6 +38,8 @@ export class Variables {
   public readonly repair: string;
   /** `cluster_secret`; empty if it is not set. */
   public readonly clusterSecret: string;
+  /** `registry_auth`, which exists only with the setting `registryAuthVersion`. */
+  public readonly registryAuth?: string;
 
   /**
    * @param needsNetworks whether the stack opens the firewall; only then is `admin_cidrs` required
@@ -78,6 +80,7 @@ export class Variables {
     const others = settings.onOwnHosts === true ? PRIVATE_NETWORKS : admin;
     this.shopCidrs = Token.asList(Fn.conditional(Op.gte(Fn.lengthOf(shop), 1), shop, others));
     this.clusterSecret = this.clusterSecretText();
+    this.registryAuth = settings.registryAuthVersion === undefined ? undefined : this.registryLogins();
     this.repair = this.declare("repair", {
       type: "string",
       description: "Set any new value to check every service again and repair the broken ones",
@@ -122,6 +125,11 @@ export class Variables {
     const { description, validation } = AWS_KEYS[name];
     this.secret(name, description, validation);
     return `\${var.${name} == "" ? null : var.${name}}`;
+  }
+
+  private registryLogins(): string {
+    return this.secret("registry_auth", "Docker's config.json with logins for private registries")
+      .stringValue;
   }
 
   private clusterSecretText(): string {
