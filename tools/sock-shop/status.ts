@@ -4,6 +4,7 @@ import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askJobs, isJobWell, jobRemarks, jobTable } from "./jobs/job-states";
+import { machineRemarks } from "./machine-problems";
 import { askUsage, usageLines } from "./monitoring/usage";
 import { rebootRemarks } from "./night-reboots";
 import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "./route-states";
@@ -52,14 +53,16 @@ export async function status(cluster: DeployedCluster, options: StatusOptions): 
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
   const copies = askCopies(cluster);
-  const [volumes, routers, { jobs }, reboots] = await Promise.all([
+  const [volumes, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
     askRouters(cluster, copies),
     askJobs(cluster),
+    json ? [] : machineRemarks(cluster),
     json ? [] : rebootRemarks(cluster),
   ]);
   const routes = routeStates(routers);
   const remarks = [
+    ...machines,
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
     ...jobRemarks(jobs),

@@ -25,7 +25,7 @@ export interface VolumeState {
 export type SeenVolume = DeployedVolume & { readonly seen: VolumeState };
 
 /** Percentage from which a file system is reported as nearly full. */
-const FULL = 90;
+export const FULL = 90;
 
 /** Asks the agents of volumes for their states. */
 export async function askVolumes(

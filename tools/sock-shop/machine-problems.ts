@@ -1,0 +1,56 @@
+import { COMMAND } from "../terminal/command-name";
+import { onEach, type RemoteRun } from "./connection/run";
+import { SSH_COULD_NOT_CONNECT } from "./connection/ssh-args";
+import type { DeployedCluster } from "./deployed-cluster";
+import { nodeNames } from "./nodes";
+import { FULL } from "./volumes/volume-states";
+
+/** On a large cluster, a login to every agent would take too long. */
+const ASKED_AGENTS = 20;
+
+/** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
+const ASK =
+  "test -d /run/systemd/system || exit 0; " +
+  "for unit in weave zookeeper mesos-master mesos-agent mesos-dns; do " +
+  'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
+  "done; df -P / /var/log /var/lib/mesos";
+
+/** The report of `status` on machines: masters that do not answer, units that do not run, and full disks. It is empty if all is well. */
+export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
+  // outputs that a program writes by hand describe machines of which we know nothing
+  if (cluster.name === undefined) return [];
+  const names = nodeNames(cluster);
+  const runs = await onEach(cluster, [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)], ASK);
+  return runs.flatMap((run) => {
+    const name = names.get(run.host) ?? run.host;
+    if (run.status === SSH_COULD_NOT_CONNECT)
+      // Mesos reports lost agents
+      return cluster.masters.includes(run.host) ? [silentMaster(name, run, cluster.masters.length)] : [];
+    // the remarks on volumes have the disk that holds their folders
+    const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
+    return [...unitRemarks(name, run), ...(hasFolders === true ? [] : diskRemarks(name, run))];
+  });
+}
+
+function silentMaster(name: string, { stderr }: RemoteRun, masters: number): string {
+  const needed = `Mesos needs ${Math.floor(masters / 2) + 1} of ${masters} masters`;
+  return `${name} cannot be reached, and ${needed}; start or replace it\n  ${stderr.split("\n").at(-1)}`;
+}
+
+function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
+  const units = [...stdout.matchAll(/^down (\S+)$/gm)].map(([, unit]) => unit);
+  if (units.length === 0) return [];
+  const log = `npx ${COMMAND} ssh ${name} -- sudo journalctl -n 50 -u ${units.join(" -u ")}`;
+  return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
+}
+
+function diskRemarks(name: string, { stdout }: RemoteRun): string[] {
+  const disks = [...stdout.matchAll(/ (\d+) +(\d+) +\d+% +(\/.*)$/gm)].map(([, used, free, folder]) => ({
+    percent: Math.floor((100 * Number(used)) / (Number(used) + Number(free))),
+    folder,
+  }));
+  const remarks = disks
+    .filter(({ percent }) => percent >= FULL)
+    .map(({ percent, folder }) => `the disk of ${name} is ${percent}% full; delete files in ${folder} there`);
+  return [...new Set(remarks)];
+}
