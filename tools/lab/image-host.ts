@@ -13,6 +13,7 @@ export function imageHost(services: VpcServices, registries: string): ImageHost 
   return {
     runFolderImages: () => undefined,
     has: (name) => hasImage(registries, name),
+    check: (name) => services.checkRegistry(registryHost(parseImageName(name))),
     add: async (archive, name) => {
       const host = registryHost(parseImageName(name));
       services.addRegistry(host, path.join(registries, host));

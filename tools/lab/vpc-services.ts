@@ -94,10 +94,15 @@ export class VpcServices {
    */
   public addRegistry(host: string, folder: string): void {
     if (host in this.sites) return;
-    if (!PUBLIC_REGISTRIES.includes(host))
-      throw new Error(`the lab has no registry ${host}; save the image, and start the lab with --image FILE`);
+    this.checkRegistry(host);
     this.sites[host] = folder;
     this.names.register(WEB_ADDRESS, host);
+  }
+
+  /** @throws Error if the lab does not have this registry, and cannot get it */
+  public checkRegistry(host: string): void {
+    if (host in this.sites || PUBLIC_REGISTRIES.includes(host)) return;
+    throw new Error(`the lab has no registry ${host}; save the image, and start the lab with --image FILE`);
   }
 
   /** Registers an instance. */

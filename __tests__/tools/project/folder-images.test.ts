@@ -14,7 +14,7 @@ case $* in
 esac
 `;
 
-const IMAGES = ["cdktf-mesos.local/web:1", "postgres:17", "given:1", "ghcr.io/me/gone:1"];
+const IMAGES = ["cdktf-mesos.local/web:1", "postgres:17", "given:1", "ghcr.io/me/gone:1", "own.example/a:1"];
 const STACK = {
   locals: {
     command: "bash ./assets/bin/deploy-image",
@@ -46,6 +46,9 @@ describe("images from folders", () => {
       lacks,
       runFolderImages: () => void seen.push("agents run them"),
       has: (name: string) => name === "given:1",
+      check: (name: string) => {
+        if (name.startsWith("own.example")) throw new Error("no such registry");
+      },
       add: async (archive: string, name: string) =>
         void seen.push(`${name} is ${fs.readFileSync(archive, "utf8").trim()}`),
     };
@@ -75,6 +78,7 @@ describe("images from folders", () => {
       "postgres:17 is docker.io/postgres:17",
       "getting ghcr.io/me/gone:1 with podman",
       "ghcr.io/me/gone:1 cannot run here, so tasks that need it may fail: no such image",
+      "own.example/a:1 cannot run here, so tasks that need it may fail: no such registry",
     ]);
     await expect(call("podman", "build", "a b")).rejects.toMatchObject({
       code: 3,

@@ -78,8 +78,9 @@ export class FolderImages {
   private async bring(builder: string, image: string): Promise<void> {
     const { print, env = process.env } = this.options;
     const archive = path.join(this.folder, "image.tar");
-    print(`getting ${image} with ${builder}`);
     try {
+      this.host.check?.(image);
+      print(`getting ${image} with ${builder}`);
       await saveImage(builder, image, archive, env);
       await this.host.add(archive, image);
     } catch (error) {

@@ -20,6 +20,8 @@ export interface ImageHost {
   runFolderImages(): void;
   /** Whether the agents can pull an image. */
   has(name: string): boolean;
+  /** Throws what `add` would throw for this name, so that nobody pulls the image in vain. Without it, any name will do. */
+  check?(name: string): void;
   /**
    * Lets the agents pull the only image of an archive, under a name.
    *
