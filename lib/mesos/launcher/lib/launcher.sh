@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Paths of the launcher's files, and functions that its scripts share. Sourced; holds functions and paths only.
+# Paths of the launcher's files, and functions that its scripts share. Sourced; holds functions, paths and one setting only.
 
 LAUNCHER_ROOT=$(cd "${BASH_SOURCE[0]%/*}/.." && pwd)
 # shellcheck disable=SC2034 # used by the scripts that source this file
@@ -15,6 +15,9 @@ LAUNCHER_ROUTES=/run/mesos-routes
 # In the definition of a task with routes, this is followed by the seconds that its open requests get, and its ports.
 # shellcheck disable=SC2034 # used by the scripts and libraries beside this one
 LAUNCHER_ROUTES_LABEL='{"key":"cdktf-mesos:routes","value":"'
+
+# We enable units without a reload, see units.sh. Newer versions of systemctl would warn of that at each start.
+export SYSTEMD_LOG_LEVEL=err
 
 # Sources libraries beside this one, each after those that it names in its first lines: launcher_load NAME…
 launcher_load() {
