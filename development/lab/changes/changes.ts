@@ -61,6 +61,8 @@ export const CHANGES: readonly Change[] = [
         if (slaves.some(({ hostname }) => hostname === machine.address)) throw new Error("it is registered");
       });
       await shop.terminate(machine);
+      // Its successor may get the same address.
+      await lab.setCircumstances(machine.address, {});
       await shop.deploy({ ...SPOT, ...burst(1) });
       if (spotMachine(lab).id === machine.id) throw new Error(`${machine.id} must be another machine`);
       await registered(shop, lab, 1);
