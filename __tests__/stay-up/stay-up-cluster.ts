@@ -191,6 +191,8 @@ export class StayUpCluster {
     this.declare(before, masters);
     const file = `${uploadOf(name)}.${generation}`;
     for (const master of masters) {
+      // A deploy waits for a master that reboots, and goes on without one that does not return.
+      if (!(await eventually(() => this.nodes.running.includes(master), LOST_TRIES * 1_000))) continue;
       this.nodes.write(master, file, previous.output);
       await this.runOnAny([master], `${LAUNCHER}/bin/roll-back ${name} ${generation} <${file}`);
     }

@@ -15,8 +15,9 @@ export interface Pair {
  */
 export function selfSigned(sandbox: Sandbox, name: string, { days = 30, rsaBits = 0 } = {}): Pair {
   const kind = rsaBits > 0 ? `rsa:${rsaBits}` : "ec -pkeyopt ec_paramgen_curve:P-256";
-  const commands = `openssl req -new -config /dev/null -newkey ${kind} -nodes -keyout key.pem -subj /CN=own |
-    openssl x509 -req -signkey key.pem -days ${days} -extfile <(echo 'subjectAltName=${name}') -out chain.pem`;
+  // Not a pipe: the second command reads the key first, and might find that of an earlier certificate.
+  const commands = `openssl req -new -config /dev/null -newkey ${kind} -nodes -keyout key.pem -subj /CN=own -out request.pem &&
+    openssl x509 -req -in request.pem -signkey key.pem -days ${days} -extfile <(echo 'subjectAltName=${name}') -out chain.pem`;
   const { status, stderr } = spawnSync("bash", ["-c", commands], { cwd: sandbox.directory });
   if (status !== 0) throw new Error(`openssl made no certificate: ${stderr}`);
   return { chain: sandbox.read("chain.pem"), key: sandbox.read("key.pem") };
