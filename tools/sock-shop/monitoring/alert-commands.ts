@@ -7,7 +7,7 @@ import { readDuration } from "../past-time";
 import { alertmanagerOf, ALERTS_TASK, HEARTBEAT, sentAlerts, TEST } from "./alertmanager";
 import type { AskService } from "./ask-service";
 import { ALL, endSilences, silence, silenceLine, silences } from "./silences";
-import { sendTest } from "./test-message";
+import { hasChannels, sendTest } from "./test-message";
 
 const HELP = `
 Exit codes:
@@ -80,6 +80,11 @@ export function alertReport(ask: AskService): Report {
 
 /** Sends the test message, and lists how each channel has taken it. */
 export async function testReport(ask: AskService): Promise<Report> {
+  if (!hasChannels(ask)) {
+    const line =
+      "'alerts' has only a heartbeat, which takes no messages; add a channel, such as mail or webhook";
+    return { lines: [line], well: false };
+  }
   const results = [...(await sendTest(ask))];
   if (results.length === 0) {
     const line =

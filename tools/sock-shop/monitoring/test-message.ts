@@ -7,11 +7,20 @@ import type { AskService } from "./ask-service";
 const WAIT_SEC = 45;
 const AGAIN_MS = 2_000;
 
+/** Receivers of Alertmanager that get no messages for people. */
+const SILENT = ["heartbeat", "nobody"];
+
 /** How a channel has taken the test message. */
 export type Delivery = "sent" | "failed" | "no answer";
 
 /** Requests to each channel so far, and those that have failed. */
 type Counts = ReadonlyMap<string, { readonly all: number; readonly failed: number }>;
+
+/** Whether any channel takes messages. The heartbeat does not. */
+export function hasChannels(ask: AskService): boolean {
+  const receivers = JSON.parse(ask({ path: "/api/v2/receivers" })[0] as string) as { name: string }[];
+  return receivers.some(({ name }) => !SILENT.includes(name));
+}
 
 /**
  * Sends a message to all channels, and one that it is resolved some minutes later.
@@ -54,7 +63,7 @@ function counts(ask: AskService): Counts {
   const found = new Map<string, { all: number; failed: number }>();
   const metric = /^alertmanager_notification_requests_(failed_)?total\{.*receiver_name="(\w+)".*\} (\S+)$/gm;
   for (const [, isFailed, channel = "", value] of text.matchAll(metric)) {
-    if (["heartbeat", "nobody"].includes(channel)) continue;
+    if (SILENT.includes(channel)) continue;
     const sums = found.get(channel) ?? { all: 0, failed: 0 };
     sums[isFailed === undefined ? "all" : "failed"] += Number(value);
     found.set(channel, sums);
