@@ -70,8 +70,7 @@ describe("install-launcher", () => {
       expect(sandbox.read("etc/systemd/system/mesos-task@.service")).toContain(
         `\nExecStart=${sandbox.path("opt")}/bin/run-task %i\n`,
       );
-      expect(sandbox.calls("systemctl")[0]).toEqual(["daemon-reload"]);
-      expect(sandbox.calls("systemctl").flat()).not.toContain("reset-failed");
+      expect(sandbox.calls("systemctl").map(([verb]) => verb)).toEqual(["list-units"]);
     });
 
     it("removes scripts of an earlier release, and nothing else", async () => {
@@ -140,6 +139,7 @@ describe("install-launcher", () => {
 
     it("clears failed units of tasks that are gone, and no others", async () => {
       sandbox.write("opt/tasks/carts-1-20260101000000.json", "{}");
+      sandbox.write("etc/systemd/system/mesos-task@.service", "of an earlier release");
       sandbox.command(
         "systemctl",
         `if [[ $1 == list-units ]]; then

@@ -195,14 +195,22 @@ describe("install-service", () => {
 
     /** Has the leading master answer with these frameworks, and its only agent, which registered before, with others. */
     function mesosKnows(frameworks: object, ofAgent: object = {}): void {
-      const slaves = [{ pid: "slave(1)@10.0.1.7:5051", reregistered_time: 1 }];
-      sandbox.write("master.json", JSON.stringify({ slaves, recovered_slaves: [], ...frameworks }));
+      const slaves = [{ id: "earlier-S0", pid: "slave(1)@10.0.1.7:5051", reregistered_time: 1 }];
+      const state = { leader_info: { id: "leader" }, slaves, recovered_slaves: [], ...frameworks };
+      sandbox.write("master.json", JSON.stringify(state));
       sandbox.write("agent.json", JSON.stringify(ofAgent));
       sandbox.command(
         "curl",
         `case "$*" in *10.0.1.7:5051/state) cat '${sandbox.path("agent.json")}' ;; */state) cat '${sandbox.path("master.json")}' ;; *) exit 22 ;; esac`,
       );
     }
+
+    test("asks no agent that has known only this leader", async () => {
+      mesosKnows({ leader_info: { id: "earlier" } });
+
+      expect((await install(SECOND, line)).code).toBe(0);
+      expect(sandbox.calls("curl").flat()).not.toContain("10.0.1.7:5051/state");
+    });
 
     test.each<[string, object, object]>([
       ["runs", { frameworks: [{ tasks: [run(line, FIRST)] }] }, {}],

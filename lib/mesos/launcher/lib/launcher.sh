@@ -48,11 +48,10 @@ launcher_unit() {
   printf 'mesos-task@%s.service\n' "$@"
 }
 
-# Installs a unit that lies beside this file, unless it is there: launcher_install_unit UNIT
+# Installs a unit that lies beside this file, unless it is there: launcher_install_unit UNIT. systemd finds a new one without a reload.
 launcher_install_unit() {
   if [[ -e /etc/systemd/system/$1 ]]; then return; fi
   sed "s|@LAUNCHER_ROOT@|$LAUNCHER_ROOT|g" "$LAUNCHER_ROOT/lib/$1" >"/etc/systemd/system/$1"
-  systemctl daemon-reload
 }
 
 # Task names are also unit names, file names and DNS labels.

@@ -55,11 +55,18 @@ user_ask() {
       if ((SECONDS - begin >= ANSWER_SEC)); then break; fi
       sleep 1
     done
-    if [[ $state == *'"reregistered_time"'* ]]; then
+    if [[ $state == *'"reregistered_time"'* ]] && user_has_older_agents "$state"; then
       mapfile -t urls < <(jq --raw-output '.slaves[]? | select(.reregistered_time).pid | split("@")[1] + "/state"' <<<"$state")
     fi
   fi
   if ((${#urls[@]} > 0)); then state+=$(mesos_curl "${urls[@]}") || true; fi
   # A new service has no runs, and jq is slow to start.
   if [[ $state == *"\"$1-"* ]]; then jq --raw-output "$USER_RUNS" <<<"$state" || true; fi
+}
+
+# Whether an agent first registered with an earlier leader, with whose id its own begins: user_has_older_agents STATE
+user_has_older_agents() {
+  local leader
+  leader=$(launcher_after "$1" '"leader_info":{"id":"')
+  grep --only-matching '"id":"[^"]*-S[0-9]*"' <<<"$1" | grep --invert-match --fixed-strings "\"$leader-S" >/dev/null
 }

@@ -21,5 +21,6 @@ packages_install() (
   fi
   wait_until 120 apt_install "${missing[@]}" \
     || node_die "cannot install ${missing[*]}: ${apt_reason:-}; the machine needs a way to its distribution's repositories"
-  for program in "${missing[@]}"; do systemctl --quiet disable --now "$program.service" 2>/dev/null || true; done
+  # Offline, as apt_install is, so none has started. Otherwise systemd would reload three times for each.
+  for program in "${missing[@]}"; do SYSTEMD_OFFLINE=1 systemctl --quiet disable "$program.service" 2>/dev/null || true; done
 )
