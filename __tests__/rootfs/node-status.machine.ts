@@ -223,6 +223,16 @@ describe("node-status", () => {
       expect(await sandbox.node("node-status", "--wait", "60")).toMatchObject({ code: 0, stderr: "" });
     });
 
+    it("checks again only when a unit has started", async () => {
+      machine("agent");
+      const asked = sandbox.path("asked");
+      const starts = `[[ $* == *mesos-agent* ]] && echo >>'${asked}' && (($(wc -l <'${asked}') < 5))`;
+      sandbox.command("systemctl", `if ${starts}; then echo activating; else echo active; fi`);
+
+      expect(await sandbox.node("node-status", "--wait", "60")).toMatchObject({ code: 0 });
+      expect(sandbox.calls("getent")).toHaveLength(2);
+    });
+
     it("shows in the end the log of what is not well, and of nothing else", async () => {
       machine("agent", { "5051/state": "exit 7" });
       sandbox.command("systemctl", "echo active");

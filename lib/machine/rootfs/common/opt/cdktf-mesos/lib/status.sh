@@ -2,6 +2,8 @@
 # Checks, each with an outcome: ok; waiting, for what may come by itself; failed. Sourced after node.sh.
 
 STATUS_CHECKS=()
+# The last unit that the checks have found starting.
+STATUS_STARTING=
 
 status_add() {
   STATUS_CHECKS+=("$1" "$2" "${3//$'\n'/; }")
@@ -22,6 +24,7 @@ status_unit() {
   if [[ $state == active ]]; then
     status_ask "$@"
   else
+    if [[ $state == activating ]]; then STATUS_STARTING=$unit; fi
     # what its programs have said, not what systemd says of them
     words=$(journalctl --quiet --lines 1 --output cat --no-pager "_SYSTEMD_UNIT=$unit.service") || true
     status_add "$unit" waiting "$state${words:+, last words: $words}"
@@ -41,9 +44,18 @@ status_is_ok() {
   ! status_has waiting && ! status_has failed
 }
 
+# All checks together take the processor from units that start, so the next round waits up to four seconds for those.
+status_await_start() {
+  for _ in {1..16}; do
+    [[ $STATUS_STARTING && $(systemctl show --property=ActiveState --value "$STATUS_STARTING.service") == activating ]] || break
+    sleep 0.25
+  done
+}
+
 # Nothing is left to wait for: all is well, or something has failed for good.
 status_is_settled() {
-  STATUS_CHECKS=()
+  status_await_start
+  STATUS_CHECKS=() STATUS_STARTING=
   "$@"
   status_is_ok || status_has failed
 }
