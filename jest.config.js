@@ -1,10 +1,3 @@
-/** Files that a short run of CI leaves out, because others prove most of the same. CONTRIBUTING.md lists them. */
-const BEFORE_RELEASE = [
-  "real-provider/volumes.real",
-  "stay-up/three-masters.stay-up",
-  "tools/lab/programs/(agent-flags|master-flags|mesos-dns|tls|weave).lab",
-].map((name) => `<rootDir>/__tests__/${name}.ts`);
-
 /**
  * Tests mirror lib/ and tools/; every file that is a test ends in `.test.ts`, so helpers are never mistaken for one. Tests that
  * take minutes end in `.machine.ts`, `.cycle.ts` and so on: the scripts `test:…` in package.json run them.
@@ -16,7 +9,7 @@ module.exports = {
   // a bound for what hangs, wide enough for a busy machine
   testTimeout: 60_000,
   globalSetup: "<rootDir>/__tests__/support/global-setup.ts",
-  setupFiles: ["<rootDir>/__tests__/support/no-creation-stacks.ts"],
+  runtime: "<rootDir>/__tests__/support/jest-runtime.js",
   testMatch: ["<rootDir>/__tests__/**/*.test.ts"],
   moduleFileExtensions: ["ts", "js", "json", "node"],
   transform: { "^.+\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript" } } }] },
@@ -25,7 +18,5 @@ module.exports = {
     "<rootDir>/cdktf.out/",
     "<rootDir>/.lab/",
     "<rootDir>/.rehearsal/",
-    // not in testPathIgnorePatterns, which some stages replace
-    ...(process.env.CI_SHORT_RUN === "1" ? BEFORE_RELEASE : []),
   ],
 };

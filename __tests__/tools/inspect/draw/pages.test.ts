@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+import * as cdktf from "cdktf";
+
 import { DefaultsVersion, SockShop } from "../../../../lib";
 import { drawStacks, mermaidChart, readStacks } from "../../../../tools/inspect/draw";
 import { appStacks } from "../../../support/app";
@@ -12,18 +14,19 @@ const REPOSITORY = join(__dirname, "../../../..");
 
 const BETWEEN_MARKS = /(?<=<!-- drawing-start -->\n)[\s\S]*(?=<!-- drawing-end -->)/;
 
+/** The `App` of the examples. */
+const App = jest.fn();
+
 /** Runs the program of an example, and draws its stacks. */
 function chartOfExample(example: string): string {
   const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-draw-"));
-  const before = process.env.CDKTF_OUTDIR;
-  process.env.CDKTF_OUTDIR = folder;
+  App.mockImplementation(() => new cdktf.App({ outdir: folder }));
   try {
+    jest.doMock("cdktf", () => ({ ...cdktf, App }));
     jest.doMock("cdktf-mesos", () => jest.requireActual("../../../../lib"), { virtual: true });
     jest.requireActual(join(REPOSITORY, "examples", example, "main.ts"));
     return mermaidChart(drawStacks(readStacks(folder, [])));
   } finally {
-    if (before === undefined) delete process.env.CDKTF_OUTDIR;
-    else process.env.CDKTF_OUTDIR = before;
     rmSync(folder, { recursive: true });
   }
 }
