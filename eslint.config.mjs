@@ -34,7 +34,16 @@ const LAYERS = {
   ],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
-    ...["terminal", "stacks", "simulated-images", "simulated-mesos", "simulated-aws", "terraform", "project"],
+    ...[
+      "system",
+      "terminal",
+      "stacks",
+      "simulated-images",
+      "simulated-mesos",
+      "simulated-aws",
+      "terraform",
+      "project",
+    ],
     ...["rehearsal", "lab", "machine-image", "inspect", "sock-shop", "guide", "new-project", "cli"],
   ],
   "tools/simulated-aws": ["provider", "moto", "account"],

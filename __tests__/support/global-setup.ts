@@ -1,7 +1,9 @@
+import { usePrivatePrograms } from "../../tools/system/programs";
 import { provideTerraform } from "../../tools/terraform/provide-terraform";
 
-/** Puts Terraform on the `PATH` of all tests. Where none can be had, those that run it are skipped, or fail in CI. */
+/** Puts the private programs and Terraform on the `PATH` of all tests. Without Terraform, those that run it are skipped, or fail in CI. */
 export default function globalSetup(): void {
+  usePrivatePrograms();
   try {
     provideTerraform();
   } catch (error) {

@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { requireProject } from "../project/staged-project";
+import { showVisit } from "../sock-shop/load-test/show-visit";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { noBuildOption } from "./build-option";
 import { imageOption } from "./image-option";
@@ -28,8 +29,8 @@ simulated provider does not know well, such as a database. It never reaches a re
 1.5 GB of disk space in ~/.cache for what it downloads the first time.
 
 It works on a copy of the project, so states of a real deployment are not touched.
-Needs Linux with user namespaces (or root), bash, curl, jq, ssh, ip, flock and unshare. No account, and no network except to
-download Terraform if it is not on PATH.
+Needs Linux with user namespaces (or root), bash, curl, jq, ssh, openssl, ip, flock, nsenter and unshare. No account, and
+no network except to download private copies of Terraform, jq and ip if they are not on PATH.
 
 Examples:
   $ npx ${TOOLS_COMMAND} rehearse mesos sock-shop
@@ -41,6 +42,7 @@ interface Options {
   readonly project: string;
   readonly fault?: string;
   readonly keep?: boolean;
+  readonly visit?: boolean;
   readonly json?: boolean;
   readonly realProvider?: boolean;
   readonly image: readonly string[];
@@ -60,6 +62,11 @@ export function rehearseCommand(): Command {
     .option("--project <directory>", "folder of the cdktf.json", ".")
     .addOption(
       new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(
+        "fault",
+      ),
+    )
+    .addOption(
+      new Option("--visit", "have a customer place an order in Sock Shop after the deploy").conflicts(
         "fault",
       ),
     )
@@ -85,7 +92,18 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
   print("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
   const { rehearse } = require("../rehearsal/rehearse") as typeof import("../rehearsal/rehearse");
-  const report = await rehearse({ source, stacks, images, build, keep, fault: named, realProvider, print });
+  const visit = options.visit ? showVisit : undefined;
+  const report = await rehearse({
+    source,
+    stacks,
+    images,
+    build,
+    keep,
+    visit,
+    fault: named,
+    realProvider,
+    print,
+  });
   if (json) printJson(report);
   if (!report.success) process.exitCode = 1;
 }

@@ -7,6 +7,7 @@ import { temporaryFolder } from "../simulated-aws/account/leftovers";
 import type { MachineSummary } from "../simulated-aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../simulated-aws/account/simulated-account";
 import { stackFolder, stackNames } from "../stacks/stack-files";
+import { privateProgramsFolder } from "../system/programs";
 import { shellWord } from "../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../terraform/aws-environment";
 import { requirePseudoTerminal } from "../terraform/pseudo-terminal";
@@ -188,6 +189,8 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     const lines = variables.map(([name, value]) => `export ${name}=${shellWord(value)}`);
     // that shell may have another PATH
     lines.push(`export PATH=${shellWord(this.sandbox.programs)}:"$PATH"`);
+    const privatePrograms = privateProgramsFolder();
+    if (privatePrograms !== undefined) lines.push(`PATH=$PATH:${shellWord(privatePrograms)}`);
     const text = [`unset $(compgen -e | grep -E '${ACCOUNT.source}')`, ...lines];
     fs.writeFileSync(file, `${text.join("\n")}\n`);
   }

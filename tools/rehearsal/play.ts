@@ -26,7 +26,11 @@ export interface PlayOptions {
   readonly print: (line: string) => void;
   readonly fault?: NamedFault;
   readonly keep?: boolean;
+  /** Tries the deployed application at its URL, and returns whether it works. */
+  readonly visit?: Visit;
 }
+
+type Visit = (url: string, print: (line: string) => void) => Promise<boolean>;
 
 /** Terraform's parallelism. Services wait for each other, so with the default of 10 they would start in waves. */
 const PARALLELISM = 40;
@@ -79,11 +83,12 @@ export class Play {
   }
 
   private plot(): (readonly [step: string, play: () => Promise<boolean>])[] {
-    const { fault, keep } = this.options;
+    const { fault, keep, visit } = this.options;
     const first = fault && ([`deploy with ${fault.name}`, () => this.deployWith(fault)] as const);
     return [
       ...(first ? [first] : []),
       [first ? "deploy again" : "deploy", () => this.deploy()],
+      ...(visit ? [["visit", () => this.visitShop(visit)] as const] : []),
       ...(keep ? [["keep", () => this.keepUp()] as const] : []),
       ["destroy", () => this.destroy()],
     ];
@@ -152,6 +157,11 @@ export class Play {
     const tellsAll = texts.every((text) => said.includes(text));
     if (code !== 0) printLastLines(narrator, print, asTold && tellsAll ? SHOWN_IF_EXPECTED : undefined);
     return asTold && tellsAll;
+  }
+
+  private async visitShop(visit: Visit): Promise<boolean> {
+    const shop = await openShop(this.project.account);
+    return visit(shop.url, this.options.print).finally(() => shop.close());
   }
 
   private async keepUp(): Promise<boolean> {

@@ -55,7 +55,7 @@ export async function rehearse({
   const directory = await makeRehearsalDirectory(source);
   const project = await startRehearsedProject({
     ...{ source, directory, images },
-    connected: options.keep === true || images.length > 0,
+    connected: options.keep === true || options.visit !== undefined || images.length > 0,
     folderImages: { build, print: options.print },
     realProvider: realProvider ? { print: options.print } : undefined,
   }).catch((error: unknown) => {

@@ -1,5 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { pathFolders } from "../system/programs";
+
+export { isOnPath } from "../system/programs";
 
 /** Directories of system programs, which are searched even if `PATH` lacks them. */
 const SYSTEM_DIRECTORIES = ["/usr/bin", "/bin", "/usr/sbin", "/sbin"];
@@ -26,14 +29,8 @@ export function findOriginal(name: string): string {
   return onPath(name).find((file) => isThere(file) && !isOwn(file)) ?? name;
 }
 
-/** Whether a program is on `PATH`. */
-export function isOnPath(name: string): boolean {
-  return onPath(name).some(isThere);
-}
-
 function onPath(name: string): string[] {
-  const directories = (process.env.PATH ?? "").split(path.delimiter).filter((directory) => directory !== "");
-  return directories.map((directory) => path.join(directory, name));
+  return pathFolders().map((folder) => path.join(folder, name));
 }
 
 function isThere(file: string): boolean {

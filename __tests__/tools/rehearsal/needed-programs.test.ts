@@ -7,30 +7,6 @@ import { temporaryDirectory } from "./support";
 const json = (version: string) =>
   JSON.stringify({ terraform_version: version, platform: "linux_amd64" }, undefined, 2);
 
-describe("requirePrograms", () => {
-  const { directory, remove } = temporaryDirectory();
-  const path = process.env.PATH;
-  afterAll(() => {
-    process.env.PATH = path;
-    remove();
-  });
-
-  it("names each program that is missing, and how it is had", () => {
-    for (const name of ["bash", "curl", "flock", "openssl", "ssh", "unshare"]) {
-      writeFileSync(join(directory, name), "#!/bin/sh\n");
-      chmodSync(join(directory, name), 0o755);
-    }
-    process.env.PATH = directory;
-
-    expect(requirePrograms).toThrow(
-      new Error(
-        "rehearsal: every program it runs must be on PATH, got none named " +
-          "jq (package jq), ip (package iproute2); install what is missing",
-      ),
-    );
-  });
-});
-
 describe("requirePrograms with TERRAFORM_BINARY_NAME", () => {
   afterEach(() => delete process.env.TERRAFORM_BINARY_NAME);
 

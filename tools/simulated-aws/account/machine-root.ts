@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { copyPrivatePrograms } from "../../system/programs";
 
 /** Options for creating a machine's root directory. */
 export interface MachineRootOptions {
@@ -73,6 +74,7 @@ export function createMachineRoot(root: string, options: MachineRootOptions): vo
   fs.symlinkSync("/run/lock", path.join(root, "var/lock"));
 
   mirrorHostDirectories(root);
+  copyPrivatePrograms(path.join(root, "local"));
   for (const [name, target] of Object.entries(DEVICE_LINKS))
     fs.symlinkSync(target, path.join(root, "dev", name));
   for (const file of COPIED_FILES) copyIfPresent(path.join("/", file), path.join(root, file));

@@ -52,7 +52,7 @@ export async function runLoad(
 }
 
 /** The reason a request failed; empty if it did not. */
-function troubleOf({ status, trouble }: Outcome): string {
+export function troubleOf({ status, trouble }: Outcome): string {
   if (status === undefined) return `got no answer (${trouble})`;
   if (status < 200 || status >= 300) return `answered ${status}`;
   return trouble === undefined ? "" : `answered ${status} ${trouble}`;

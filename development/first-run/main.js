@@ -1,0 +1,28 @@
+// @ts-check
+// Prepares a clone for `npm start` and `npm test`: main.js [PROGRAM…], with the programs that are needed besides those of a rehearsal.
+// JavaScript, because it runs before any package is installed.
+const { provideSystemPrograms } = require("../../tools/system/programs");
+const { providePackages } = require("./packages");
+
+/** @returns {void} */
+function requireSupportedSystem() {
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  if (major < 20 || (major === 20 && minor < 9)) {
+    throw new Error(`this needs Node 20.9 or newer, got ${process.versions.node}; see docs/install.md`);
+  }
+  if (process.platform !== "linux") {
+    throw new Error(
+      `this needs Linux, got ${process.platform}; run it in WSL 2 or in a Linux virtual machine`,
+    );
+  }
+}
+
+try {
+  requireSupportedSystem();
+  provideSystemPrograms(process.argv.slice(2));
+  // npm runs its scripts in the folder of package.json
+  providePackages(process.cwd());
+} catch (error) {
+  process.stderr.write(`cdktf-mesos: ${/** @type {Error} */ (error).message}\n`);
+  process.exitCode = 1;
+}

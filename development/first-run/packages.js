@@ -1,0 +1,62 @@
+// @ts-check
+const { spawnSync } = require("node:child_process");
+const fs = require("node:fs");
+const path = require("node:path");
+
+/** @typedef {Readonly<Record<string, { version?: string, integrity?: string, optional?: boolean }>>} Packages */
+
+/**
+ * Installs the packages of a clone, unless they are those of its lock file already.
+ *
+ * @param {string} clone
+ * @returns {void}
+ * @throws Error if npm fails; its reason has been printed
+ */
+function providePackages(clone) {
+  // npm writes this file last, so an interrupted installation has none
+  const installed = readPackages(path.join(clone, "node_modules/.package-lock.json"));
+  const locked = readPackages(path.join(clone, "package-lock.json"));
+  if (installed !== undefined && locked !== undefined && agree(installed, locked)) return;
+  const reason = installed === undefined ? "" : " again, because package-lock.json has changed";
+  process.stderr.write(`installing the packages${reason} (npm ci, about a minute)\n`);
+  // NODE_ENV=production would leave out all that is needed here
+  const options = [
+    "--include=dev",
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error",
+    "--foreground-scripts=false",
+  ];
+  if (spawnSync("npm", ["ci", ...options], { cwd: clone, stdio: ["ignore", 2, 2] }).status !== 0) {
+    throw new Error("npm ci could not install the packages; fix the error above, and try again");
+  }
+}
+
+/**
+ * Whether the installed packages are the locked ones. Optional ones may be missing: most are for other systems.
+ *
+ * @param {Packages} installed
+ * @param {Packages} locked
+ */
+function agree(installed, locked) {
+  const places = Object.keys({ ...installed, ...locked }).filter((place) => place.includes("node_modules/"));
+  return places.every((place) => {
+    const [is, should] = [installed[place], locked[place]];
+    if (is === undefined || should === undefined) return should?.optional === true;
+    return is.version === should.version && is.integrity === should.integrity;
+  });
+}
+
+/**
+ * @param {string} file a lock file of npm
+ * @returns {Packages | undefined} undefined if it cannot be read
+ */
+function readPackages(file) {
+  try {
+    return JSON.parse(fs.readFileSync(file, "utf8")).packages;
+  } catch {
+    return undefined;
+  }
+}
+
+module.exports = { providePackages };
