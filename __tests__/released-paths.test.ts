@@ -5,10 +5,15 @@ import { join } from "node:path";
 
 import ts from "typescript";
 
-import { extractCommit, FIRST_RELEASE, SECOND_RELEASE } from "../development/package/extract-commit";
+import {
+  extractCommit,
+  FIRST_RELEASE,
+  LAST_RELEASE,
+  SECOND_RELEASE,
+} from "../development/package/extract-commit";
 
 const REPOSITORY = join(__dirname, "..");
-const RELEASES = [FIRST_RELEASE, SECOND_RELEASE];
+const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE];
 
 const { exports: routes, typesVersions } = JSON.parse(
   readFileSync(join(REPOSITORY, "package.json"), "utf8"),

@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import { NUMBERS, TEXTS } from "../hostile/cases";
 import { CANARY, checkNumbers, checkTexts } from "../hostile/check-inputs";
 import { runByBash } from "../hostile/run-by-bash";
-import { IS_SHORT_RUN } from "../support/short-run";
 
 /** For each way of a text; of those that may hold anything, most arrive. */
 const TEXTS_EACH = 13;
@@ -14,9 +13,6 @@ describe("hostile inputs", () => {
   it.each(Object.entries(NUMBERS))("are refused, or arrive as data, by %s", (name, place) => {
     checkNumbers(name, place);
   });
-
-  // hostile-inputs.test.ts has fewer texts for each way
-  if (IS_SHORT_RUN) return;
 
   it.each(Object.entries(TEXTS))("are refused, or arrive as data, by %s", (name, place) => {
     const taken = checkTexts(name, place, TEXTS_EACH);

@@ -1,77 +1,30 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
+import type { RehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import { openShop } from "../../tools/rehearsal/shop";
-import { checkOutRelease, FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
-import { updateApp } from "../../development/package/update-app";
-import { unlessShortRun } from "../support/short-run";
+import { FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
-import { runningTasks } from "./running-tasks";
+import { ReleasedCluster } from "./released-cluster";
 import { withoutCli } from "./without-cli";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
-const STACKS = ["mesos", "sock-shop"];
 const SHAPE = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
-/** Adds a task to the user's copy of the app that leaves everything to the defaults. */
-function addOwnTask(project: string): void {
-  const file = join(project, "main.ts");
-  const code = readFileSync(file, "utf8");
-  const task =
-    'new MesosTask(sockShop, "Own", { cluster: sockShop.node.findChild("Cluster") as never, taskName: "own", ' +
-    'image: "redis:6.0.17-alpine" });';
-  const changed = code
-    .replace('import { App } from "cdktf";', '$&\nimport { MesosTask } from "./lib";')
-    .replace("sockShop.addDependency(mesos);", `$&\n${task}`);
-  expect(changed).toMatch(/import \{ MesosTask \}[^]*new MesosTask\(/);
-  writeFileSync(file, changed);
-}
-
-/** `takeover.lab.ts` takes over a cluster of the first release too. */
-const RELEASES = [...unlessShortRun(FIRST_RELEASE), SECOND_RELEASE];
-
-describe.each(RELEASES)("a cluster made by release %s", (commit) => {
-  let directory: string;
+/** `last-release.cycle.ts` takes over the newest one. */
+describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (commit) => {
+  let cluster: ReleasedCluster;
   let project: RehearsedProject;
   const connected = commit === SECOND_RELEASE;
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-takeover-"));
-    const release = join(directory, "release");
-    mkdirSync(release);
-    checkOutRelease(release, commit);
-    addOwnTask(release);
-    project = await startRehearsedProject({ source: release, directory, connected });
-    await mustSucceed("deploy", SHAPE);
+    cluster = await ReleasedCluster.start(commit, connected);
+    project = cluster.project;
+    await cluster.deploy(SHAPE);
   });
 
-  afterAll(async () => {
-    const footprint = { directory, sshPort: project.account.sshPort };
-    await project.close();
-    rmSync(directory, { recursive: true, force: true });
-    expect(leftBehind(footprint)).toEqual([]);
-  });
-
-  async function mustSucceed(verb: "deploy" | "destroy", env: Record<string, string>): Promise<string> {
-    const stacks = verb === "deploy" ? STACKS : [...STACKS].reverse();
-    const { code, output } = await withoutCli(project, verb, stacks, env);
-    expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
-    return output;
-  }
-
-  /** A checksum of the secrets each machine was given, by the machines' names. */
-  async function secrets(): Promise<Record<string, string>> {
-    const read = project.account.machines().map(async ({ id, name }) => {
-      const result = await project.account.machine(id)?.run(["cat", "/etc/cdktf-mesos/secrets/joined"]);
-      return [name, result?.stdout.trim() ?? ""] as const;
-    });
-    return Object.fromEntries(await Promise.all(read));
-  }
+  afterAll(() => cluster.close());
 
   /** The health check with which a service starts next. */
   async function healthCheck(service: string): Promise<unknown> {
@@ -81,18 +34,9 @@ describe.each(RELEASES)("a cluster made by release %s", (commit) => {
     return JSON.parse(result?.stdout ?? "").health_check;
   }
 
-  async function cluster() {
-    return {
-      machines: project.account.machines().map(({ id, name }) => `${name} ${id}`),
-      tasks: await runningTasks(project.account),
-      secrets: await secrets(),
-    };
-  }
-
   it("stays as it is when the new version is deployed without its settings", async () => {
-    const before = await cluster();
-    updateApp(project.project);
-    addOwnTask(project.project);
+    const before = await cluster.identities();
+    cluster.update();
 
     // Terraform itself: on a busy machine cdktf loses the end of a long output.
     expect((await project.cdktf(["synth"])).code).toBe(0);
@@ -103,30 +47,30 @@ describe.each(RELEASES)("a cluster made by release %s", (commit) => {
     expect(code).not.toBe(0);
     expect(output).toContain('"agentCount": 2');
     expect(output).toContain('"masterCount": 3');
-    expect(await cluster()).toEqual(before);
+    expect(await cluster.identities()).toEqual(before);
   });
 
   it("is taken over: every machine, task and password stays", async () => {
-    const before = await cluster();
+    const before = await cluster.identities();
     expect(before.machines).toHaveLength(5);
     expect(before.tasks).toHaveProperty("own-1");
 
-    await mustSucceed("deploy", SHAPE);
+    await cluster.deploy(SHAPE);
 
-    expect(await cluster()).toEqual(before);
+    expect(await cluster.identities()).toEqual(before);
     // what a later release corrects applies to the next start
     expect(await healthCheck("carts")).toMatchObject({ timeout_seconds: 15, grace_period_seconds: 600 });
   });
 
   it("has nothing left to change then: a new agent gets the passwords of the others, and only that is planned", async () => {
-    const output = await mustSucceed("deploy", { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" });
+    const output = await cluster.deploy({ ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" });
 
     // a machine, its joining, what empties it before it goes, and the wait for all; of the services, a copy of the edge router
     expect(plans(output)).toEqual([
       "4 to add, 1 to change, 1 to destroy",
       "1 to add, 0 to change, 1 to destroy",
     ]);
-    const { "sock-shop-agent-3": added, "sock-shop-agent-1": old } = await secrets();
+    const { "sock-shop-agent-3": added, "sock-shop-agent-1": old } = (await cluster.identities()).secrets;
     expect(added).toMatch(/^[0-9a-f]{64}$/);
     expect(added).toBe(old);
   });
@@ -154,16 +98,16 @@ describe.each(RELEASES)("a cluster made by release %s", (commit) => {
 
     it("serves the same shop by a route when shopRoutes is set, and restarts only the front end for that", async () => {
       const env = { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" };
-      const { machines, tasks } = await cluster();
+      const { machines, tasks } = await cluster.identities();
       expect(project.account.routers()).toEqual([]);
 
-      const output = await mustSucceed("deploy", { ...env, CDKTF_MESOS_SHOP_ROUTES: "true" });
+      const output = await cluster.deploy({ ...env, CDKTF_MESOS_SHOP_ROUTES: "true" });
 
       const stopped = output.search(/\["edge-router"\]: Destruction complete/);
       expect(stopped).toBeGreaterThan(0);
       expect(output.search(/SockShop_FrontEnd_\w+: Creating/)).toBeGreaterThan(stopped);
       const kept = Object.entries(tasks).filter(([name]) => !/^(edge-router|front-end)-/.test(name));
-      expect(await cluster()).toMatchObject({ machines, tasks: Object.fromEntries(kept) });
+      expect(await cluster.identities()).toMatchObject({ machines, tasks: Object.fromEntries(kept) });
       expect(project.account.placements().filter(({ task }) => task.startsWith("edge-router"))).toEqual([]);
       expect(project.account.routers()).toHaveLength(3);
       const shop = await openShop(project.account);
@@ -176,13 +120,10 @@ describe.each(RELEASES)("a cluster made by release %s", (commit) => {
   }
 
   it("is destroyed, and nothing is left", async () => {
-    await mustSucceed("destroy", {
+    await cluster.expectDestroyed({
       ...SHAPE,
       CDKTF_MESOS_AGENT_COUNT: "3",
       CDKTF_MESOS_SHOP_ROUTES: `${connected}`,
     });
-
-    for (const stack of STACKS) expect(project.state(stack).resources).toEqual([]);
-    expect(project.account.machines()).toEqual([]);
   });
 });

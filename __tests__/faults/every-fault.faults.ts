@@ -9,7 +9,6 @@ import {
 } from "../../tools/rehearsal/rehearsal-faults";
 import { rehearse } from "../../tools/rehearsal/rehearse";
 import { declareOnly, ROUTED_SHOP } from "../../development/package/declare-services";
-import { unlessShortRun } from "../support/short-run";
 import { temporaryDirectory } from "../tools/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -44,13 +43,6 @@ const REHEARSED = [
   ...faults.filter(({ tasks }) => tasks === undefined),
 ];
 
-/** cdktf itself reports the first; tests without a rehearsal of their own have the other failures too. */
-const REPEATED = ["no-terraform", "key-refused", "machine-silent", "interrupted"];
-
-const PLAYED = REHEARSED.flatMap((fault) =>
-  REPEATED.includes(fault.name) ? unlessShortRun(fault) : [fault],
-);
-
 describe("a rehearsal with the fault", () => {
   const { directory, remove } = temporaryDirectory();
   /** The app with those services only, and without routers. */
@@ -66,7 +58,7 @@ describe("a rehearsal with the fault", () => {
     expect(REHEARSED.flatMap(({ name }) => name.split("+")).sort()).toEqual([...names].sort());
   });
 
-  test.concurrent.each(PLAYED.map((fault) => [fault.name, fault] as const))(
+  test.concurrent.each(REHEARSED.map((fault) => [fault.name, fault] as const))(
     "%s ends as told; the next deploy repairs, and destroy leaves nothing",
     async (name, fault) => {
       // half of the services must run before the interrupt

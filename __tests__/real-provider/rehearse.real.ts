@@ -1,10 +1,10 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { FIRST_VERSION } from "../../development/real-provider/installed";
 import { rehearse } from "../../tools/rehearsal/rehearse";
 import { writeSmallProject } from "../tools/rehearsal/small-project";
 import { temporaryDirectory } from "../tools/rehearsal/support";
+import { useInstalledProvider } from "./terraform-environment";
 
 /**
  * A stack whose providers name accounts, servers and a proxy. It has a machine in a subnet that exists already, a bucket, and a
@@ -64,14 +64,8 @@ describe("a rehearsal with the real provider", () => {
 
   it("deploys types that the simulated provider does not know, and reaches nothing but itself", async () => {
     const source = join(directory, "project");
-    const mirror = join(process.env.REAL_PROVIDER ?? "", `aws-${FIRST_VERSION}`, "plugins");
     writeSmallProject(source, APP);
-    writeFileSync(
-      join(directory, "settings.tfrc"),
-      `provider_installation {\n  filesystem_mirror {\n    path = ${JSON.stringify(mirror)}\n  }\n}\n`,
-    );
-    process.env.TF_CLI_CONFIG_FILE = join(directory, "settings.tfrc");
-    process.env.TF_PLUGIN_CACHE_DIR = directory;
+    useInstalledProvider(directory, FIRST_VERSION);
     process.env.AWS_PROFILE = "production";
     const lines: string[] = [];
 

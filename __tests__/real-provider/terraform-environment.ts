@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { writeTerraformSettings } from "../../development/real-provider/installed";
 
 /**
@@ -16,4 +18,16 @@ export function terraformEnvironment(home: string, motoUrl: string, version?: st
     AWS_ENDPOINT_URL: motoUrl,
     AWS_EC2_METADATA_DISABLED: "true",
   };
+}
+
+/** Has the rehearsals of this test file take the AWS provider from where it is installed, as from a user's mirror. */
+export function useInstalledProvider(folder: string, version: string): void {
+  const mirror = join(process.env.REAL_PROVIDER ?? "", `aws-${version}`, "plugins");
+  const settings = join(folder, "settings.tfrc");
+  writeFileSync(
+    settings,
+    `provider_installation {\n  filesystem_mirror {\n    path = ${JSON.stringify(mirror)}\n  }\n}\n`,
+  );
+  process.env.TF_CLI_CONFIG_FILE = settings;
+  process.env.TF_PLUGIN_CACHE_DIR = folder;
 }

@@ -1,10 +1,9 @@
 import { eventually } from "../../tools/simulated-aws/account/eventually";
 import { seedsOr } from "../support/seeds";
-import { unlessShortRun } from "../support/short-run";
 import { expectAllToStart, SERVICES, shuffledServices } from "./fourteen-services";
 import { ServiceCluster } from "./service-cluster";
 
-const SEEDS = [1, ...unlessShortRun(2, 3, 4)];
+const SEEDS = [1, 2, 3, 4];
 
 /** Some services usually wait for ever without turns in the first of these. */
 const SEEDS_WITHOUT_TURNS = Array.from({ length: 12 }, (_, index) => index + 1);

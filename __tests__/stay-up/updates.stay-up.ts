@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { extractCommit, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { eventually } from "../../tools/simulated-aws/account/eventually";
 import type { ClusterState, Task } from "../../tools/simulated-mesos/cluster-state";
-import { unlessShortRun } from "../support/short-run";
 import { temporaryDirectory } from "../tools/rehearsal/support";
 import { copyOf, definitionOf } from "./copy";
 import { isWell } from "./declared-state";
@@ -35,7 +34,7 @@ const versionOf = (version: string, changes: Partial<Service> = {}): Service[] =
   SERVICES.map((each) => ({ ...each, version, ...changes }));
 
 // Each test goes on with the cluster of the one before.
-describe.each([...unlessShortRun(1), 3])("an update of three copies with %i masters", (masters) => {
+describe.each([1, 3])("an update of three copies with %i masters", (masters) => {
   let cluster: StayUpCluster;
   let worst: Record<string, { serving: number; live: number }>;
   /** Copies that have had a task, with the hash of its definition. */
