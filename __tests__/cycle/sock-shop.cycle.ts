@@ -1,14 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually } from "../../tools/simulated-aws/account/eventually";
 import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
 import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
 import type { CopyStatus } from "../../tools/sock-shop/copies";
+import { freePort } from "../support/free-port";
 import { describeTerraform } from "../support/terraform";
 import { expectInDocs } from "./transcript";
 import { withoutCli } from "./without-cli";
@@ -212,11 +211,3 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     );
   });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
-}

@@ -7,12 +7,15 @@ const PORTS = { from: 20_000, to: 32_000 };
 /** Values of x in 127.x.y.z that a rehearsal may choose. Systems use 127.0 and 127.1. */
 const RANGES = { from: 16, to: 250 };
 
+/** All rehearsals claim their ports at this address. Two with the same port would take each other's listeners for leftovers. */
+const CLAIMS = `127.${RANGES.from}.0.1`;
+
 const ATTEMPTS = 20;
 
 /**
- * Public addresses of a rehearsal: 127.x.y.z with an x of its own, all listening on one port.
+ * Public addresses of a rehearsal: 127.x.y.z with a random x, all listening on one port.
  *
- * Port 22 would need root, and other rehearsals on this host use other ranges.
+ * Port 22 would need root, and other rehearsals on this host use other ports.
  */
 export class LoopbackNetwork {
   private readonly listeners = new Map<string, net.Server>();
@@ -20,7 +23,7 @@ export class LoopbackNetwork {
   private closed = false;
 
   /**
-   * Finds an unused range and port.
+   * Finds an unused port, and chooses a range.
    *
    * @throws Error when there is none after twenty tries
    */
@@ -28,8 +31,8 @@ export class LoopbackNetwork {
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       const range = randomInt(RANGES.from, RANGES.to);
       const sshPort = randomInt(PORTS.from, PORTS.to);
-      // fails where the port is taken, and claims range and port while it listens
-      const claimed = await listen(`127.${range}.0.1`, sshPort, refuse).catch(() => undefined);
+      // fails where the port is taken, and claims it while it listens
+      const claimed = await listen(CLAIMS, sshPort, refuse).catch(() => undefined);
       if (claimed) return new LoopbackNetwork(range, sshPort, claimed);
     }
     throw new Error(

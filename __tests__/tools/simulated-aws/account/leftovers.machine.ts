@@ -10,17 +10,8 @@ import {
   processesOf,
 } from "../../../../tools/simulated-aws/account/leftovers";
 import { namespaceMode } from "../../../../tools/simulated-aws/account/namespace";
+import { freePort } from "../../../support/free-port";
 import { bootTestMachine, temporaryDirectory } from "../../rehearsal/support";
-
-/** A port nobody listens at, with a server that listens at it on request. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as { port: number };
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 describe("leftBehind", () => {
   const { directory, remove } = temporaryDirectory();
