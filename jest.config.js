@@ -4,8 +4,8 @@
  */
 module.exports = {
   testEnvironment: "node",
-  // the tests with Terraform and machines wait more than they compute
-  maxWorkers: 4,
+  // The tests with Terraform and machines wait more than they compute. In `npm test`, another worker costs more than it saves.
+  maxWorkers: process.env.npm_lifecycle_event === "test" ? 3 : 4,
   // a bound for what hangs, wide enough for a busy machine
   testTimeout: 60_000,
   globalSetup: "<rootDir>/__tests__/support/global-setup.ts",
