@@ -62,7 +62,13 @@ async function stageClone(clone: string, stage: string, signal: AbortSignal): Pr
   const [library, tools] = [path.join(stage, "library"), path.join(stage, "tools")];
   stageLibrary(clone, library);
   stageTools(clone, tools);
-  const compilerOptions = { noCheck: true, noEmit: false, declaration: true, types: ["node"] };
+  const compilerOptions = {
+    noCheck: true,
+    noEmit: false,
+    allowJs: false,
+    declaration: true,
+    types: ["node"],
+  };
   const config = { extends: path.join(clone, "tsconfig.json"), compilerOptions, include: ["lib"] };
   fs.writeFileSync(path.join(library, "tsconfig.json"), JSON.stringify(config));
   await runStep(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
