@@ -1,4 +1,5 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findProgram } from "../../tools/terminal/find-program";
@@ -136,6 +137,16 @@ describe("the preparation for npm start and npm test", () => {
       "installing the packages again, because package-lock.json has changed",
     );
     expect(npmCalls()).toMatch(/^ci /);
+  });
+
+  it("ends npm on Ctrl-C, which would go on and then remove the files of the next installation", async () => {
+    program("npm", `trap '' INT; echo unpacking; exec ${findProgram("sleep")} 600`);
+    const env = { PATH: path("bin"), XDG_CACHE_HOME: path("cache") };
+    const child = spawn(process.execPath, [MAIN], { cwd: folder.directory, env });
+    child.stderr.on("data", (text: Buffer) => text.includes("unpacking") && child.kill("SIGINT"));
+
+    // "close" comes when npm has closed the output too
+    expect(await once(child, "close")).toEqual([null, "SIGINT"]);
   });
 
   it("fails if npm does", () => {

@@ -9,6 +9,8 @@ const SETTINGS =
 const listens = (protocol: string, address: string, program: string) =>
   `${protocol} LISTEN 0 128 ${address} 0.0.0.0:* users:(("${program}",pid=1,fd=3))`;
 
+const SCRIPT = "opt/cdktf-mesos/bin/adopt-host";
+
 describe("adopt-host", () => {
   let sandbox: NodeSandbox;
 
@@ -21,6 +23,9 @@ describe("adopt-host", () => {
     sandbox.write("lib/systemd/system/systemd-resolved.service", "");
     for (const file of ["passwd", "group"]) sandbox.write(`etc/${file}`, "root:x:0:0\n");
     sandbox.program("opt/cdktf-mesos/bin/boot-node", "echo booted");
+    // without root, the script would ask for sudo
+    if (process.getuid?.() !== 0)
+      sandbox.write(SCRIPT, sandbox.read(SCRIPT).replace("((EUID == 0))", "((EUID >= 0))"));
   });
 
   afterEach(() => sandbox.remove());
@@ -87,8 +92,7 @@ describe("adopt-host", () => {
       "sudo must work without a terminal, which later steps do not have; as root, run: echo 'Defaults:me !requiretty'",
     ],
   ])("tells a user whose sudo asks for %s how to change that", async (_, sudo, words) => {
-    const script = "opt/cdktf-mesos/bin/adopt-host";
-    sandbox.write(script, sandbox.read(script).replace("((EUID == 0))", "false"));
+    sandbox.write(SCRIPT, sandbox.read(SCRIPT).replace(/\(\(EUID [=>]= 0\)\)/, "false"));
     sandbox.command("sudo", sudo);
     sandbox.command("setsid", 'NO_TERMINAL=yes exec "${@:2}"');
 

@@ -1,4 +1,5 @@
 import { Session } from "node:inspector";
+import { pathToFileURL } from "node:url";
 
 /**
  * Counts the calls of functions while an action runs: a measure of its work that, unlike time, is the same on every machine.
@@ -17,7 +18,9 @@ export function countCalls(folder: string, act: () => void): number {
     let calls = 0;
     session.post("Profiler.takePreciseCoverage", (error, { result }) => {
       if (error !== null) throw error;
-      const functions = result.filter(({ url }) => url.includes(folder)).flatMap((file) => file.functions);
+      const functions = result
+        .filter(({ url }) => url.includes(folder) || url.includes(pathToFileURL(folder).href))
+        .flatMap((file) => file.functions);
       for (const { ranges } of functions) calls += ranges[0]?.count ?? 0;
     });
     return calls;

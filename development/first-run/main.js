@@ -17,12 +17,15 @@ function requireSupportedSystem() {
   }
 }
 
-try {
+/** @returns {Promise<void>} */
+async function main() {
   requireSupportedSystem();
   provideSystemPrograms(process.argv.slice(2));
   // npm runs its scripts in the folder of package.json
-  providePackages(process.cwd());
-} catch (error) {
-  process.stderr.write(`cdktf-mesos: ${/** @type {Error} */ (error).message}\n`);
-  process.exitCode = 1;
+  await providePackages(process.cwd());
 }
+
+main().catch((/** @type {Error} */ error) => {
+  process.stderr.write(`cdktf-mesos: ${error.message}\n`);
+  process.exitCode = 1;
+});

@@ -1,5 +1,6 @@
 // @ts-check
-const { spawnSync } = require("node:child_process");
+const { spawn } = require("node:child_process");
+const { once } = require("node:events");
 const fs = require("node:fs");
 const path = require("node:path");
 
@@ -9,25 +10,28 @@ const path = require("node:path");
  * Installs the packages of a clone, unless they are those of its lock file already.
  *
  * @param {string} clone
- * @returns {void}
+ * @returns {Promise<void>}
  * @throws Error if npm fails; its reason has been printed
  */
-function providePackages(clone) {
+async function providePackages(clone) {
   // npm writes this file last, so an interrupted installation has none
   const installed = readPackages(path.join(clone, "node_modules/.package-lock.json"));
   const locked = readPackages(path.join(clone, "package-lock.json"));
   if (installed !== undefined && locked !== undefined && agree(installed, locked)) return;
   const reason = installed === undefined ? "" : " again, because package-lock.json has changed";
   process.stderr.write(`installing the packages${reason} (npm ci, about a minute)\n`);
-  // NODE_ENV=production would leave out all that is needed here
-  const options = [
-    "--include=dev",
-    "--no-audit",
-    "--no-fund",
-    "--loglevel=error",
-    "--foreground-scripts=false",
-  ];
-  if (spawnSync("npm", ["ci", ...options], { cwd: clone, stdio: ["ignore", 2, 2] }).status !== 0) {
+  // NODE_ENV=production would leave out all that is needed here. No package needs its install script.
+  const options = ["--include=dev", "--no-audit", "--no-fund", "--loglevel=error", "--ignore-scripts"];
+  // After a signal, npm would go on unpacking and then roll back, which breaks the next installation.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
+    process.once(signal, () => {
+      npm.kill("SIGKILL");
+      process.kill(process.pid, signal);
+    });
+  }
+  const npm = spawn("npm", ["ci", ...options], { cwd: clone, stdio: ["ignore", 2, 2] });
+  const [status] = await once(npm, "exit");
+  if (status !== 0) {
     throw new Error("npm ci could not install the packages; fix the error above, and try again");
   }
 }

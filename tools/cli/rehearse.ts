@@ -65,11 +65,7 @@ export function rehearseCommand(): Command {
         "fault",
       ),
     )
-    .addOption(
-      new Option("--visit", "have a customer place an order in Sock Shop after the deploy").conflicts(
-        "fault",
-      ),
-    )
+    .option("--visit", "have a customer place an order in Sock Shop after the deploy; ignored with --fault")
     .addOption(imageOption())
     .addOption(noBuildOption())
     .option("--fault <name>", "inject a failure; 'list' lists them")
@@ -92,7 +88,7 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
   print("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
   const { rehearse } = require("../rehearsal/rehearse") as typeof import("../rehearsal/rehearse");
-  const visit = options.visit ? showVisit : undefined;
+  const visit = options.visit && fault === undefined ? showVisit : undefined;
   const report = await rehearse({
     source,
     stacks,

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { shellWord } from "../../../tools/terminal/shell-word";
 import { SimulatedShop } from "../rehearsal/simulated-shop";
 import { BEGINS } from "../../support/login-shells";
 import { temporaryDirectory } from "../rehearsal/support";
@@ -27,8 +28,8 @@ beforeAll(async () => {
     writeFileSync(join(directory, file), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
   program("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
   // on the master, the simulated Locust takes the place of the task
-  const locust = `bash ${IMAGE}/usr/local/bin/locust --host=http://${shop.address("front-end")}`;
-  const test = `exec ${locust} --num-request=$REQUESTS ${IMAGE}/config/locustfile.py`;
+  const locust = `bash ${shellWord(IMAGE)}/usr/local/bin/locust --host=http://${shop.address("front-end")}`;
+  const test = `exec ${locust} --num-request=$REQUESTS ${shellWord(IMAGE)}/config/locustfile.py`;
   program("ssh", `[[ $* != *load-test* ]] || ${test}\n${BEGINS}`);
 });
 afterAll(() => {
