@@ -279,8 +279,7 @@ const asOperator = (path: string) => get(agent, `${agent.address}:5051${path}`, 
 /** What rules let somebody do on an agent, by the action. */
 const ALLOWED: Readonly<Record<string, () => Promise<boolean>>> = {
   view_flags: async () => (await asOperator("/flags")).status === 200,
-  // the stand-in has no such numbers
-  get_endpoints: async () => (await asOperator("/monitor/statistics")).status === 404,
+  get_endpoints: async () => (await asOperator("/monitor/statistics")).status === 200,
   view_executors: async () => {
     const over = runTask("sleep 3", null);
     let frameworks: { executors: object[] }[] = [];
