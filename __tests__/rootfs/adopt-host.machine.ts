@@ -96,7 +96,7 @@ describe("adopt-host", () => {
     sandbox.command("sudo", sudo);
     sandbox.command("setsid", 'NO_TERMINAL=yes exec "${@:2}"');
 
-    expect(await sandbox.run(sandbox.path(script), ["archive", "settings"], { USER: "me" })).toMatchObject({
+    expect(await sandbox.run(sandbox.path(SCRIPT), ["archive", "settings"], { USER: "me" })).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(words),
     });
