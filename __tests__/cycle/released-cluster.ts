@@ -10,7 +10,7 @@ import { withoutCli } from "./without-cli";
 
 const STACKS = ["mesos", "sock-shop"];
 
-/** What a takeover must not change. */
+/** The machines, tasks and secrets that must survive a takeover unchanged. */
 export interface Identities {
   readonly machines: string[];
   readonly tasks: Record<string, RunningTask>;
