@@ -140,6 +140,12 @@ describe("node-status", () => {
     ["master", "mesos-master", { "/redirect": "true" }, "no leader yet; 2 of 3 masters must be up"],
     ["agent", "mesos-agent", { "--write-out*/state": "printf 200" }, "/state must refuse strangers, got 200"],
     ["agent", "mesos-agent", { "5051/state": 'echo \'{"id":""}\'' }, "not registered yet"],
+    [
+      "agent",
+      "mesos-agent",
+      { "5051/state": `echo '{"id":"S1"}'`, "/metrics/snapshot": `echo '{"slave/registered":0.0}'` },
+      "not registered: it finds no master",
+    ],
     ["agent", "mesos-agent", { "5051/state": "exit 22" }, "no answer"],
     ["agent", "weave", { "6784/report": "exit 7" }, "no answer"],
   ] as const)("waits, on a(n) %s, for %s where %j", async (role, name, answers, detail) => {

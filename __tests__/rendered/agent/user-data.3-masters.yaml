@@ -103,7 +103,7 @@
   {
    "path": "/opt/cdktf-mesos/lib/checks.sh",
    "permissions": "0644",
-   "content": "\nsource \"$ROOT/lib/services.sh\"\n\nagent_detail() {\n  mesos_refuses_strangers \"$NODE_ADDRESS:5051\" || return\n  mesos_get \"$NODE_ADDRESS:5051/state\" | jq --raw-output \\\n    'if (.id // \"\") == \"\" then \"not registered yet\" | halt_error(1) else \"registered with \\(.master_hostname // \"a master\")\" end'\n}\n\ndns_detail() {\n  local answer\n  answer=$(timeout 5 getent ahostsv4 leader.weave.local) || {\n    echo \"leader.weave.local has no address\"\n    return 1\n  }\n  echo \"leader.weave.local is ${answer%% *}\"\n}\n\nrole_checks_before_secrets() {\n  : # an agent has none\n}\n\ncheck_password() {\n  local master words\n  for master in ${MASTERS:-}; do\n    if words=$(mesos_refuses_us \"$master\"); then\n      status_add password failed \"$words\"\n      return\n    fi\n    if mesos_answers \"$master:5050\"; then return; fi\n  done\n}\n\nrole_checks() {\n  check_password\n  status_unit weave weave_detail\n  status_unit mesos-dns dns_detail\n  status_unit mesos-agent agent_detail\n}\n"
+   "content": "\nsource \"$ROOT/lib/services.sh\"\n\nagent_detail() {\n  local state\n  mesos_refuses_strangers \"$NODE_ADDRESS:5051\" || return\n  state=$(mesos_get \"$NODE_ADDRESS:5051/state\") || return\n  if [[ $state != *'\"master_hostname\"'* && $(mesos_get \"$NODE_ADDRESS:5051/metrics/snapshot\" | jq '.[\"slave/registered\"] == 0') == true ]]; then\n    echo \"not registered: it finds no master\"\n    return 1\n  fi\n  jq --raw-output 'if (.id // \"\") == \"\" then \"not registered yet\" | halt_error(1) else \"registered with \\(.master_hostname // \"a master\")\" end' <<<\"$state\"\n}\n\ndns_detail() {\n  local answer\n  answer=$(timeout 5 getent ahostsv4 leader.weave.local) || {\n    echo \"leader.weave.local has no address\"\n    return 1\n  }\n  echo \"leader.weave.local is ${answer%% *}\"\n}\n\nrole_checks_before_secrets() {\n  : # an agent has none\n}\n\ncheck_password() {\n  local master words\n  for master in ${MASTERS:-}; do\n    if words=$(mesos_refuses_us \"$master\"); then\n      status_add password failed \"$words\"\n      return\n    fi\n    if mesos_answers \"$master:5050\"; then return; fi\n  done\n}\n\nrole_checks() {\n  check_password\n  status_unit weave weave_detail\n  status_unit mesos-dns dns_detail\n  status_unit mesos-agent agent_detail\n}\n"
   },
   {
    "path": "/opt/cdktf-mesos/lib/role.sh",
@@ -128,7 +128,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMESOS_QUORUM=\"2\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999]\"\nNODE_GENERATION=\"2de21ef4115d\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMESOS_QUORUM=\"2\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999]\"\nNODE_GENERATION=\"e85fb6f16cbe\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

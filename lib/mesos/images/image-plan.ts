@@ -57,7 +57,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const folder = findFolder(scope, source);
   const name = options.name ?? defaultName(source);
   validateTaskName(scope, name, "image.name");
-  const file = findDockerfile(scope, folder, options.dockerfile);
+  const file = findDockerfile(scope, folder, source);
   const args = buildArguments(options);
   try {
     const dockerfile = readText(file);
@@ -123,14 +123,14 @@ function defaultName({ project, folder, options: { target } }: ImageFolder): str
   return (/^[a-z]/.test(label) ? label : `app-${label}`).slice(0, 63).replace(/-$/, "");
 }
 
-function findDockerfile(scope: Construct, folder: string, given?: string): string {
-  const names = given === undefined ? ["Dockerfile", "Containerfile"] : [given];
-  const found = names.map((name) => resolve(folder, name)).find((path) => statsOf(path)?.isFile());
+function findDockerfile(scope: Construct, path: string, { folder, options }: ImageFolder): string {
+  const names = options.dockerfile === undefined ? ["Dockerfile", "Containerfile"] : [options.dockerfile];
+  const found = names.map((name) => resolve(path, name)).find((file) => statsOf(file)?.isFile());
   if (found !== undefined) return found;
   throw new ValidationError(
     scope,
     `'image' must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
-      "write one, or give its path as 'dockerfile'",
+      `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`,
   );
 }
 

@@ -13,6 +13,8 @@ import { taskV1Json } from "./task-json";
 export interface AgentView extends Pick<Agent, "id" | "address" | "total" | "attributes"> {
   /** Host of the master with which it is registered, if known. */
   readonly master?: string;
+  /** Whether it has found a leading master. @default whether it has an id */
+  readonly hasMaster?: boolean;
   /** Frameworks with tasks on it, if known. */
   readonly frameworks?: readonly JsonObject[];
   /** Frameworks that have had tasks on it, if known. */
@@ -62,7 +64,7 @@ export function answerAsAgent(request: ApiRequest, agent: AgentView, locate: Loc
           : { status: 501 },
       );
     case "/metrics/snapshot":
-      return jsonAnswer(agentMetrics(agent.id !== "", agent.total, agent.running ?? []));
+      return jsonAnswer(agentMetrics(agent.hasMaster ?? agent.id !== "", agent.total, agent.running ?? []));
     case "/files/read":
       return readSandboxFile(locate, searchParams);
     case "/files/download":

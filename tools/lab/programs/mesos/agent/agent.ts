@@ -163,6 +163,7 @@ export class Agent {
       total: parseResources(resources),
       attributes: parseAttributes(attributes),
       master: this.link?.master,
+      hasMaster: this.link?.master !== undefined,
       running: this.running.map(({ task }) => resourcesOf(task)),
     };
   }

@@ -4,11 +4,17 @@
 # shellcheck source=/dev/null # of all nodes
 source "$ROOT/lib/services.sh"
 
-# An agent has an id as soon as a master has registered it.
+# An agent has an id as soon as a master has registered it, and keeps it when it restarts. "master_hostname" is missing without a
+# master, but also when the master's name cannot be looked up. The metric tells these apart.
 agent_detail() {
+  local state
   mesos_refuses_strangers "$NODE_ADDRESS:5051" || return
-  mesos_get "$NODE_ADDRESS:5051/state" | jq --raw-output \
-    'if (.id // "") == "" then "not registered yet" | halt_error(1) else "registered with \(.master_hostname // "a master")" end'
+  state=$(mesos_get "$NODE_ADDRESS:5051/state") || return
+  if [[ $state != *'"master_hostname"'* && $(mesos_get "$NODE_ADDRESS:5051/metrics/snapshot" | jq '.["slave/registered"] == 0') == true ]]; then
+    echo "not registered: it finds no master"
+    return 1
+  fi
+  jq --raw-output 'if (.id // "") == "" then "not registered yet" | halt_error(1) else "registered with \(.master_hostname // "a master")" end' <<<"$state"
 }
 
 # Through the resolver of this machine, which tasks on its network use too.
