@@ -3,7 +3,12 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { extractCommit, FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
+import {
+  extractCommit,
+  FIRST_RELEASE,
+  LAST_RELEASE,
+  SECOND_RELEASE,
+} from "../../development/package/extract-commit";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -38,7 +43,7 @@ describe("the main.ts of a release", () => {
     copyFileSync(join(REPOSITORY, "main.ts"), join(today, "main.ts"));
     const stacks = stacksOf(today);
 
-    for (const commit of [FIRST_RELEASE, SECOND_RELEASE]) {
+    for (const commit of [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE]) {
       const released = newProject();
       extractCommit(REPOSITORY, commit, ["main.ts"], released);
       expect(stacksOf(released)).toEqual(stacks);

@@ -7,6 +7,17 @@ import { temporaryDirectory } from "./support";
 const json = (version: string) =>
   JSON.stringify({ terraform_version: version, platform: "linux_amd64" }, undefined, 2);
 
+describe("requirePrograms", () => {
+  const { PATH } = process.env;
+  afterEach(() => (process.env.PATH = PATH));
+
+  it("names all missing programs at once", () => {
+    process.env.PATH = "";
+
+    expect(requirePrograms).toThrow(/^these programs are missing: bash, curl, .*ssh, .*unshare/);
+  });
+});
+
 describe("requirePrograms with TERRAFORM_BINARY_NAME", () => {
   afterEach(() => delete process.env.TERRAFORM_BINARY_NAME);
 
