@@ -11,15 +11,21 @@ export function isAsset(url: string): boolean {
 }
 
 /**
- * A file of the web UI. Like libprocess, this follows links and lists no folders.
+ * A file of the web UI. Like libprocess, this follows links and lists no folders, and leaks a file descriptor each time it
+ * serves an empty file.
  *
  * @param locate gives the path at which this process reads a file of the master's machine
  * @see https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/process.cpp `ProcessBase::consume(HttpEvent&&)`
+ * @see https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/http_proxy.cpp `HttpProxy::process`
  */
 export function assetAnswer(url: string, locate: (file: string) => string = (file) => file): Answer {
   const { pathname } = new URL(url, "http://master");
   try {
-    return { status: 200, body: fs.readFileSync(locate(path.posix.join(WEBUI_DIR, pathname))) };
+    const descriptor = fs.openSync(locate(path.posix.join(WEBUI_DIR, pathname)), "r");
+    // A folder leaks one too: reading it fails.
+    const body = fs.readFileSync(descriptor);
+    if (body.length > 0) fs.closeSync(descriptor);
+    return { status: 200, body };
   } catch {
     return NOT_FOUND;
   }

@@ -19,10 +19,10 @@ metrics_add() {
   if [[ -n $due && -z $running ]]; then metrics_text+="mesos_job_due_timestamp_seconds$labels $due_at"$'\n'; fi
 }
 
-# Writes that text if it has changed, and begins another one.
+# Writes that text if it has changed, and begins another one. Mesos leaks a file descriptor each time it serves an empty file.
 metrics_write() {
-  if [[ $metrics_text != "${metrics_written-}" ]]; then
-    printf %s "$metrics_text" >"$METRICS_FILE.new"
+  if [[ $metrics_text != "${metrics_written-none}" ]]; then
+    printf '%s\n' "${metrics_text%$'\n'}" >"$METRICS_FILE.new"
     mv "$METRICS_FILE.new" "$METRICS_FILE"
   fi
   metrics_written=$metrics_text metrics_text=''

@@ -59,5 +59,7 @@ routes_uninstall() {
   systemctl --quiet --no-reload disable --now mesos-routes.service
   rm -f /etc/systemd/system/mesos-routes.service "$LAUNCHER_ROUTES"/{lag,names,leads}
   launcher_now now
-  if [[ -d $LAUNCHER_ROUTES/public ]]; then echo "$((now + 1)) 3 - - -" >"$LAUNCHER_ROUTES/public/index"; fi
+  if [[ ! -d $LAUNCHER_ROUTES/public ]]; then return; fi
+  echo "$((now + 1)) 3 - - -" >"$LAUNCHER_ROUTES/index"
+  mv "$LAUNCHER_ROUTES/index" "$LAUNCHER_ROUTES/public/index"
 }

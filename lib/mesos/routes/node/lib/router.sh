@@ -9,7 +9,10 @@
 #   copies        SERVICE ADDRESS PORTS COPY, for each copy that may get requests; SERVICE alone if it has copies that may not
 #   routes        SERVICE JSON, see routes.jq
 #   certificates  see certificates.sh
-#   leaving       FRAMEWORK SINCE, for each task that this master is about to end
+#   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line
+#
+# No file there may ever be empty: Mesos leaks a file descriptor each time it serves one.
+# https://github.com/apache/mesos/blob/1.11.0/3rdparty/libprocess/src/http_proxy.cpp
 
 ROUTER_ROOT=/opt/cdktf-mesos/router
 ROUTER_ETC=/etc/cdktf-mesos/router
