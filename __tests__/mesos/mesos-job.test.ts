@@ -46,12 +46,36 @@ describe("MesosJob", () => {
     },
   );
 
+  it.each([
+    ["0 3 * * 7", "Sun *-*-* 03:00"],
+    ["@daily", "*-*-* 00:00"],
+    ["@weekly", "Sun *-*-* 00:00"],
+    ["*/20 8-10 * * Fri-Sun", "Fri,Sat,Sun *-*-* 08,09,10:00,20,40"],
+    ["30  4 1,15 jan-feb *", "*-01,02-01,15 04:30"],
+    ["* * * * 0-6", "*-*-* *:*"],
+  ])("gives the launchers %j of cron as %j", (schedule, event) => {
+    const { Job } = declare({ schedule, timeZone: "UTC" });
+
+    expect(JSON.parse(readTemplate(Job.provisioner[1].file.content)).labels.labels[0].value).toBe(
+      `1 3600 600 UTC ${event}`,
+    );
+  });
+
   it.each<[string, Partial<MesosJobProps>, Partial<MesosTaskProps>?]>([
-    ["the format of cron does not work", { ...NIGHTLY, schedule: "0 3 * * *" }],
-    [`without a time zone, got "03:00 UTC"`, { ...NIGHTLY, schedule: "03:00 UTC" }],
+    ["must have the five fields of cron", { ...NIGHTLY, schedule: "0 0 3 * * *" }],
+    ["or one of @hourly", { ...NIGHTLY, schedule: "@reboot" }],
+    ["must have hours from 0 to 23", { ...NIGHTLY, schedule: "0 24 * * *" }],
+    ["must have minutes from 0 to 59", { ...NIGHTLY, schedule: "*/90 * * * *" }],
+    ["as cron runs on either", { ...NIGHTLY, schedule: "0 3 1 * Mon" }],
+    ['got "Sun..Thu 07:30"; write "Sun,Mon..Thu"', { ...NIGHTLY, schedule: "Sun..Thu 07:30" }],
+    ['got "22..06:00"; write "22..23,0..6"', { ...NIGHTLY, schedule: "22..06:00" }],
+    ["must have steps that stay within the minutes", { ...NIGHTLY, schedule: "*:0/60" }],
+    ['got "PST"; give a name like', { ...NIGHTLY, timeZone: "PST" }],
+    ['got "asia/kolkata"; write "Asia/Kolkata"', { ...NIGHTLY, timeZone: "asia/kolkata" }],
+    [`without a time zone, or a line of cron, got "03:00 UTC"`, { ...NIGHTLY, schedule: "03:00 UTC" }],
     ["'timeZone' must be the time zone of the schedule, got nothing", { schedule: "03:00" }],
     ['got "europe/berlin"; write "Europe/Berlin"', { ...NIGHTLY, timeZone: "europe/berlin" }],
-    ["must have hours up to 23", { ...NIGHTLY, schedule: "25:00" }],
+    ["must have hours from 0 to 23", { ...NIGHTLY, schedule: "25:00" }],
     ['write a step like "*:0/15"', { ...NIGHTLY, schedule: "*:*/15" }],
     ["got a list with a construct", {}, { startAfterJobs: [testStack() as unknown as string] }],
     ["'timeZone' must come with a 'schedule'", { timeZone: "UTC" }],

@@ -13,6 +13,7 @@ import { validateSchedule } from "./schedule-checks";
 export interface JobSpec {
   /** The properties that it shares with a service. */
   readonly task: CompleteTask;
+  /** A calendar event of systemd. */
   readonly schedule?: string;
   readonly timeZone?: string;
   readonly runOnDeploy: boolean;
@@ -49,10 +50,10 @@ const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
 export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
   validateKinds(scope, props, { required: { jobName: "text" }, optional: OWN });
   refuseUnknown(scope, "props", props, ["jobName", ...Object.keys(OWN), ...Object.keys(SHARED)]);
-  const { jobName, schedule, timeZone, timeLimitSec = 3600, tries = 1 } = props;
-  const { runOnDeploy = schedule === undefined, startTimeoutSec = DEFAULT_START_TIMEOUT_SEC } = props;
+  const { jobName, timeZone, timeLimitSec = 3600, tries = 1 } = props;
+  const { runOnDeploy = props.schedule === undefined, startTimeoutSec = DEFAULT_START_TIMEOUT_SEC } = props;
   validateTaskName(scope, jobName, "jobName");
-  validateSchedule(scope, schedule, timeZone);
+  const schedule = validateSchedule(scope, props.schedule, timeZone);
   wholeNumber(1, 7 * 86400)(scope, "timeLimitSec", timeLimitSec);
   wholeNumber(1, 100)(scope, "tries", tries);
   wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);

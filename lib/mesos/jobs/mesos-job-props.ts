@@ -6,6 +6,7 @@ export interface MesosJobProps extends ContainerOptions {
   readonly jobName: string;
   /**
    * When it runs, as a calendar event of systemd without a time zone: `03:00`, `Mon..Fri 03:00`, or `*:0/15` for every 15 minutes.
+   * A line of cron works too, like `0 3 * * 7` or `@daily`.
    *
    * @default - none: it runs in a deploy, or by hand
    * @see https://www.freedesktop.org/software/systemd/man/latest/systemd.time.html#Calendar%20Events

@@ -24,13 +24,44 @@ calendar_digits() {
   TZ=UTC printf -v "$1" '%(%Y%m%d%H%M%S)T' "$2"
 }
 
+# Sets a variable to a schedule whose steps all have an end, like *:0..59/7 for *:0/7: calendar_bounded NAME SCHEDULE
+#
+# With a step that runs over into the next day, month or year, systemd 252 leaves out the first time there.
+calendar_bounded() {
+  local words word sign ends parts items index place result=''
+  read -r -a words <<<"$2"
+  for word in "${words[@]}"; do
+    case $word in
+      *:*) sign=: ends=(23 59 59) ;;
+      *-*-*) sign=- ends=(2199 12 31) ;;
+      *) sign=- ends=(12 31) ;;
+    esac
+    if [[ $word == */* && $word != *'~'* ]]; then
+      IFS=$sign read -r -a parts <<<"$word"
+      word=''
+      for index in "${!parts[@]}"; do
+        IFS=, read -r -a items <<<"${parts[index]}"
+        for place in "${!items[@]}"; do
+          if [[ ${items[place]} =~ ^([0-9]+)(/[0-9]+)$ ]]; then items[place]=${BASH_REMATCH[1]}..${ends[index]}${BASH_REMATCH[2]}; fi
+          word+=${items[place]},
+        done
+        word=${word%,}$sign
+      done
+      word=${word%"$sign"}
+    fi
+    result+=" $word"
+  done
+  printf -v "$1" %s "${result# }"
+}
+
 # Sets a variable to the first time of a schedule after a given one, and fails if there is none: calendar_next NAME SCHEDULE ZONE AFTER
 calendar_next() {
-  local reading said instant=0
+  local schedule reading said instant=0
+  calendar_bounded schedule "$2"
   TZ=$3 printf -v reading '%(%F %T)T' "$4"
   # When clocks have gone back, the next readings have been there before.
   while ((instant <= $4)); do
-    said=$(TZ=UTC LC_ALL=C systemd-analyze calendar "--base-time=$reading" -- "$2") || return
+    said=$(TZ=UTC LC_ALL=C systemd-analyze calendar "--base-time=$reading" -- "$schedule") || return
     [[ $said =~ "Next elapse: "[A-Za-z]+" "([-0-9]+" "[:0-9]+) ]] || return
     reading=${BASH_REMATCH[1]}
     calendar_instant instant "$3" "$reading"

@@ -1,0 +1,121 @@
+/** A part of a date or a time, and its least and greatest number. */
+export type Field = readonly [name: string, least: number, most: number];
+
+/** The parts of a date and a time. */
+export const FIELDS = {
+  year: ["years", 1970, 2199],
+  month: ["months", 1, 12],
+  day: ["days", 1, 31],
+  dayFromEnd: ["days after ~", 1, 28],
+  hour: ["hours", 0, 23],
+  minute: ["minutes", 0, 59],
+  second: ["seconds", 0, 59],
+} as const satisfies Record<string, Field>;
+
+/** In the order of systemd, whose ranges cannot run over the end of this list. */
+export const WEEKDAYS = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
+
+/** The rule that a schedule breaks, and what to write instead. */
+export interface ScheduleFault {
+  readonly rule: string;
+  readonly fix: string;
+}
+
+const FORM: ScheduleFault = {
+  rule: "be a calendar event of systemd without a time zone, or a line of cron",
+  fix: 'write "03:00" for every night, "Mon..Fri 03:00", or "*:0/15" for every 15 minutes',
+};
+
+const WORDS = ["minutely", "hourly", "daily", "weekly", "monthly", "quarterly", "semiannually", "yearly"];
+const PARTS =
+  /^(?:([a-z,.]+) )?(?:([\d*,./]+(?:[-~][\d*,./]+){1,2}) )?(?:([\d*,./]+(?::[\d*,./]+){1,2}) )?$/i;
+
+/**
+ * Why systemd would refuse a calendar event; undefined if it takes it. The masters check it again.
+ *
+ * @see https://github.com/systemd/systemd/blob/v252/src/shared/calendarspec.c
+ */
+export function calendarFault(schedule: string): ScheduleFault | undefined {
+  if (WORDS.includes(schedule)) return undefined;
+  const match = PARTS.exec(`${schedule} `);
+  if (match === null) return FORM;
+  const [, days, date, time] = match;
+  const dateFields = [FIELDS.year, FIELDS.month, date?.includes("~") ? FIELDS.dayFromEnd : FIELDS.day];
+  const dateParts = date?.split(/[-~]/) ?? [];
+  const parts: [string, Field][] = [
+    ...dateParts.map((part, index): [string, Field] => [
+      part,
+      dateFields.at(index - dateParts.length) as Field,
+    ]),
+    ...(time?.split(":") ?? []).map((part, index): [string, Field] => [
+      part,
+      [FIELDS.hour, FIELDS.minute, FIELDS.second][index] as Field,
+    ]),
+  ];
+  return [
+    ...(days?.split(",") ?? []).map(weekdayFault),
+    ...parts.flatMap(([part, field]) =>
+      part === "*" ? [] : part.split(",").map((item) => itemFault(item, field)),
+    ),
+  ].find((fault) => fault !== undefined);
+}
+
+function weekdayFault(item: string): ScheduleFault | undefined {
+  const numbers = item.split("..").map((name) => {
+    const given = name.toLowerCase();
+    return WEEKDAYS.findIndex((day) => [day, day.slice(0, 3)].some((one) => one.toLowerCase() === given));
+  });
+  if (numbers.includes(-1) || numbers.length > 2) return FORM;
+  const [first = 0, last = first] = numbers;
+  if (first <= last) return undefined;
+  const name = (number: number): string => (WEEKDAYS[number] as string).slice(0, 3);
+  return {
+    rule: "have ranges of days within a week from Monday to Sunday",
+    fix: `write "${range(first, 6, name)},${range(0, last, name)}"`,
+  };
+}
+
+/** Checks a number or a range, with or without a step. */
+function itemFault(item: string, field: Field): ScheduleFault | undefined {
+  const [name, least, most] = field;
+  const number = field === FIELDS.second ? "\\d+(?:\\.\\d+)?" : "\\d+";
+  const match = new RegExp(`^(${number})(?:\\.\\.(${number}))?(?:/(${number}))?$`).exec(item);
+  const [first = NaN, end, step] = (match?.slice(1) ?? []).map((text: string | undefined, index) =>
+    text === undefined
+      ? undefined
+      : field === FIELDS.year && index < 2
+        ? fullYear(Number(text))
+        : Number(text),
+  );
+  // systemd ends a range at its last step
+  const last = end === undefined || !step || end < first ? (end ?? first) : end - ((end - first) % step);
+  if (![first, last].every((one) => one >= least && one < most + 1)) {
+    return {
+      rule: `have ${name} from ${least} to ${most}`,
+      fix: 'write a step like "*:0/15", and midnight as "00:00"',
+    };
+  }
+  if (last < first) {
+    return {
+      rule: "have ranges that end after they begin",
+      fix: `write "${range(first, most, String)},${range(least, last, String)}"`,
+    };
+  }
+  if (field === FIELDS.second && end !== undefined && first + (step ?? 1) > end) {
+    return { rule: "have ranges of seconds with more than one time", fix: `write "${first}"` };
+  }
+  const second = first + (step ?? 0) * (field === FIELDS.dayFromEnd ? -1 : 1);
+  if (step !== 0 && (end !== undefined || (second >= least && second < most + 1))) return undefined;
+  return {
+    rule: `have steps that stay within the ${name} from ${least} to ${most}`,
+    fix: 'write "*:00" for every hour, and "0/2:00" for every second hour',
+  };
+}
+
+function fullYear(year: number): number {
+  return year >= 100 ? year : year + (year < 70 ? 2000 : 1900);
+}
+
+function range(first: number, last: number, name: (number: number) => string): string {
+  return first === last ? name(first) : `${name(first)}..${name(last)}`;
+}
