@@ -5,6 +5,7 @@ import { MesosTask } from "../../lib";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { resourcesById } from "../support/template";
 
+const DIGEST = `sha256:${"ab".repeat(32)}`;
 const ECR = "123456789012.dkr.ecr.eu-west-1.amazonaws.com";
 
 describe("a task whose image is in Amazon ECR", () => {
@@ -23,7 +24,7 @@ describe("a task whose image is in Amazon ECR", () => {
     cluster.addScalingGroup("Burst", { agentType: "t3.large", minCount: 1, maxCount: 2 });
     for (const [taskName, image, agentGroup] of [
       ["web", `${ECR}/team/web:1.2`, undefined],
-      ["big", `${ECR}/big@sha256:ab`, "Big"],
+      ["big", `${ECR}/big@${DIGEST}`, "Big"],
       ["burst", `${ECR}/burst`, "Burst"],
       ["other", "nginx:1.27", undefined],
     ] as const) {
@@ -38,7 +39,7 @@ describe("a task whose image is in Amazon ECR", () => {
       ]),
     );
     expect(images).toEqual({
-      others: `"${ECR}/team/web:1.2", "${ECR}/big@sha256:ab"`,
+      others: `"${ECR}/team/web:1.2", "${ECR}/big@${DIGEST}"`,
       burst: `"${ECR}/team/web:1.2", "${ECR}/burst"`,
     });
     // the repositories are in the partition of the role

@@ -6,7 +6,7 @@ import { App, Testing, TerraformStack, Token } from "cdktf";
 import { type FolderImageOptions, MesosJob, MesosTask, TaskImage } from "../../lib";
 import { DockerIgnore } from "../../lib/mesos/images/docker-ignore";
 import { SAVED_TEXTS } from "../support/saved-texts";
-import { importedCluster, testStack } from "../support/stacks";
+import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";
 
 const base = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
@@ -63,6 +63,29 @@ describe("TaskImage.fromFolder", () => {
       expect(
         imageOf(folderWith({ ...APP, ...unseen, ".dockerignore": save(`${APP[".dockerignore"]}`) })),
       ).toBe(image);
+  });
+
+  it.each([
+    ["!infra", false],
+    ["!infra/*\n!**", false],
+    ["!infra\n!infra/terraform.tfstate", true],
+    ["!infra\n ! ./**/*.tfstate", true],
+  ])("takes Terraform's files in only by their own name: %j", (lines, isTaken) => {
+    const files = { ...APP, ".dockerignore": `*\n${lines}`, "infra/main.tf": "" };
+    const withFile = (path: string) => imageOf(folderWith({ ...files, [path]: "secret" }));
+    const image = imageOf(folderWith(files));
+
+    expect(withFile("infra/terraform.tfstate") !== image).toBe(isTaken);
+    expect(["infra/.terraform/a", "infra/a.auto.tfvars"].map(withFile)).toEqual([image, image]);
+  });
+
+  it("warns of scripts whose first line ends in CR", () => {
+    const stack = testStack();
+    const [windows, unix] = ["#!/bin/sh\r\necho", "#!/bin/sh\necho\r\n"];
+    const files = { "a.sh": windows, "bin/start": windows, "b.sh": unix, "c.js": windows, notes: "a\r\n" };
+    declare(stack, TaskImage.fromFolder(folderWith({ ...APP, ...files })));
+
+    expect(warningsOf(stack)).toEqual([expect.stringMatching(/\/a\.sh" and of 1 more ends in CR/)]);
   });
 
   it("finds a folder beside the project from the copy that a rehearsal makes", () => {
@@ -160,3 +183,18 @@ it.each<[string, string[], string[]]>([
   for (const path of kept.filter((one) => one.includes("/") && rules.ignores(dirname(one))))
     expect(rules.mayKeepBelow(dirname(path))).toBe(true);
 });
+
+it.each([
+  ["ghcr.io/MyOrg/App:1.0", "; registries take only paths in lower case"],
+  ["MyOrg/app", "; registries take only paths in lower case"],
+  ["nginx@sha256:abc123", "; a digest is sha256: and 64 lower-case hexadecimal digits"],
+])("refuses the image %s", (image, cause) => {
+  expect(() => declare(testStack(), image)).toThrow(`got "${image}"${cause}`);
+});
+
+it.each(["GHCR.io/org/app:RC1", "Registry:5000/app", "localhost/app", `a_b/c.d@sha256:${"0".repeat(64)}`])(
+  "takes the image %s",
+  (image) => {
+    expect(declare(testStack(), image)[0]?._image).toBe(image);
+  },
+);

@@ -60,6 +60,13 @@ export function importedCluster(
   });
 }
 
+/** The warnings that a synth of a stack prints. */
+export function warningsOf(stack: TerraformStack): string[] {
+  Testing.synth(stack);
+  const entries = stack.node.findAll().flatMap(({ node }) => node.metadata);
+  return entries.filter(({ type }) => type === "@cdktf/warn").map(({ data }) => String(data));
+}
+
 function zoneNames({ zones = 2 }: Partial<NetworkProps>): Pick<NetworkProps, "availabilityZones"> {
   return { availabilityZones: Array.from({ length: zones }, (_, index) => `eu-west-1${"abcdef"[index]}`) };
 }

@@ -1,3 +1,19 @@
-/** Name of a container image: registry with port, path, tag and digest. Only the path is required; no part may be empty. */
-export const DOCKER_IMAGE =
-  /^[a-zA-Z0-9][\w.-]*(?::\d+(?=\/))?(?:\/[\w.-]+)*(?::\w[\w.-]*)?(?:@[a-zA-Z0-9]+:[0-9a-fA-F]+)?$/;
+const REGISTRY = /(?:localhost|[a-zA-Z0-9][\w-]*\.[\w.-]*|[a-zA-Z0-9][\w.-]*(?=:))(?::\d+)?\//.source;
+const PATH = /[a-z0-9][a-z0-9_.-]*(?:\/[a-z0-9_.-]+)*/.source;
+const DIGEST = /sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}/.source;
+
+/**
+ * Name of a container image: registry with port, path, tag and digest. Only the path is required; no part may be empty.
+ *
+ * @see https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pulling-manifests
+ */
+export const DOCKER_IMAGE = new RegExp(`^(?:${REGISTRY})?${PATH}(?::\\w[\\w.-]*)?(?:@(?:${DIGEST}))?$`);
+
+/** The end of a message about a name that is not valid: its cause, if that is a common one. */
+export function imageNameHint(name: string): string {
+  const [withoutDigest = "", digest = ""] = name.split("@");
+  if (/:./.test(digest) && DOCKER_IMAGE.test(withoutDigest))
+    return "; a digest is sha256: and 64 lower-case hexadecimal digits";
+  const hasCapitals = !DOCKER_IMAGE.test(withoutDigest) && DOCKER_IMAGE.test(withoutDigest.toLowerCase());
+  return hasCapitals ? "; registries take only paths in lower case" : "";
+}

@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
-import { DOCKER_IMAGE } from "./docker-image";
+import { DOCKER_IMAGE, imageNameHint } from "./docker-image";
 
 /** Refuses a `registry` with which the names of images would not be valid. */
 export function validateRegistry(scope: IConstruct, registry: string | undefined): void {
@@ -14,6 +14,7 @@ export function validateRegistry(scope: IConstruct, registry: string | undefined
   }
   throw new ValidationError(
     scope,
-    `'registry' must be a Docker registry like "registry.example:5000/mirror", got ${JSON.stringify(registry)}`,
+    `'registry' must be a Docker registry like "registry.example:5000/mirror", got ${JSON.stringify(registry)}` +
+      imageNameHint(`${registry}/mongo`),
   );
 }

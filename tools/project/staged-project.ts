@@ -23,9 +23,14 @@ export function stageProject(
   fs.rmSync(target, { recursive: true, force: true });
   fs.mkdirSync(target, { recursive: true });
   const synthesized = path.resolve(outputFolder(source));
-  const filter = (file: string) => path.resolve(file) !== synthesized;
+  const filter = (from: string, to: string): boolean => {
+    const outside = linkOutOfCopy(source, from);
+    if (outside !== undefined) fs.symlinkSync(outside, to);
+    return outside === undefined && path.resolve(from) !== synthesized;
+  };
   for (const entry of fs.readdirSync(source).filter((name) => !LEFT_OUT.test(name))) {
-    fs.cpSync(path.join(source, entry), path.join(target, entry), { recursive: true, filter });
+    const options = { recursive: true, verbatimSymlinks: true, filter };
+    fs.cpSync(path.join(source, entry), path.join(target, entry), options);
   }
   fs.symlinkSync(path.join(source, "node_modules"), path.join(target, "node_modules"));
   changeContext(path.join(target, "cdktf.json"), context);
@@ -45,6 +50,15 @@ export function requireProject(source: string): void {
       throw new Error(`${entry} is missing in ${JSON.stringify(source)}; ${remedy}`);
     }
   }
+}
+
+/** The absolute target of a link to something that exists but is not copied. Other links stay as they are: images may contain them. */
+function linkOutOfCopy(project: string, file: string): string | undefined {
+  if (!fs.lstatSync(file).isSymbolicLink()) return undefined;
+  const target = path.resolve(path.dirname(file), fs.readlinkSync(file));
+  const [top = ""] = path.relative(project, target).split(path.sep);
+  // This matches ".." too.
+  return LEFT_OUT.test(top) && fs.existsSync(target) ? target : undefined;
 }
 
 function changeContext(file: string, context: Readonly<Record<string, unknown>>): void {

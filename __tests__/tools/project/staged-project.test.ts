@@ -1,4 +1,13 @@
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 
 import { stageProject } from "../../../tools/project/staged-project";
@@ -58,5 +67,18 @@ describe("stageProject", () => {
 
     expect(readFileSync(join(target, "cdktf.json"), "utf8")).toBe('{\n  "output": "lib/stacks"\n}\n');
     expect(readdirSync(join(target, "lib"))).toEqual(["deep"]);
+  });
+
+  it("keeps relative links, unless what they point to is not copied", () => {
+    const links = { inside: "../main.ts", dangling: "../../nowhere", hidden: "../.env" };
+    for (const [name, text] of Object.entries(links)) symlinkSync(text, join(source, "lib", name));
+
+    stageProject(source, target);
+
+    expect(Object.keys(links).map((name) => readlinkSync(join(target, "lib", name)))).toEqual([
+      links.inside,
+      links.dangling,
+      join(source, ".env"),
+    ]);
   });
 });

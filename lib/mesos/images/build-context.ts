@@ -19,20 +19,25 @@ export const MOST_GIB = 2;
 /**
  * Lists what a build can see of a folder, in the same order on every computer.
  *
+ * @param rules a path is left out if any of them says so
  * @param output a folder that is left out in any case, because the synth writes there
  * @throws Error if there are too many files or bytes, or one cannot be read
  */
-export function listContext(folder: string, rules: DockerIgnore, output: string): ContextEntry[] {
+export function listContext(
+  folder: string,
+  rules: DockerIgnore | DockerIgnore[],
+  output: string,
+): ContextEntry[] {
   const entries: ContextEntry[] = [];
   let bytes = 0;
   const visit = (parent: string): void => {
     for (const name of fs.readdirSync(join(folder, parent)).sort()) {
       const path = parent + name;
-      const isIgnored = rules.ignores(path);
-      if (join(folder, path) === output || (isIgnored && !rules.mayKeepBelow(path))) continue;
+      const ignoring = [rules].flat().filter((one) => one.ignores(path));
+      if (join(folder, path) === output || ignoring.some((one) => !one.mayKeepBelow(path))) continue;
       const stats = fs.lstatSync(join(folder, path));
       const kind = kindOf(stats);
-      if (!isIgnored && kind !== undefined) {
+      if (ignoring.length === 0 && kind !== undefined) {
         entries.push({ path, kind });
         bytes += stats.isFile() ? stats.size : 0;
       }
@@ -54,6 +59,26 @@ function kindOf(stats: fs.Stats): ContextEntry["kind"] | undefined {
   if (stats.isDirectory()) return "folder";
   if (!stats.isFile()) return undefined;
   return stats.mode & 0o100 ? "program" : "file";
+}
+
+/** The paths of scripts whose line with `#!` ends in CR. Windows marks no file as executable, so their names count too. */
+export function scriptsWithCr(folder: string, entries: readonly ContextEntry[]): string[] {
+  const start = Buffer.alloc(256);
+  const mayRun = ({ path, kind }: ContextEntry): boolean =>
+    !/(?:^|\/)node_modules\//.test(path) &&
+    (kind === "program" || (kind === "file" && /(?:\.(?:ba)?sh|(?:^|\/)[^./]+)$/.test(path)));
+  const hasCr = (path: string): boolean => {
+    const file = fs.openSync(join(folder, path), "r");
+    try {
+      return /^#![^\n]*\r\n/.test(start.toString("latin1", 0, fs.readSync(file, start)));
+    } finally {
+      fs.closeSync(file);
+    }
+  };
+  return entries
+    .filter(mayRun)
+    .map(({ path }) => path)
+    .filter(hasCr);
 }
 
 /** Hash of paths, kinds and contents. Folders do not count, as a fresh clone lacks the empty ones. */

@@ -1,12 +1,19 @@
 import * as fs from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { App, Token } from "cdktf";
+import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { sha256 } from "../../private/hash";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
 import { validateTaskName } from "../task-properties/text-checks";
-import { type ContextEntry, contextHash, listContext, MOST_FILES, MOST_GIB } from "./build-context";
+import {
+  type ContextEntry,
+  contextHash,
+  listContext,
+  MOST_FILES,
+  MOST_GIB,
+  scriptsWithCr,
+} from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { ImageStore } from "./image-store";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
@@ -33,17 +40,11 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
 /** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */
 const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
-/** Left out unless `.dockerignore` takes them in with `!`. They change without a change of the code, and states and variables may hold secrets. */
-const IGNORED = [
-  ".git",
-  "**/.DS_Store",
-  "**/.terraform",
-  "**/*.tfstate",
-  "**/*.tfstate.*",
-  "**/*.auto.tfvars",
-  ".rehearsal",
-  ".lab",
-];
+/** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
+const IGNORED = [".git", "**/.DS_Store"];
+
+/** These may hold secrets too. Only a line with `!` that names them itself takes them in, not one for a folder above them. */
+const SECRET = ["**/.terraform", "**/*.tfstate", "**/*.tfstate.*", "**/*.auto.tfvars", ".rehearsal", ".lab"];
 
 /**
  * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
@@ -62,6 +63,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   try {
     const dockerfile = readText(file);
     const entries = listFiles(scope, folder, file);
+    warnOfLineEnds(scope, folder, entries);
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
@@ -153,9 +155,13 @@ function listFiles(scope: Construct, folder: string, dockerfile: string): Contex
   const names = [".dockerignore", ".containerignore"];
   const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
-  let rules: DockerIgnore;
+  let rules: DockerIgnore[];
   try {
-    rules = new DockerIgnore([...IGNORED, ...lines, ...names]);
+    const secret = new DockerIgnore(SECRET);
+    const naming = lines.filter(
+      (line) => /^\s*!/.test(line) && secret.ignores(line.trim().replace(/^!\s*(?:\.?\/)*/, "")),
+    );
+    rules = [new DockerIgnore([...IGNORED, ...lines, ...names]), new DockerIgnore([...SECRET, ...naming])];
   } catch (error) {
     throw new ValidationError(
       scope,
@@ -163,6 +169,16 @@ function listFiles(scope: Construct, folder: string, dockerfile: string): Contex
     );
   }
   return listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
+}
+
+function warnOfLineEnds(scope: Construct, folder: string, entries: readonly ContextEntry[]): void {
+  const [first, ...more] = scriptsWithCr(folder, entries);
+  if (first === undefined) return;
+  Annotations.of(scope).addWarning(
+    `the first line of ${JSON.stringify(join(folder, first))}${more.length === 0 ? "" : ` and of ${more.length} more`} ends in CR, ` +
+      'as Windows saves it, so Linux cannot start the script: "No such file or directory". Save it with LF; ' +
+      'for git, add "* text=auto eol=lf" to .gitattributes',
+  );
 }
 
 /** Reads a file that Windows may have saved with a byte order mark, or in UTF-16. */

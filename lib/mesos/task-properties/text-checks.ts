@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct, IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
-import { DOCKER_IMAGE } from "../../private/docker-image";
+import { DOCKER_IMAGE, imageNameHint } from "../../private/docker-image";
 
 /**
  * Longest text a task may have as an argument or variable, in bytes. Linux allows 128 KiB, which include the name of
@@ -28,7 +28,7 @@ export function validateImage(scope: Construct, property: string, image: string)
   if (!Token.isUnresolved(image) && !DOCKER_IMAGE.test(image)) {
     throw new ValidationError(
       scope,
-      `'${property}' must be a Docker image like "weaveworksdemos/catalogue:0.3.5", got ${JSON.stringify(image)}`,
+      `'${property}' must be a Docker image like "weaveworksdemos/catalogue:0.3.5", got ${JSON.stringify(image)}${imageNameHint(image)}`,
     );
   }
 }
