@@ -323,9 +323,9 @@ describe("MesosTask", () => {
     test.each([
       "nginx",
       "nginx:1.27",
-      "localhost:5000/a/b_c:1.0-rc.1@sha256:01ef",
+      "localhost:5000/a/b_c:1.0-rc.1@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
       "weaveworksdemos/catalogue:0.3.5",
-      "registry.example:5000/team/app@sha256:0123456789abcdef",
+      "registry.example:5000/team/app@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
     ])("takes %j", (image) => {
       expect(refusal({ image })).toBeUndefined();
     });
@@ -373,7 +373,11 @@ describe("MesosTask", () => {
 
   test.each([
     ["mysql:8.4", 256, 512],
-    ["registry.example:5000/library/mysql@sha256:ab", 511, 512],
+    [
+      "registry.example:5000/library/mysql@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
+      511,
+      512,
+    ],
     ["mysql:8.4", 512, undefined],
     ["mysql:5.7", 256, undefined],
     ["me/mysql-backup:1", 256, undefined],
@@ -435,8 +439,12 @@ describe("MesosTask", () => {
 
   describe("validateNumber", () => {
     test.each<[TaskProps, string]>([
-      [{ cpus: 0 }, "'cpus' must be from 0.01 to 1024, got 0"],
-      [{ cpus: NaN }, "'cpus' must be from 0.01 to 1024, got NaN"],
+      [{ cpus: 0 }, "'cpus' must be from 0.01 to 99.9, got 0"],
+      [
+        { cpus: 100 },
+        "'cpus' must be from 0.01 to 99.9, got 100; reserve fewer, as a task may still use all idle CPUs of its agent",
+      ],
+      [{ cpus: NaN }, "'cpus' must be from 0.01 to 99.9, got NaN"],
       [{ memoryMiB: 31 }, "'memoryMiB' must be from 32, the least Mesos takes, to 16777216, got 31"],
       [{ startTimeoutSec: 0 }, "'startTimeoutSec' must be a whole number from 1 to 86400, got 0"],
       [{ startTimeoutSec: 1.5 }, "'startTimeoutSec' must be a whole number from 1 to 86400, got 1.5"],

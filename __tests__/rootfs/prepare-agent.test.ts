@@ -69,6 +69,13 @@ describe("prepare-agent", () => {
     expect(sandbox.read("sys/fs/cgroup/cgroup.subtree_control")).toBe("+cpu\n");
   });
 
+  it("lets no task make control groups below its own", async () => {
+    sandbox.write("sys/fs/cgroup/mesos/cgroup.max.depth", "max\n");
+
+    expect((await prepare()).code).toBe(0);
+    expect(sandbox.read("sys/fs/cgroup/mesos/cgroup.max.depth")).toBe("2\n");
+  });
+
   it("drops what tasks send to the metadata service, by one rule for each network however often it runs", async () => {
     const drop = ["--destination", "169.254.169.254"];
     const rules = [

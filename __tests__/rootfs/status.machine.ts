@@ -233,6 +233,19 @@ describe("status", () => {
       ]);
     });
 
+    it("names the limit of memory that it has exceeded, which the message lacks", async () => {
+      declareNeeds(500);
+      answer([{ id: "S1", ...AGENT }]);
+      const limitation = { resources: [{ name: "mem", scalar: { value: 532 } }] };
+      const statuses = [
+        { state: "TASK_FAILED", message: "Memory limit exceeded: \nMEMORY STATISTICS", limitation },
+      ];
+      const task = { task_id: { value: DB }, state: "TASK_FAILED", statuses };
+      sandbox.write("tasks.json", JSON.stringify({ get_tasks: { completed_tasks: [task] } }));
+
+      expect(await status()).toMatchObject([{ why: "Memory limit exceeded: 532 MiB" }]);
+    });
+
     it("tells why its volumes could not be filled", async () => {
       declareNeeds(500);
       answer([{ id: "S1", ...AGENT }]);

@@ -1,8 +1,3 @@
-/** Names of the kernel's statistics about a container's memory. */
-const MEMORY_STATISTICS =
-  "cache rss rss_huge shmem mapped_file dirty writeback workingset_refault_anon workingset_refault_file swap swapcached " +
-  "pgpgin pgpgout pgfault pgmajfault inactive_anon active_anon inactive_file active_file unevictable";
-
 /**
  * Every text that mesos-execute, the master, the agent and the executor print or return. Recorded from a real cluster
  * unless a comment names another source.
@@ -98,18 +93,8 @@ export const MESSAGES = {
     `Not authorized to launch task ${task} of framework ${framework} under user '${user}'`,
   unauthorizedOnAgent: (task: string, framework: string) =>
     `Framework ${framework} is not authorized to launch task ${task}`,
-  memoryExceeded: (limitMiB: number) => {
-    const names = MEMORY_STATISTICS.split(" ");
-    const limits = ["hierarchical_memory_limit", "hierarchical_memsw_limit"];
-    const statistics = [...names, ...limits, ...names.map((name) => `total_${name}`)];
-    return [
-      `Memory limit exceeded: Requested: ${limitMiB}MB Maximum Used: ${limitMiB}MB`,
-      "\nMEMORY STATISTICS: ",
-      // a real kernel would show counts
-      ...statistics.map((name) => `${name} 0`),
-      "\n",
-    ].join("\n");
-  },
+  // With version 2 of control groups: read in the source of m3scluster/clusterd 0.7.1. A real kernel would show counts.
+  memoryExceeded: "Memory limit exceeded: \nMEMORY STATISTICS post-OOM: \nanon: 0\nfile: 0\nkernel: 0\n",
   memoryViolation: (limitMiB: number) =>
     `resource limit violation: [{"name":"mem","scalar":{"value":${limitMiB.toFixed(1)}},"type":"SCALAR"}]`,
   exitedWith: (code: number) => `Command exited with status ${code}`,

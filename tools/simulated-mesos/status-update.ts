@@ -119,7 +119,7 @@ export function memoryExceeded(task: TaskInfo): StatusUpdate {
   const memoryLimitMiB = amount(resourcesOf(task), "mem") + EXECUTOR_MIB;
   return {
     state: "TASK_FAILED",
-    message: MESSAGES.memoryExceeded(memoryLimitMiB),
+    message: MESSAGES.memoryExceeded,
     source: "SOURCE_AGENT",
     reason: "REASON_CONTAINER_LIMITATION_MEMORY",
     memoryLimitMiB,

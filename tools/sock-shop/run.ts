@@ -32,7 +32,7 @@ export function runCommand(cluster: () => Promise<DeployedCluster>): Command {
     .description("Run a job now, or any image once. Print its output, and wait for its end.")
     .argument("<job|image>")
     .argument("[command...]", "replaces the image's entrypoint; put -- before a command with options")
-    .option("--cpus <number>", "CPUs to reserve", number(/^\d+(\.\d+)?$/, 0.01, 1024, "a number"), 0.2)
+    .option("--cpus <number>", "CPUs to reserve", number(/^\d+(\.\d+)?$/, 0.01, 99.9, "a number"), 0.2)
     .option("--memory <MiB>", "memory limit", number(/^\d+$/, 32, 2 ** 24, "a whole number"), 256)
     .option(
       "-e, --env <name[=value]>",

@@ -70,7 +70,7 @@ export interface ContainerOptions {
    */
   readonly secretsVersion?: string;
   /**
-   * CPUs the task may use, from 0.01 to 1024. Mesos adds 0.1 for its executor.
+   * CPUs the task may use, from 0.01 to 99.9. Mesos adds 0.1 for its executor.
    *
    * @default 0.2
    */

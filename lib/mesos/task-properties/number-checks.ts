@@ -25,6 +25,21 @@ export function amount(least: number, most: number, reason?: string): NumberChec
   };
 }
 
+/**
+ * Mesos gives a container a weight of 100 for each CPU, with 0.1 CPUs for its executor, and Linux takes at most 10,000.
+ *
+ * @see https://docs.kernel.org/admin-guide/cgroup-v2.html#cpu-interface-files
+ */
+const MOST_CPUS = 99.9;
+
+/** Allows the numbers of CPUs with which a container starts. */
+export function validateCpus(scope: Construct, property: string, cpus: number): void {
+  validateKnownNumber(scope, property, cpus);
+  if (cpus >= 0.01 && cpus <= MOST_CPUS) return;
+  const fix = cpus > MOST_CPUS ? "; reserve fewer, as a task may still use all idle CPUs of its agent" : "";
+  throw new ValidationError(scope, `'${property}' must be from 0.01 to ${MOST_CPUS}, got ${cpus}${fix}`);
+}
+
 /** Allows numbers that only Terraform knows, and those that pass another check. */
 export function orToken(check: NumberCheck): NumberCheck {
   return (scope, property, value) => {

@@ -169,12 +169,12 @@ function renamed(text: string, names: Observation["names"]): string {
   );
 }
 
-/** What the kernel has counted of a container. */
+/** What the kernel has counted of a container. The recordings have version 1 of control groups, and the simulator version 2. */
 function withoutCounts(text: string): string {
-  const [said, counted] = text.split("MEMORY STATISTICS: ");
-  return counted === undefined
-    ? text
-    : `${said}MEMORY STATISTICS: ${counted.replace(/^(\w+) \d+$/gm, "$1 count")}`;
+  return text.replace(
+    /(Memory limit exceeded: ).*\n+MEMORY STATISTICS.*\n(?:\w+:? \d+\n)+\n?/g,
+    "$1counts\n",
+  );
 }
 
 /** How the library looks for a master until there is one. */

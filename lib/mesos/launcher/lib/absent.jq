@@ -18,6 +18,8 @@ def last_end($task):
 def reason:
   if . == null then empty
   elif (.reason // "") | test("^REASON_(AGENT|SLAVE)_") then "its agent was lost"
+  # With version 2 of control groups, the message has no numbers.
+  elif .limitation.resources[0].name == "mem" then "Memory limit exceeded: \(.limitation.resources[0].scalar.value) MiB"
   else (.message // .reason // empty) | split("\n")[0] | at_most(200) end;
 
 # The numbers in ranges such as "[80-80, 31000-32000]", as pairs.

@@ -51,7 +51,7 @@ record_add_line() {
       ;;
     "  healthy?: 1") echo healthy >"$run/health" ;;
     "  healthy?: 0") echo sick >"$run/health" ;;
-    "  reason: "* | "  message: "*) printf '    %s\n' "${line#  }" >>"$run/history" ;;
+    "  reason: "* | "  message: "* | "  resource limit violation: "*) printf '    %s\n' "${line#  }" >>"$run/history" ;;
   esac
 }
 
