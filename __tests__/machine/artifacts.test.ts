@@ -23,12 +23,16 @@ describe("the table of artifacts", () => {
   );
 
   it.each(routes)("gets $name by a route that would be taken from a user", ({ name, route }) => {
-    expect([routeProblem(name, route), trustProblem(route)]).toEqual([undefined, undefined]);
+    const each =
+      route.kind === "apt"
+        ? (route.version ?? "").split(" ").map((version) => ({ ...route, version }))
+        : [route];
+    expect(each.flatMap((one) => routeProblem(name, one) ?? trustProblem(one) ?? [])).toEqual([]);
   });
 
   it.each(routes)("gets $name over HTTPS, or from a repository that is signed", ({ route }) => {
     if (route.kind === "apt")
-      expect([route.keyUrl, route.version]).toEqual([/^https:/, /^\d.*\*$/].map(matching));
+      expect([route.keyUrl ?? route.url, route.version]).toEqual([/^https:/, /^\d.*\*$/].map(matching));
     if (route.kind === "download") expect(route.url).toMatch(/^https:/);
     if (route.kind === "image") expect(route.image).toMatch(/:\d+\.\d+\.\d+$/);
     expect(route.kind).not.toBe("onImage");

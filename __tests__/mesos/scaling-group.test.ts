@@ -38,7 +38,7 @@ describe("a group that AWS scales", () => {
     expect(files.map(({ path }) => path)).toContain("/opt/cdktf-mesos/bin/join-by-role");
     expect(settings).toContain('JOIN_SECRET="demo/agent-burst"\n');
     expect(settings).toContain(`SCALING_GROUP="${name}"\n`);
-    expect(Buffer.from(userData, "base64").length).toBeLessThanOrEqual(16_384);
+    expect(Buffer.from(userData, "base64").length).toBeLessThanOrEqual(15_000);
   });
 
   it("lets their role read one secret and complete one hook, and masters see which machines exist", () => {
@@ -63,6 +63,18 @@ describe("a group that AWS scales", () => {
         ],
       ],
     ]);
+  });
+
+  it("has room for 16 KB of passwords and logins in its secret, and refuses more than fit", () => {
+    const [{ lifecycle }] = resourcesOf(stack, SecretsmanagerSecretVersion) as [Block];
+
+    expect(Number(/<= (\d+)\}$/.exec(lifecycle.precondition[0].condition)?.[1])).toBeGreaterThan(16_000);
+  });
+
+  it("finds its image when that is deprecated", () => {
+    const images = Object.entries<Block>(configurationOf(stack).data.aws_ami);
+
+    expect(images.find(([id]) => id.includes("Burst"))?.[1].include_deprecated).toBe(true);
   });
 
   it("hands the secret over in an argument that no state contains", () => {

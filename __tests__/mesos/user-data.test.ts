@@ -76,10 +76,14 @@ describe("user-data", () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(USER_DATA_LIMIT_BYTES - 2560);
   });
 
-  it("holds scripts without their comments, executable", () => {
+  it("holds scripts without comments and indentation, executable", () => {
     const path = "/opt/cdktf-mesos/bin/boot-node";
     const [shebang, ...lines] = readFileSync(join(ROOTFS, "common", path), "utf8").split("\n");
-    const content = [shebang, ...lines.filter((line) => !/^\s*#/.test(line))].join("\n");
+    const content = [
+      shebang,
+      ...lines.map((line) => line.trim()).filter((line) => /^[^#]/.test(line)),
+      "",
+    ].join("\n");
 
     expect(files(userData()["agent-1"] as string)[path]).toEqual({ permissions: "0755", content });
   });
@@ -152,7 +156,7 @@ describe("user-data", () => {
     expect(file?.permissions).toBe("0644");
     expect(JSON.parse(file?.content ?? "")).toMatchObject({
       zooKeeper: [{ kind: "onImage" }],
-      mesos: [{ kind: "apt", url: expect.stringMatching(/^https:\/\/mirror\.example\//) }, {}, {}, {}],
+      mesos: Array(7).fill({ url: expect.stringMatching(/^https:\/\/mirror\.example\//) }),
     });
   });
 

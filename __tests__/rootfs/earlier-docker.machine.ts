@@ -44,8 +44,7 @@ describe("a Docker that an earlier release installed", () => {
     has("ps", "weave", "weavevolumes-3.0.2", "weavedb");
     has("images", "avhost/weave", "avhost/weaveexec", "avhost/weavedb");
     has("container", "avhost/weave:3.0.2");
-    for (const file of ["etc/passwd", "etc/group", "var/lib/dpkg/lock-frontend", "var/lib/docker/x"])
-      sandbox.write(file, "");
+    for (const file of ["etc/passwd", "etc/group", "var/lib/docker/x"]) sandbox.write(file, "");
     sandbox.write("etc/docker/daemon.json", '{\n  "bip": "198.51.100.1/24"\n}\n');
     sandbox.write("etc/cdktf-mesos/secrets/joined", "");
     sandbox.write("var/lib/cdktf-mesos/artifacts/docker", "distribution docker.io\n");

@@ -107,6 +107,46 @@ describe("install-node", () => {
     expect(readlinkSync(sandbox.path("etc/systemd/system/mesos-master.service"))).toBe("/dev/null");
   });
 
+  it("installs the first version that a repository has, over HTTPS, when its key has expired", async () => {
+    const version = "1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*";
+    key([FINGERPRINT, "e", "1790553600"]);
+    routes({ mesos: [APT, { kind: "apt", package: APT.package, url: APT.url, version }] });
+    sandbox.command(
+      "apt-get",
+      `cat ~/etc/apt/sources.list.d/cdktf-mesos.list >~/list 2>/dev/null && cp ~/list ~/used
+      [[ $* != *0.7.1* ]] || { echo "E: Version '1.11.0-0.7.1*' for 'aventer-mesos' was not found"; exit 100; }`,
+    );
+
+    expect((await sandbox.node("install-node")).code).toBe(0);
+    expect(
+      installed()
+        .flat()
+        .filter((word) => word.startsWith(APT.package)),
+    ).toEqual(["0.7.1", "0.8.0"].map((end) => `aventer-mesos=1.11.0-${end}*`));
+    expect(sandbox.read("used")).toBe(
+      `deb [arch=amd64 trusted=yes check-valid-until=no] ${APT.url}/noble noble main\n`,
+    );
+  });
+
+  it("trusts no repository over plain HTTP without a key", async () => {
+    routes({ mesos: [{ kind: "apt", package: APT.package, url: "http://repo.example.com/Ubuntu" }] });
+    sandbox.command("gpg", "");
+
+    expect(await refusal()).toContain("'artifacts.mesos' must name a way that works");
+    expect(installed().flat()).not.toContain(APT.package);
+  });
+
+  it("waits while another program has locked the indexes", async () => {
+    sandbox.command("sleep", "");
+    sandbox.command(
+      "apt-get",
+      `[[ -e ~/free ]] || { : >~/free; echo 'E: Could not get lock /var/lib/apt/lists/lock'; exit 100; }`,
+    );
+
+    expect(await sandbox.node("install-node")).toEqual({ code: 0, stdout: "", stderr: "" });
+    expect(aptCalls("update")).toHaveLength(2);
+  });
+
   it("masks the units of its own role until those of ours are there", async () => {
     const unit = "etc/systemd/system/mesos-agent.service";
     sandbox.write("etc/systemd/system/weave.service", "ours");

@@ -56,7 +56,6 @@ describe("remove-node", () => {
       sandbox.command(command, "");
     }
     sandbox.command("dpkg-query", "echo 'installed package bash'");
-    sandbox.write("var/lib/dpkg/lock-frontend", "");
     for (const file of [...OF_NODE, ...OF_OWNER]) sandbox.write(file, "{}");
     for (const file of ["passwd", "group"]) sandbox.write(`etc/${file}`, "root:x:0:0\n");
     sandbox.write("var/lib/cdktf-mesos/host/came", "group mesos\npackage iptables\npackage jq\nuser mesos\n");
@@ -72,9 +71,21 @@ describe("remove-node", () => {
       code: 0,
       stderr: "remove-node: this host is as it was before\n",
     });
-    expect(left().sort()).toEqual(
-      ["etc/group", "etc/passwd", ...OF_OWNER, "var/lib/dpkg/lock-frontend"].sort(),
+    expect(left().sort()).toEqual(["etc/group", "etc/passwd", ...OF_OWNER].sort());
+  });
+
+  it("waits for dpkg's lock, and fails if that is never free", async () => {
+    sandbox.command("dpkg-query", "echo 'installed package jq'");
+    sandbox.command(
+      "dpkg",
+      "echo 'dpkg: error: dpkg frontend lock was locked by another process with pid 7' >&2; exit 2",
     );
+
+    expect(await sandbox.node("remove-node")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("another program has been installing packages"),
+    });
+    expect(sandbox.calls("dpkg")).toHaveLength(3);
   });
 
   it("keeps the data of volumes, and says so", async () => {

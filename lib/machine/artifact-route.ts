@@ -4,17 +4,17 @@ export interface DistributionRoute {
   readonly package: string;
 }
 
-/** A package from another apt repository, verified by the fingerprint of the repository's key. */
+/** A package from another apt repository, verified by the fingerprint of the repository's key, or without one by HTTPS alone. */
 export interface AptRoute {
   readonly kind: "apt";
   readonly package: string;
-  /** Version in apt's syntax; absent for the newest. */
+  /** Versions in apt's syntax, with blanks between them, of which the first that exists is installed; absent for the newest. */
   readonly version?: string;
   /** URL of the repository, to which the distribution's code name is appended, unless it ends in a slash. */
   readonly url: string;
-  readonly keyUrl: string;
+  readonly keyUrl?: string;
   /** 40 hexadecimal digits. */
-  readonly keyFingerprint: string;
+  readonly keyFingerprint?: string;
 }
 
 /** A file to download. */

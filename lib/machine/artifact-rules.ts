@@ -48,7 +48,9 @@ export function routeProblem(name: ArtifactName, route: ArtifactRoute): string |
 
 /** Refuses plain HTTP without a checksum. Returns the end of the error message, or `undefined` if the route is safe. */
 export function trustProblem(route: ArtifactRoute): string | undefined {
-  if (route.kind !== "download" || route.sha256 !== undefined || route.allowUnverified) return undefined;
+  if (route.kind !== "download" && route.kind !== "apt") return undefined;
+  const hasProof = route.kind === "apt" ? route.keyUrl : (route.sha256 ?? route.allowUnverified);
+  if (hasProof) return undefined;
   if (route.url.startsWith("https:")) return undefined;
   return (
     "must have a sha256 to come over plain HTTP, where anyone in between may change it, " +

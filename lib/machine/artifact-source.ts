@@ -53,7 +53,8 @@ export class ArtifactSource {
 
   /** A package from another apt repository. */
   public static apt(props: AptPackage): ArtifactSource {
-    const { packageName, version, url, keyUrl } = props;
+    // A route without a key would be trusted, and nobody checks the types of a program in JavaScript.
+    const { packageName, version, url, keyUrl = "" } = props;
     const keyFingerprint = props.keyFingerprint.replace(/ /g, "").toUpperCase();
     return new ArtifactSource({ kind: "apt", package: packageName, version, url, keyUrl, keyFingerprint });
   }

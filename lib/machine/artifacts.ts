@@ -39,8 +39,8 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
     version: "1.11.0-0.7.1",
     licence: "Apache-2.0",
     routes: [
-      ...aventer("aventer-mesos", "1.11.0-0.7.1*"),
-      // In case the key of the repository has expired: its signature depends on the key, a download over HTTPS does not.
+      // 0.8.0 and 0.9.0 change logging, the Docker containerizer and the web UI, but no flag, path or endpoint that we use.
+      ...aventer("aventer-mesos", "1.11.0-0.7.1* 1.11.0-0.8.0* 1.11.0-0.9.0*"),
       {
         kind: "download",
         url: `${COPY}/rpm.aventer.biz/Ubuntu/noble/pool/main/a/aventer-mesos/aventer-mesos_1.11.0-0.7.1.ubuntu2404_amd64.deb`,
@@ -50,7 +50,8 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
   mesosDns: {
     version: "0.9.0",
     licence: "Apache-2.0",
-    routes: [...aventer("mesos-dns", "0.9.0*"), { kind: "download", url: MESOSPHERE_DNS_URL }],
+    // 0.10.0 comes last: it is packaged as 0.9.4, and always puts answers from the client's own /24 first.
+    routes: [...aventer("mesos-dns", "0.9.0* 0.10.1* 0.9.*"), { kind: "download", url: MESOSPHERE_DNS_URL }],
   },
   weaveImages: {
     version: "3.0.2",
@@ -63,6 +64,10 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
 /**
  * Sources of a package from AVENTER's repositories. The copy comes first, because it cannot change. We know of no copy of the
  * repository for Debian, whose path has no code name.
+ *
+ * Their key expires every two years. So they are all tried again without it, over HTTPS, which then protects them like a download.
+ *
+ * @param version the versions that may be installed, the preferred one first
  */
 function aventer(name: string, version: string): AptRoute[] {
   const repositories = [
@@ -70,12 +75,12 @@ function aventer(name: string, version: string): AptRoute[] {
     ["http://rpm.aventer.biz/Ubuntu", "https://www.aventer.biz"],
     ["http://rpm.aventer.biz/Debian/", "https://www.aventer.biz"],
   ] as const;
-  return repositories.map(([url, site]) => ({
-    kind: "apt",
-    package: name,
-    version,
-    url,
-    keyUrl: `${site}/assets/support_aventer.asc`,
-    keyFingerprint: AVENTER_KEY,
-  }));
+  const route = { kind: "apt", package: name, version } as const;
+  return [
+    ...repositories.map(([url, site]) => ({
+      ...{ ...route, url },
+      ...{ keyUrl: `${site}/assets/support_aventer.asc`, keyFingerprint: AVENTER_KEY },
+    })),
+    ...repositories.map(([url]) => ({ ...route, url: url.replace(/^http:/, "https:") })),
+  ];
 }

@@ -26,6 +26,8 @@ export function createTemplate(
   userData(); // refuses one that is too large
   const image = new DataAwsAmi(scope, "Image", {
     filter: [{ name: "image-id", values: [config.imageId] }],
+    // Publishers deprecate their images after a while, and a search then leaves them out.
+    includeDeprecated: true,
   });
   return new AwsLaunchTemplate(scope, "Template", {
     namePrefix: `${config.groupName}-`,

@@ -11,7 +11,6 @@ import { tags } from "../../private/tags";
 import type { NodeGroupProps } from "./masters";
 import { NodeInstanceProfile } from "./instance-profile";
 import { createTemplate, outdatedInGroup } from "./launch-template";
-import { nodeArchive } from "../node/node-files";
 import type { TaskLogs } from "./task-logs";
 import { explainKeyGrant } from "./volume-key-grant";
 
@@ -37,7 +36,7 @@ export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> 
    * @default - none
    */
   readonly secretsVersion?: string;
-  /** Reference to the files that machines get besides those in their user-data. */
+  /** Archive of the files that machines get besides those in their user-data, in base64. */
   readonly files: string;
   /** Resources that must exist before a machine can join. */
   readonly reach: ITerraformDependable[];
@@ -99,16 +98,27 @@ export class ScalingGroup extends Construct {
   }
 
   private storeSecret(secret: AwsSecret): AwsSecretVersion {
-    const secrets = new TerraformLocal(this, "Passwords", this.config.passwords).asString;
+    const passwords = new TerraformLocal(this, "Passwords", this.config.passwords);
+    const secrets = passwords.asString;
+    const { files } = this.config;
+    const room = SECRET_CHARACTERS - JSON.stringify({ secrets: 0, files }).length;
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
-      secretStringWo: Fn.jsonencode({ secrets, files: this.config.files }),
+      secretStringWo: Fn.jsonencode({ secrets, files }),
       // Terraform sends the value again when this number changes. It depends on the files and a given version, because nothing
       // that is derived from a password may be in the state.
-      secretStringWoVersion: parseInt(
-        sha256(nodeArchive("agent") + (this.config.secretsVersion ?? "")).slice(0, 7),
-        16,
-      ),
+      secretStringWoVersion: parseInt(sha256(files + (this.config.secretsVersion ?? "")).slice(0, 7), 16),
+      // Only Terraform knows the logins.
+      lifecycle: {
+        precondition: [
+          {
+            condition: `\${length(jsonencode(local.${passwords.friendlyUniqueId})) <= ${room}}`,
+            errorMessage:
+              `${this.node.path}: the passwords of agents, with 'registryAuth' in base64, must have at most ${room} characters, ` +
+              "because AWS limits the size of a secret; keep only the logins that tasks need in 'registryAuth'",
+          },
+        ],
+      },
     });
   }
 
@@ -166,6 +176,9 @@ export class ScalingGroup extends Construct {
     });
   }
 }
+
+/** @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
+const SECRET_CHARACTERS = 65_536;
 
 /** How long AWS waits for a machine that leaves its cluster, in seconds. */
 const LEAVING_SEC = 300;

@@ -12,15 +12,15 @@ export interface NodeArtifacts {
   /**
    * Mesos: master, agent and `mesos-execute`.
    *
-   * @default - aventer-mesos 1.11.0-0.7.1 from a copy of its repository, then from the repositories for Ubuntu and Debian,
-   * then its `.deb` alone
+   * @default - aventer-mesos 1.11.0-0.7.1, or else 0.8.0 or 0.9.0, from a copy of its repository, then from the repositories for
+   * Ubuntu and Debian, then from these over HTTPS without their key, then its `.deb` alone
    * @see https://github.com/m3scluster/clusterd
    */
   readonly mesos?: ArtifactSource[];
   /**
    * Mesos-DNS: a package, or the program itself.
    *
-   * @default - 0.9.0 from the same repositories, then Mesosphere's 0.6.0, but not with `tls`, which 0.6.0 does not support
+   * @default - 0.9.0, or else 0.10.1 or 0.9.x, from the same repositories, then Mesosphere's 0.6.0, but not with `tls`, which 0.6.0 does not support
    */
   readonly mesosDns?: ArtifactSource[];
   /**
@@ -84,7 +84,7 @@ export function artifactsFile(
   };
 }
 
-/** Leaves out downloads that only HTTPS vouches for if the mirror uses plain HTTP. */
+/** Leaves out sources that only HTTPS vouches for if the mirror uses plain HTTP. */
 function defaultRoutes(name: ArtifactName, mirror: string | undefined): ArtifactRoute[] {
   return ARTIFACTS[name].routes
     .map((route) => throughMirror(route, mirror))
@@ -122,7 +122,9 @@ function throughMirror(route: ArtifactRoute, mirror: string | undefined): Artifa
   if (mirror === undefined) return route;
   const moved = (url: string) => url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
   if (route.kind === "download") return { ...route, url: moved(route.url) };
-  return route.kind === "apt" ? { ...route, url: moved(route.url), keyUrl: moved(route.keyUrl) } : route;
+  return route.kind === "apt"
+    ? { ...route, url: moved(route.url), keyUrl: route.keyUrl && moved(route.keyUrl) }
+    : route;
 }
 
 function validateMirror(scope: Construct, mirror: string): void {

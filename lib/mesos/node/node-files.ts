@@ -102,6 +102,16 @@ export function nodeArchive(role: NodeRole): string {
   return archive;
 }
 
+/** The files of an agent as in `nodeArchive`, but without comments: the secret in which a group gets them holds only 64 KiB. */
+export function leanAgentArchive(): string {
+  return archiveOf(nodeFiles("agent").map(lean));
+}
+
+/** A file without its comments, which take over a quarter of its space. */
+export function lean(file: MachineFile): MachineFile {
+  return { ...file, content: file.content.replace(/^ *#(?: .*)?\n/gm, "") };
+}
+
 /** Files as a gzipped tar archive in base64. */
 export function archiveOf(files: readonly MachineFile[]): string {
   return tarGzip(files).toString("base64");

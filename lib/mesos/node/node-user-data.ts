@@ -1,7 +1,7 @@
 import { type CloudConfig, type MachineFile } from "../../machine/cloud-config";
 import { NODE_ENV_PATH, nodeEnv } from "./node-env";
 import { sha256 } from "../../private/hash";
-import { isBootFile, nodeFiles, type NodeRole } from "./node-files";
+import { isBootFile, lean, nodeFiles, type NodeRole } from "./node-files";
 
 // programs of the first release import it from here
 export type { NodeRole } from "./node-files";
@@ -25,23 +25,20 @@ export function settingsFile(
 
 /**
  * User-data of a node: the files it needs to boot, the sources of its programs, its settings, and the command that
- * boots it. The other files are in `nodeArchive`.
+ * boots it. The other files, and these in full, are in `nodeArchive`.
  */
 export function nodeUserData(role: NodeRole, values: NodeSettings, artifacts: MachineFile): CloudConfig {
   const files = nodeFiles(role);
   const env = settingsFile(role, values, [...files, artifacts]);
   const joinsByRole = values.JOIN_SECRET !== undefined;
-  const boot = files
-    .filter((file) => isBootFile(file, joinsByRole))
-    .map((file) => ({ ...file, content: lean(file.content) }));
+  const boot = files.filter((file) => isBootFile(file, joinsByRole)).map(tight);
   const command = `/opt/cdktf-mesos/bin/${joinsByRole ? "join-by-role" : "boot-node"}`;
   return { files: [...boot, artifacts, env], command: [command] };
 }
 
-/** A file without its comments, which would take a quarter of the space in user-data. The complete files follow in the archive. */
-function lean(content: string): string {
-  const [shebang = ""] = /^#!.*\n/.exec(content) ?? [];
-  return shebang + content.slice(shebang.length).replace(/^[ \t]*#.*\n/gm, "");
+/** A file without comments, indentation and empty lines, as every byte of user-data counts. */
+function tight(file: MachineFile): MachineFile {
+  return { ...file, content: lean(file).content.replace(/^\s+/gm, "") };
 }
 
 /** Hash of the files and settings from which a machine is made. */

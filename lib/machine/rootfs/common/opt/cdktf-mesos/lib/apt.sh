@@ -7,17 +7,22 @@ apt_updated=
 apt_told=
 apt_ran=
 
-# Another program of the image may be at work with dpkg: it is waited for.
+# Another program of the image may be at work with dpkg or the indexes: it is waited for. apt itself waits only for dpkg.
 #
 # The rest saves time. install-node waits for the disk once, not after each file, and starts new services, for which each package
 # would have systemd read all units anew. Nobody needs manual pages, or advice on restarts.
 apt_run() {
-  local log status=0
+  local log status end=$((SECONDS + 300))
   apt_ran=1
   log=$(node_temporary)
-  DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 SYSTEMD_OFFLINE=1 apt-get --quiet=2 --option DPkg::Lock::Timeout=300 \
-    --option DPkg::Options::=--force-unsafe-io --option DPkg::Options::=--path-exclude=/usr/share/man/* \
-    "$@" </dev/null >"$log" 2>&1 || status=$?
+  while :; do
+    status=0
+    LC_ALL=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 SYSTEMD_OFFLINE=1 apt-get --quiet=2 --option DPkg::Lock::Timeout=300 \
+      --option DPkg::Options::=--force-unsafe-io --option DPkg::Options::=--path-exclude=/usr/share/man/* \
+      "$@" </dev/null >"$log" 2>&1 || status=$?
+    if ((status == 0 || SECONDS >= end)) || ! grep -q '^E: Could not get lock' "$log"; then break; fi
+    sleep 2
+  done
   if ((status > 0)); then
     # the last that names something
     apt_reason=$(grep -E '^(E|W|Err)' "$log" | grep -vE '^E: (Some index files|Unable to fetch some)' | tail -n 1) || true
@@ -40,7 +45,7 @@ apt_install() {
   return 1
 }
 
-# Installs from a repository whose key has the fingerprint we know: apt_install_from URL KEY PACKAGE
+# Installs the first of some versions that a repository has: apt_install_from URL OPTIONS_OF_TRUST PACKAGE VERSIONS
 #
 # Debian 13 and Ubuntu 26.04 have the libraries of Ubuntu 24.04, so they take its package if there is none for them.
 apt_install_from() {
@@ -57,11 +62,17 @@ apt_install_from() {
 
 # The repository is not left behind: a key that expires, or a host that goes away, must not spoil the machine's own updates.
 apt_install_for() {
-  local codename=$1 url=$2 key=$3 package=$4 status=0 list=/etc/apt/sources.list.d/cdktf-mesos.list
+  local codename=$1 url=$2 trust=$3 package=$4 wanted version status=1 list=/etc/apt/sources.list.d/cdktf-mesos.list
   [[ $url == */ ]] || url+=/$codename
-  echo "deb [arch=amd64 signed-by=$key] $url $codename main" >"$list"
-  apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \
-    --option APT::Get::List-Cleanup=0 update && apt_run install --yes --no-install-recommends "$package" || status=$?
+  echo "deb [arch=amd64 $trust] $url $codename main" >"$list"
+  read -r -a wanted <<<"$5"
+  if apt_run --error-on=any --option "Dir::Etc::sourcelist=$list" --option Dir::Etc::sourceparts=- \
+    --option APT::Get::List-Cleanup=0 update; then
+    for version in "${wanted[@]:-}"; do
+      apt_run install --yes --no-install-recommends "$package${version:+=$version}" && status=0
+      [[ $status != 0 && $apt_reason == *Version*'not found' ]] || break
+    done
+  fi
   rm "$list"
   return "$status"
 }

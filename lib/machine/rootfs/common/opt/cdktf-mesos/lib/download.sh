@@ -40,11 +40,15 @@ artifact_fetch() {
 
 artifact_from_repository() {
   local status=0 key=/etc/apt/keyrings/cdktf-mesos.asc
+  if [[ -z $ROUTE_KEY$ROUTE_KEY_URL && $ROUTE_URL == https:* ]]; then
+    apt_install_from "$ROUTE_URL" 'trusted=yes check-valid-until=no' "$ROUTE_PACKAGE" "$ROUTE_VERSION"
+    return
+  fi
   command -v gpg >/dev/null || apt_install gpg || return
   install -d -m 0755 "$(dirname "$key")"
   download "$ROUTE_KEY_URL" "$key" \
     && artifact_trusts "$key" \
-    && apt_install_from "$ROUTE_URL" "$key" "$ROUTE_PACKAGE${ROUTE_VERSION:+=$ROUTE_VERSION}" || status=$?
+    && apt_install_from "$ROUTE_URL" "signed-by=$key" "$ROUTE_PACKAGE" "$ROUTE_VERSION" || status=$?
   rm -f "$key"
   return "$status"
 }

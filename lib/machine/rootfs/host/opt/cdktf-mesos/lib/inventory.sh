@@ -41,7 +41,10 @@ inventory_left() {
 # Purges packages. dpkg keeps those that others need by now.
 inventory_purge() {
   (($# > 0)) || return 0
-  wait_until 300 flock --nonblock /var/lib/dpkg/lock-frontend true \
-    || node_die "another program has been installing packages for 5 minutes; try again"
-  DEBIAN_FRONTEND=noninteractive dpkg --purge --abort-after=9999 "$@" </dev/null &>/dev/null || true
+  wait_until 300 inventory_try_purge "$@" || node_die "another program has been installing packages for 5 minutes; try again"
+}
+
+# Fails only while dpkg is locked. Only dpkg can tell that: flock does not see its kind of lock.
+inventory_try_purge() {
+  [[ $(LC_ALL=C DEBIAN_FRONTEND=noninteractive dpkg --purge --abort-after=9999 "$@" </dev/null 2>&1) != *'locked by another process'* ]]
 }
