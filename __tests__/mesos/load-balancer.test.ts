@@ -221,6 +221,13 @@ describe("LoadBalancer", () => {
       {
         zone_id: "Z0123456789ABC",
         name: "shop.example.com",
+        lifecycle: {
+          postcondition: [
+            expect.objectContaining({
+              error_message: expect.stringContaining("'domainName' must be in the zone"),
+            }),
+          ],
+        },
         type: "A",
         alias: {
           name: `\${${name}.dns_name}`,

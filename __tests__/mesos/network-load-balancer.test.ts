@@ -9,7 +9,7 @@ import {
   type NetworkLoadBalancerProps,
   SecurityGuard,
 } from "../../lib";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block } from "../support/template";
 
 const CIDRS = ["192.0.2.0/24"];
@@ -96,11 +96,18 @@ describe("NetworkLoadBalancer", () => {
       name: "${each.value}",
       type: "A",
       alias: { name: reference("Balancer"), zone_id: reference("Balancer"), evaluate_target_health: true },
+      lifecycle: {
+        postcondition: [
+          expect.objectContaining({
+            error_message: expect.stringContaining("'domainNames' must be in the zone"),
+          }),
+        ],
+      },
     });
   });
 
   it("leaves HTTPS and the client's address to the routers", () => {
-    expect(routerSettings(stack)).toEqual({ behindHttps: false, trustedProxies: [] });
+    expect(routerSettings(stack)).toEqual({ behindHttps: false, networkBalancer: true, trustedProxies: [] });
   });
 
   it.each([
@@ -210,4 +217,19 @@ describe("LoadBalancer on a cluster with routers", () => {
       "test/Balancer: 'port' must serve HTTP, got 443, at which the routers serve HTTPS; use 80, or a NetworkLoadBalancer",
     );
   });
+});
+
+it.each([
+  [20, false, []],
+  [30, false, ["agents"]],
+  [30, true, []],
+  [31, true, ["network load balancer"]],
+])("warns of more than 60 inbound rules: %i networks, with a balancer: %s", (length, hasBalancer, groups) => {
+  const stack = testStack();
+  const cluster = routed(stack, { router: { cidrs: Array.from({ length }, (_, at) => `192.0.2.${at}/32`) } });
+  if (hasBalancer) new NetworkLoadBalancer(stack, "Balancer", { cluster });
+
+  expect(
+    warningsOf(stack).flatMap((text) => /group of the (.+) gets \d+ inbound/.exec(text)?.[1] ?? []),
+  ).toEqual(groups);
 });

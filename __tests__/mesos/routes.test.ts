@@ -1,4 +1,4 @@
-import { Fn, type TerraformStack, TerraformVariable, Testing } from "cdktf";
+import { Fn, TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import {
   HealthCheck,
@@ -11,7 +11,7 @@ import {
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 
 const EVERYBODY = { cidrs: ["0.0.0.0/0"] };
@@ -135,7 +135,7 @@ describe("the routes of a task", () => {
     const [password, key, token] = ["password", "key", "token"].map(
       (name) => variable(stack, name).stringValue,
     );
-    const dns = { dnsProvider: "hetzner", dnsEnvironment: { HETZNER_API_TOKEN: token as string } };
+    const dns = { dnsProvider: "desec", dnsEnvironment: { DESEC_TOKEN: token as string } };
     const certificate = RouteCertificate.own(CHAIN, key as string);
     addTask(hosts(stack, { ...OFFICE, ...dns }), {
       routes: [{ host: "example.com", password, certificate }],
@@ -255,6 +255,40 @@ describe("the routes of a task", () => {
     const start = `test/web: 'routes.host' must be a name for which a certificate can be ordered, got "${route.host}"`;
 
     expect(cluster.node.validate()).toEqual(why === "" ? [] : [expect.stringContaining(`${start}, ${why};`)]);
+  });
+
+  const docs = { host: "a.lan", path: "/docs", redirectTo: "https://a.lan/docs/v2" };
+
+  it.each<[TaskRoute[], string[]]>([
+    [[docs], ["a.lan/docs"]],
+    [[docs, { host: "a.lan", path: "/docs/v2" }], []],
+    [[{ ...docs, redirectTo: "https://a.lan/manual" }], []],
+    [[{ ...docs, redirectTo: "https://a.lan:8443/docs" }], []],
+    [[{ host: "*.a.lan", redirectTo: "https://www.a.lan" }], []],
+    [
+      [
+        { host: "a.lan", redirectTo: "https://B.lan" },
+        { host: "b.lan", redirectTo: "http://a.lan:80" },
+      ],
+      ["a.lan, b.lan", "b.lan, a.lan"],
+    ],
+  ])("must not redirect for ever: %j", (routes, loops) => {
+    const cluster = importedCluster(testStack());
+    routes.forEach((route, index) => addTask(cluster, { routes: [route] }, `t${index}`));
+
+    const problems = cluster.node.findAll().flatMap(({ node }) => node.validate());
+    expect(problems).toEqual(loops.map((loop) => expect.stringContaining(`leads back to ${loop};`)));
+  });
+
+  it("may redirect to a route of another stack", () => {
+    const stack = testStack();
+    const cluster = importedCluster(stack);
+    addTask(cluster, { routes: [docs] });
+    addTask(importedCluster(new TerraformStack(stack.node.root, "other")), {
+      routes: [{ host: "a.lan", path: "/docs/v2" }],
+    });
+
+    expect(cluster.node.findAll().flatMap(({ node }) => node.validate())).toEqual([]);
   });
 
   it("need no certificate behind a load balancer that ends HTTPS", () => {
@@ -386,6 +420,21 @@ describe("the routers of a cluster", () => {
   ])("fail: %s", (message, options) => {
     expect(() => hosts(testStack(), { ...OFFICE, ...options })).toThrow(`test/Cluster: ${message}`);
   });
+
+  it.each(["cloudflare", "hetzner"])(
+    "refuse the DNS provider %s on AWS, and warn of it on hosts",
+    (dnsProvider) => {
+      const [stack, router] = [testStack(), { ...OFFICE, dnsProvider }];
+      const problem = `'router.dnsProvider' must be one that works with the lego of Debian and Ubuntu, got "${dnsProvider}"`;
+      hosts(stack, router);
+
+      const cluster = testCluster(testStack(), { router });
+      expect(cluster.node.validate()).toEqual([]);
+      addTask(cluster, { routes: [{ host: "a.com" }] });
+      expect(cluster.node.validate()).toEqual([expect.stringContaining(problem)]);
+      expect(warningsOf(stack)).toEqual([expect.stringContaining(`${problem}; install a current lego`)]);
+    },
+  );
 
   it("share no address on AWS", () => {
     expect(() => testCluster(testStack(), { router: { ...OFFICE, sharedAddress: "10.0.0.9" } })).toThrow(

@@ -88,6 +88,16 @@ describe("the first master", () => {
     expect(await step()).toBe(`reboot ${OTHER} b2\n`);
   });
 
+  it("waits until a network load balancer uses an agent that is back", async () => {
+    write("etc/cdktf-mesos/router/settings.json", '{"networkBalancer":true}');
+    await step();
+    report(AGENTS, "b2");
+
+    expect([await step(), await step(), hasTurn()]).toEqual(["", "", true]);
+    write(TURN, sandbox.read(TURN), 4);
+    expect([await step(), await step()]).toEqual(["", `reboot ${OTHER} b2\n`]);
+  });
+
   it("reboots the leading master last, and drains none", async () => {
     report([FIRST, SECOND]);
 
@@ -251,6 +261,11 @@ describe("reuse-agent", () => {
       code: 0,
       stdout: "REACTIVATE_AGENT A1\n",
     });
-    expect(sandbox.read("routes/public/leaving")).toBe("F2 100\n");
+    expect(sandbox.read("routes/public/leaving")).toBe("F2 100\n\n");
+
+    // Mesos leaks a file descriptor each time it serves an empty file.
+    write("routes/public/leaving", "F1 100\n");
+    await sandbox.run(`${root}/bin/reuse-agent`, [AGENT]);
+    expect(sandbox.read("routes/public/leaving")).toBe("\n");
   });
 });

@@ -10,6 +10,7 @@ import { ValidationError } from "../errors";
 import { ownDependencies } from "../private/own-dependencies";
 import { tags } from "../private/tags";
 import { ingressFromCidrs } from "./cluster/firewall";
+import { warnOfManyRules } from "./cluster/inbound-rules";
 import type { MesosCluster } from "./mesos-cluster";
 
 /** Time between two health checks of an agent, and time limit for one, in seconds. */
@@ -46,6 +47,7 @@ export class BalancerParts {
       tags: this.tags(),
       lifecycle: { createBeforeDestroy: true },
     }).id;
+    warnOfManyRules(scope, this.groupId, kind.title);
   }
 
   /** Tags of the balancer, or of one of its parts. */
@@ -115,9 +117,28 @@ export function healthCheck(path: string): AwsHealthCheck {
   };
 }
 
-/** Arguments that point a Route 53 record to a balancer. */
-export function aliasOf({ dnsName, zoneId }: AwsLb): Pick<AwsRecordConfig, "type" | "alias"> {
-  return { type: "A", alias: { name: dnsName, zoneId, evaluateTargetHealth: true } };
+/**
+ * Arguments that point a Route 53 record to a balancer. The provider appends the zone's name to a name that is outside the zone, and
+ * only then can Terraform tell.
+ *
+ * @param property the one that has the name
+ */
+export function aliasOf(
+  { dnsName, zoneId, node }: AwsLb,
+  property = "domainName",
+): Pick<AwsRecordConfig, "type" | "alias" | "lifecycle"> {
+  const labels = (name: string) => `length(split(".", trimsuffix(${name}, ".")))`;
+  const inZone = {
+    condition: `\${${labels("self.fqdn")} == ${labels("self.name")}}`,
+    errorMessage:
+      `${node.scope?.node.path}: '${property}' must be in the zone of 'hostedZoneId', got "\${self.name}", which became ` +
+      `"\${self.fqdn}"; correct the name or the zone, and deploy again`,
+  };
+  return {
+    type: "A",
+    alias: { name: dnsName, zoneId, evaluateTargetHealth: true },
+    lifecycle: { postcondition: [inZone] },
+  };
 }
 
 /** @throws ValidationError when a text that is known at synth does not have a form */

@@ -29,6 +29,7 @@ import { Launcher } from "./launcher";
 import { MasterCount } from "./live-cluster-rules/master-count";
 import { outdatedMachines } from "./live-cluster-rules/outdated-machines";
 import { keepWeaveRange } from "./live-cluster-rules/weave-range";
+import { leanAgentArchive } from "./node/node-files";
 import type { NodeArtifacts } from "./node/node-artifacts";
 import { ZOOKEEPER_PORT } from "./node/ports";
 import { openRouters } from "./routes/cloud-routers";
@@ -242,7 +243,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // A copy of what every agent serves would be missing on one of the others.
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
       passwords: this.join.handed("agent"),
-      files: this.join.files("agent"),
+      files: leanAgentArchive(),
       reach: this.join.masters,
     });
     this.join.acceptMore();
@@ -338,12 +339,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   private createRouters(
-    { clusterName, router, forget = false }: MesosClusterProps,
+    { clusterName, router, image, forget = false }: MesosClusterProps,
     { ssh }: ClusterPlan,
   ): Routers {
     const routers = new Routers(this, "Routers", {
       ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.join },
       environment: { ON_AWS: "yes" },
+      hasPlainImage: image === undefined,
       scaledGroups: () =>
         this.groups.flatMap(({ group, maxCount }) =>
           maxCount === undefined ? [] : groupResource(group as string),

@@ -127,7 +127,7 @@ export class NetworkLoadBalancer extends Construct {
       forEach: names,
       zoneId: hostedZoneId,
       name: Token.asString(names.value),
-      ...aliasOf(balancer),
+      ...aliasOf(balancer, "domainNames"),
     });
   }
 }

@@ -159,6 +159,37 @@ describe("the router", () => {
     });
   });
 
+  describe("passes on 15 cookies of 4 KiB", () => {
+    const cookie = Array.from(
+      { length: 15 },
+      (_, at) => `c${at}=${randomBytes(3072).toString("base64url")}`,
+    ).join("; ");
+
+    it("over HTTP/1.1", async () => {
+      expect((await router.ask("https://own.lan/", { headers: { cookie } })).headers.cookies).toBe(
+        `${cookie.length}`,
+      );
+    });
+
+    it("over HTTP/2", async () => {
+      const socket = await router.connectTls("own.lan", "h2");
+      const session = http2.connect("https://own.lan", {
+        createConnection: () => socket,
+        maxSendHeaderBlockLength: 2 ** 17,
+      });
+      const [headers] = await once(
+        session
+          .request({ cookie: cookie.split("; ") as never })
+          .end()
+          .resume(),
+        "response",
+      );
+      session.close();
+
+      expect(headers).toMatchObject({ ":status": 200, cookies: `${cookie.length}` });
+    });
+  });
+
   const claims = {
     ...{ "x-forwarded-for": "192.0.2.1, 198.51.100.7", "x-real-ip": "192.0.2.1", forwarded: "for=192.0.2.1" },
     ...{ "x-forwarded-proto": "https", "x-forwarded-host": "other.lan", "x-forwarded-port": "1" },

@@ -61,9 +61,12 @@ export class RunningRouter {
 
   /** Starts a copy. It answers with the checksum of the request's body, and echoes on WebSockets. */
   async startCopy(name: string, address: string, port: number): Promise<http.Server> {
-    const server = http.createServer(async (request, response) => {
+    const server = http.createServer({ maxHeaderSize: 2 ** 17 }, async (request, response) => {
       const body = sha256(Buffer.concat(await request.toArray()));
-      response.writeHead(200, { copy: name, seen: JSON.stringify(request.headers) }).end(body);
+      const { cookie, ...seen } = request.headers;
+      response
+        .writeHead(200, { copy: name, seen: JSON.stringify(seen), cookies: cookie?.length ?? 0 })
+        .end(body);
     });
     server.on("upgrade", ({ headers }, socket) => {
       const key = `${headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;

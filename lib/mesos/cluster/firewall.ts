@@ -11,6 +11,7 @@ import { requireAwsProvider } from "../../private/aws-provider-version";
 import { tags } from "../../private/tags";
 import { validateWholeNumber } from "../../private/whole-number";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../node/ports";
+import { countForEach, warnOfManyRules } from "./inbound-rules";
 
 // programs of earlier releases import it from here
 export { validateCidrs } from "../../network/cidr-checks";
@@ -65,6 +66,7 @@ export class Firewall extends Construct {
         this.allowFromGroup(role, "Ssh", props.sshPort, props.bastionSecurityGroupId, "SSH from the bastion");
       }
       this.allowToInternet(role);
+      warnOfManyRules(this, this.groupIds[role], role);
     }
   }
 
@@ -183,12 +185,14 @@ export function ingressFromCidrs(
   rule: Omit<AwsIngressRuleConfig, "cidrIpv4" | "forEach" | "ipProtocol">,
 ): AwsIngressRule {
   const iterator = TerraformIterator.fromList(cidrs);
-  return new AwsIngressRule(scope, id, {
+  const resource = new AwsIngressRule(scope, id, {
     forEach: iterator,
     cidrIpv4: Token.asString(iterator.value),
     ipProtocol: "tcp",
     ...rule,
   });
+  countForEach(resource, () => cidrs);
+  return resource;
 }
 
 /**

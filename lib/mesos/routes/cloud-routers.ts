@@ -2,6 +2,7 @@ import { Annotations, Aspects, dependable, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import type { Firewall } from "../cluster/firewall";
+import { countForEach } from "../cluster/inbound-rules";
 import { ROUTER_PORTS } from "../node/ports";
 import type { Routers } from "./routers";
 
@@ -33,9 +34,12 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
   routers.removal.dependsOn?.push(dependable(fromMasters));
   if (cidrs.length === 0) return;
   // A load balancer comes later. cdktf cannot resolve a lazy list of literals inside a function, so the whole argument is lazy.
-  const direct = Lazy.anyValue({ produce: () => Fn.toset(routers.balancer === undefined ? cidrs : []) });
+  const networks = () => (routers.balancer === undefined ? cidrs : []);
+  const direct = Lazy.anyValue({ produce: () => Fn.toset(networks()) });
   for (const { id, port, why } of ROUTER_PORTS) {
-    firewall.allowFromCidrs("agents", id, port, cidrs, why)?.addOverride("for_each", direct);
+    const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why);
+    rule?.addOverride("for_each", direct);
+    if (rule !== undefined) countForEach(rule, networks);
   }
   Aspects.of(cluster).add({
     visit: (node) => {

@@ -5,6 +5,7 @@ import { ROUTER_PORTS } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-spec";
+import { redirectLoop } from "./redirect-loop";
 import type { Routers } from "./routers";
 
 /** A route, and the task that declares it. */
@@ -14,6 +15,9 @@ interface Declared {
   /** Construct path of the task. */
   readonly path: string;
 }
+
+/** The routes of all clusters in an app. Those of one cluster may be in several stacks. */
+const inApp = new WeakMap<IConstruct, DeclaredRoutes[]>();
 
 /** The routes of a cluster's tasks in one stack, and the checks that concern several tasks or the routers. */
 export class DeclaredRoutes {
@@ -29,8 +33,12 @@ export class DeclaredRoutes {
     cluster: IConstruct,
     private readonly routers?: Routers,
   ) {
+    const { root } = cluster.node;
+    inApp.set(root, [...(inApp.get(root) ?? []), this]);
     // A load balancer may be added after the tasks.
-    cluster.node.addValidation({ validate: () => this.problems() });
+    cluster.node.addValidation({
+      validate: () => [...this.loops(inApp.get(root) ?? []), ...this.problems()],
+    });
     Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warnOfPasswords(cluster) });
   }
 
@@ -98,10 +106,26 @@ export class DeclaredRoutes {
     }
   }
 
+  private loops(others: readonly DeclaredRoutes[]): string[] {
+    const find = (title: string) =>
+      [this, ...others].find(({ routes }) => routes.has(title))?.routes.get(title)?.route;
+    return [...this.routes.values()].flatMap(({ route, path }) => {
+      const loop = redirectLoop(route, find);
+      if (loop === undefined) return [];
+      return (
+        `${path}: 'routes.redirectTo' must lead to a route that does not redirect for ever, got ${JSON.stringify(route.redirectTo)}, ` +
+        `which leads back to ${loop.join(", ")}; a redirect keeps the whole path, so add a route for the target in this app, ` +
+        "or let the application redirect"
+      );
+    });
+  }
+
   private problems(): string[] {
     const { options, balancer } = this.routers ?? {};
     if (options === undefined || balancer?.proxies !== undefined) return [];
     return [...this.hosts.values()].flatMap(({ route, path }) => {
+      const dnsProblem = this.routers?.dnsProblem;
+      if (dnsProblem !== undefined && isOrdered(route, options)) return `${path}: ${dnsProblem}`;
       const why = whyNotOrdered(route, options);
       if (why === undefined) return [];
       return (

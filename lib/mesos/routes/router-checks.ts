@@ -1,4 +1,4 @@
-import { Token } from "cdktf";
+import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { parseCidr } from "../../network/cidr";
@@ -7,6 +7,7 @@ import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validateSecret } from "../../private/secret-check";
 import type { RouterOptions } from "../node/router-options";
 import { validateVariableNames } from "../task-properties/text-checks";
+import { dnsProviderProblem } from "./dns-providers";
 
 const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
 
@@ -42,6 +43,8 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
     throw new ValidationError(scope, `'router.${name}' must be ${rule}, got ${JSON.stringify(text)}`);
   }
   validateDnsEnvironment(scope, router);
+  const problem = dnsProviderProblem(router);
+  if (problem !== undefined) Annotations.of(scope).addWarning(problem);
 }
 
 function validateDnsEnvironment(scope: Construct, { dnsEnvironment, dnsProvider }: RouterOptions): void {

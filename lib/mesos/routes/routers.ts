@@ -23,6 +23,7 @@ import type { MesosHost } from "../ssh/mesos-host";
 import { onDestroy } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import { definitionText } from "../task-definitions/task-definition";
+import { dnsProviderProblem } from "./dns-providers";
 import { validateRouter } from "./router-checks";
 
 /** Properties for `Routers`. */
@@ -37,6 +38,12 @@ export interface RoutersProps {
   readonly forget: boolean;
   /** More variables for the script `on-router`. */
   readonly environment: { readonly GONE_HOSTS: string } | { readonly ON_AWS: string };
+  /**
+   * Whether the machines boot a plain image, and so can only have the lego of their distribution.
+   *
+   * @default false
+   */
+  readonly hasPlainImage?: boolean;
   /** Addresses at which hosts of your own reach each agent, to share an address. */
   readonly peers?: readonly string[];
   /** Gives the resources of Mesos by which agents without a router are known: those of groups that AWS scales. */
@@ -84,6 +91,13 @@ export class Routers extends Construct {
     if (props.options !== undefined) validateRouter(scope, props.options);
     this.options = props.options;
     this.removal = this.createRemoval();
+  }
+
+  /** Why the masters can certainly order no certificate by DNS-01. */
+  public get dnsProblem(): string | undefined {
+    return this.props.hasPlainImage === true && this.options !== undefined
+      ? dnsProviderProblem(this.options)
+      : undefined;
   }
 
   /** The load balancer in front of them, if there is one. */
@@ -187,7 +201,8 @@ export class Routers extends Construct {
     const options = this.options as RouterOptions;
     const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;
     const proxies = this.balancer?.proxies;
-    const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined };
+    const networkBalancer = (this.balancer !== undefined && proxies === undefined) || undefined;
+    const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined, networkBalancer };
     if (isMaster)
       return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
     const trustedProxies = [...(options.trustedProxies ?? []), ...(proxies ?? [])];

@@ -12,7 +12,7 @@ import { hostOf, routedPorts, type TaskRoute, titleOf } from "./task-route";
 
 const MOST_ROUTES = 100;
 
-/** HAProxy keeps the whole answer in one buffer of 16 KiB. */
+/** HAProxy keeps the whole answer in one buffer, which has 16 KiB on routers of earlier releases. */
 const PAGE_BYTES = 12_000;
 
 const LABEL = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";

@@ -8,9 +8,10 @@ import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "../moni
 import { holdReboots } from "../night-reboots";
 import { StackFolder } from "../stack-folder";
 import { finishCarrying } from "../volumes/carry";
+import { awaitBalancer } from "./balancer";
 import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
 import { MachineStack } from "./machine-stack";
-import { nextMachines, type OutdatedMachine } from "./outdated";
+import { isMaster, nextMachines, type OutdatedMachine } from "./outdated";
 import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
 import { replaceMachines } from "./replace";
 import { refreshAdvice } from "./scaling-groups";
@@ -90,6 +91,7 @@ async function replaceAll(
     left = left.filter((machine) => !next.includes(machine));
     say(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
     await replaceMachines(project, stack, next);
+    if (!next.every(isMaster)) await awaitBalancer(project.folder, say);
     await untilWell(project);
   }
 }
@@ -115,7 +117,9 @@ async function rebootAll(
   for (const [index, machine] of waiting.entries()) {
     requireTime(between, waiting.slice(index));
     say(`rebooting ${machine.name}; then ${waiting.length - index - 1} are left`);
-    await reboot(await project.cluster(), machine);
+    const cluster = await project.cluster();
+    await reboot(cluster, machine);
+    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, say);
     await untilWell(project);
   }
 }

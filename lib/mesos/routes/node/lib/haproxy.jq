@@ -30,6 +30,9 @@ def general($paths): "global
   noreuseport
   hard-stop-after 1h
   ssl-default-bind-options ssl-min-ver TLSv1.2
+  # for 64 KiB of headers, as logins with large cookies have, and those that are added to them
+  tune.bufsize 69632
+  tune.maxrewrite 4096
   # with the default, uploads over HTTP/2 are several times slower
   tune.h2.initial-window-size 1048576
   lua-load \($paths.root)/lib/copies.lua

@@ -14,7 +14,7 @@ REBOOTS_PUBLIC=/run/mesos-reboots/state
 REBOOTS_PLAN=$NODE_ETC/reboots
 
 REBOOTS_STATE=$NODE_STATE/reboots
-# "draining|ordered ADDRESS BOOT NAME" of the machine that has its turn. The time of the file is when that step began.
+# "draining|ordered|back ADDRESS BOOT NAME" of the machine that has its turn. The time of the file is when that step began.
 REBOOTS_TURN=$REBOOTS_STATE/turn
 
 reboots_is_master() {
