@@ -9,6 +9,10 @@ import {
   LAST_RELEASE,
   SECOND_RELEASE,
 } from "../../development/package/extract-commit";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app";
+import { readSettings, type Settings } from "../../lib/app/settings/settings";
+import { testApp } from "../support/stacks";
+import { configurationOf } from "../support/template";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -32,6 +36,44 @@ function stacksOf(project: string): string[] {
     readFileSync(join(project, "cdktf.out/stacks", stack, "cdk.tf.json"), "utf8"),
   );
 }
+
+it("a literal object of settings of the second release makes the stacks of the defaults", () => {
+  const literal: Settings = {
+    ...{
+      clusterName: "sock-shop",
+      masterCount: 1,
+      masterType: "t3.small",
+      agentCount: 3,
+      agentType: "t3.large",
+    },
+    ...{
+      agentCpus: 0,
+      agentMemoryMiB: 0,
+      copies: 1,
+      monitoring: false,
+      clusterMetrics: false,
+      machineImage: "",
+    },
+    ...{
+      tls: false,
+      loadBalancer: false,
+      domainName: "",
+      hostedZoneId: "",
+      certificateArn: "",
+      accessLogBucket: "",
+    },
+    ...{ flowLogDays: 0, taskLogDays: 0, weaveRange: "10.32.0.0/12", forgetCluster: false },
+  };
+  const stacks = (settings: Settings) => {
+    const [app, state] = [testApp(), StateLocation.from("/project", undefined)];
+    return [
+      new MesosStack(app, "mesos", settings, state),
+      new SockShopStack(app, "sock-shop", settings, state),
+    ].map(configurationOf);
+  };
+
+  expect(stacks(literal)).toEqual(stacks(readSettings({})));
+});
 
 describe("the main.ts of a release", () => {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-programs-"));

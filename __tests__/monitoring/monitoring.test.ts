@@ -7,6 +7,7 @@ import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } fro
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
 import { Monitoring, type MonitoringProps } from "../../lib/monitoring/monitoring";
+import { sha256 } from "../../lib/private/hash";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { watchedTasks } from "../../lib/monitoring/watched-tasks";
 import { reachability, reachText } from "../../tools/inspect/reach";
@@ -213,12 +214,32 @@ describe("Monitoring", () => {
       "the password needs HTTPS",
     ],
     [
-      { tasks: Array.from({ length: 200 }, (_, index) => ({ taskName: `task-${index}` })) },
-      "for 200 tasks; watch fewer tasks",
+      {
+        tasks: Array.from({ length: 2000 }, (_, index) => ({ taskName: `t${sha256(`${index}`).slice(2)}` })),
+      },
+      "for 2000 tasks; watch fewer tasks",
     ],
   ])("refuses wrong options, and names no secret: %#", (props, message) => {
     expect(() => tasksOf(props)).toThrow(message);
     expect(() => tasksOf(props)).not.toThrow("canary");
+  });
+
+  it("watches 1,000 tasks, with a command that unpacks their settings", async () => {
+    const tasks = Array.from({ length: 1000 }, (_, index) => ({
+      taskName: `service-${sha256(`${index}`).slice(0, 8)}`,
+      metricsPort: 80,
+    }));
+    const [info] = tasksOf({ tasks }).monitoring ?? [];
+    const box = new Sandbox();
+    box.command("prometheus", "");
+    // The script itself would write to /etc/prometheus.
+    const moved = `mkdir() { :; }; cd() { :; }; command mkdir page pages user\n${info?.command.value}`;
+    const script = box.write("start", `cd ~; exec sh -c "$1"`);
+
+    expect(await box.run(script, [moved], variables(info))).toMatchObject({ code: 0 });
+    expect(JSON.parse(box.read("prometheus.yml")).scrape_configs.length).toBeGreaterThan(1000);
+    expect(box.read("rules.yml")).toContain(`"task":"${tasks[999]?.taskName}"`);
+    box.remove();
   });
 
   it("takes images from another registry", () => {

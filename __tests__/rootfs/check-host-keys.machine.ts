@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, utimesSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
 
 import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
 import { BEGINS } from "../support/login-shells";
@@ -55,6 +55,31 @@ describe("check-host-keys", () => {
     expect(sandbox.calls("ssh")).toEqual([
       expect.arrayContaining(["StrictHostKeyChecking=accept-new", "HostKeyAlias=i-1", "ubuntu@203.0.113.5"]),
     ]);
+  });
+
+  it("holds a host to the record that the second release named by its instanceId, until that is removed", async () => {
+    const name = "203.0.113.5_2";
+    const host = { SSH_HOSTS: `203.0.113.5/${name}` };
+    sandbox.write(`${RECORDS}/2`, `# all host keys, as the machine told them\n2 ${ED25519}\n`);
+    sandbox.command("ssh", "echo 'Host key verification failed.' >&2; exit 255");
+
+    expect((await run(host)).code).toBe(1);
+    expect(sandbox.calls("ssh")[0]).toContain("StrictHostKeyChecking=yes");
+    expect(record(name)).toBe(`${name} ${ED25519}\n`);
+
+    rmSync(sandbox.path(RECORDS, name));
+    machineTells(ECDSA);
+    expect((await run(host)).code).toBe(0);
+    expect(record(name)).toBe(`${HEADING}${name} ${ECDSA}\n`);
+  });
+
+  it("gives no host the old record of another one with the same instanceId", async () => {
+    sandbox.write(`${RECORDS}/2`, `2 ${ED25519}\n`);
+    sandbox.write(`${RECORDS}/203.0.113.5_2`, `${HEADING}203.0.113.5_2 ${ED25519}\n`);
+    machineTells(ECDSA);
+
+    expect((await run({ SSH_HOSTS: "203.0.113.6/203.0.113.6_2 203.0.113.5/203.0.113.5_2" })).code).toBe(0);
+    expect(record("203.0.113.6_2")).not.toContain(ED25519);
   });
 
   it("logs in to each machine and to the bastion with its own user and port, and offers only its key", async () => {

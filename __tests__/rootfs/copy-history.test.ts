@@ -24,6 +24,7 @@ describe("copy-history", () => {
       "lock",
     ])
       sandbox.write(`proc/8/root/prometheus/${file}`, file);
+    sandbox.write("proc/8/root/etc/passwd", "");
     sandbox.write("volume/.keep", "");
   });
   afterEach(() => sandbox.remove());
@@ -76,9 +77,20 @@ describe("copy-history", () => {
     expect(logins()).toEqual(["192.0.2.1", "192.0.2.1"]);
   });
 
+  it("goes on if the task has stored nothing", async () => {
+    runs();
+
+    expect(await run("/other")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("has no history yet"),
+    });
+    expect(existsSync(sandbox.path("volume/data"))).toBe(false);
+  });
+
   it("stops the deploy if the copy fails, but not for an agent that AWS scales", async () => {
     runs();
-    expect(await run("/other")).toMatchObject({
+    sandbox.write("proc/8/environ", "");
+    expect(await run()).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("npx cdktf-mesos stop monitoring"),
     });

@@ -19,7 +19,7 @@ import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-ch
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
 import { bastionAccess, type HostSettings } from "./settings/host-settings";
-import { defaultSettings, type Settings } from "./settings/settings";
+import { completeSettings, defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
 import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
@@ -31,12 +31,13 @@ export class HostsStack extends TerraformStack {
   constructor(
     scope: Construct,
     id: string,
-    settings: Settings,
+    declared: Settings,
     state: StateLocation,
     hosts: HostSettings,
     artifacts: ArtifactSettings = {},
   ) {
     super(scope, id);
+    const settings = completeSettings(declared);
     state.store(this);
     const live = readDeployedCluster(state.selectedFile(this));
     const defaultsVersion = clusterDefaults(this, settings, state, id, live);

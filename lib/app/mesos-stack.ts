@@ -36,7 +36,7 @@ import { addGroups, type GroupSettings } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import { machineImageOf } from "./settings/machine-system";
 import type { NetworkSettings } from "./settings/network-settings";
-import { defaultSettings, type Settings } from "./settings/settings";
+import { completeSettings, defaultSettings, type Settings } from "./settings/settings";
 import { warnOfUnreadKeys } from "./settings/unread-keys";
 import { prepareMonitoring } from "./shop-monitoring";
 import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER } from "./stack-outputs";
@@ -81,13 +81,14 @@ export class MesosStack extends TerraformStack {
   constructor(
     scope: Construct,
     id: string,
-    settings: Settings,
+    declared: Settings,
     state: StateLocation,
     artifacts: ArtifactSettings = {},
     options: MesosStackOptions & DeployedSettings = {},
     ...others: [GroupSettings?, NetworkSettings?, number?]
   ) {
     super(scope, id);
+    const settings = completeSettings(declared);
     const { groups = {}, network, bastion, monthlyBudget, outbound, ...given } = withOthers(options, others);
     state.store(this);
     const stateFile = state.selectedFile(this);
@@ -137,7 +138,7 @@ export class MesosStack extends TerraformStack {
     return recordDefaults(record, settings, cluster);
   }
 
-  private createNetwork({ clusterName, clusterZones, flowLogDays }: Settings): INetwork {
+  private createNetwork({ clusterName, clusterZones = "", flowLogDays }: Settings): INetwork {
     return new Network(this, "Network", {
       networkName: clusterName,
       availabilityZones: readZones(clusterZones),

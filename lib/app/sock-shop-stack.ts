@@ -21,7 +21,7 @@ import { checkPrivateKeyFirst } from "./preflight";
 import { type GroupSettings, groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
-import type { Settings } from "./settings/settings";
+import { completeSettings, type Settings } from "./settings/settings";
 import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
@@ -33,12 +33,13 @@ export class SockShopStack extends TerraformStack {
   constructor(
     scope: Construct,
     id: string,
-    settings: Settings,
+    declared: Settings,
     state: StateLocation,
     groups: GroupSettings = {},
     { bastion }: NetworkSettings = {},
   ) {
     super(scope, id);
+    const settings = completeSettings(declared);
     state.store(this);
     Aspects.of(this).add(new SecurityGuard());
     const variables = new Variables(this, settings, false);

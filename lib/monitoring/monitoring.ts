@@ -22,7 +22,7 @@ import { checkSecrets } from "./secret-checks";
 import { validateAlerts } from "./validate-alerts";
 import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
-import { validateSize, validateTasks } from "./validate-tasks";
+import { fitSize, validateTasks } from "./validate-tasks";
 import { watchedTasks } from "./watched-tasks";
 
 // programs of earlier releases import it from here
@@ -51,8 +51,8 @@ export class Monitoring extends Construct {
     const own = watchedOwnTasks(props);
     const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
-    const prometheus = prometheusTask(props, watchedTasks(tasks, specs));
-    validateSize(this, prometheus, tasks.length - own.length);
+    const count = tasks.length - own.length;
+    const prometheus = fitSize(this, prometheusTask(props, watchedTasks(tasks, specs)), count);
 
     this.runPrometheus(prometheus, historyGiB);
     for (const { taskName, copies = 1 } of own) {

@@ -82,7 +82,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
 }
 
 /**
- * The script that starts Prometheus, with our own large files in it. In variables they would count twice: see `validateSize`.
+ * The script that starts Prometheus, with our own large files in it. In variables they would count twice: see `fitSize`.
  *
  * @param files their texts by their paths
  */

@@ -1,6 +1,8 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { deterministicGzip } from "../machine/cloud-config";
 import { validateTaskName } from "../mesos/task-properties/task-spec";
+import { shellWord } from "../private/shell-word";
 import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitored-task";
 import type { OwnTask } from "./own-tasks";
@@ -27,17 +29,36 @@ export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]
 }
 
 /**
- * Refuses a task that Mesos could not start. Its executor passes the command in one argument, as JSON, with the variables in it twice.
+ * Returns a Prometheus that Mesos can start. If its settings are too large for that, they are compressed, and its command unpacks them.
  *
  * @param count number of the tasks that it watches
- * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `launchTaskSubprocess`
+ * @throws ValidationError if they are too large even then
  */
-export function validateSize(scope: IConstruct, { shellCommand, environment }: OwnTask, count: number): void {
-  const bytes = Buffer.byteLength(JSON.stringify([shellCommand, environment, environment]));
+export function fitSize(scope: IConstruct, task: OwnTask, count: number): OwnTask {
+  if (bytesOf(task) <= MOST_BYTES) return task;
+  const { CONFIG = "", ...environment } = task.environment ?? {};
+  const script = deterministicGzip(`CONFIG=${shellWord(CONFIG)}\n${task.shellCommand}`).toString("base64");
+  const packed = { ...task, environment, shellCommand: `eval "$(echo ${script} | base64 -d | gunzip)"` };
+  validateSize(scope, packed, count);
+  return packed;
+}
+
+/** Refuses a task that Mesos could not start. */
+export function validateSize(scope: IConstruct, task: OwnTask, count: number): void {
+  const bytes = bytesOf(task);
   if (bytes <= MOST_BYTES) return;
   throw new ValidationError(
     scope,
     `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${count} tasks; ` +
       "watch fewer tasks",
   );
+}
+
+/**
+ * The executor passes the command in one argument, as JSON, with the variables in it twice.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp `launchTaskSubprocess`
+ */
+function bytesOf({ shellCommand, environment }: OwnTask): number {
+  return Buffer.byteLength(JSON.stringify([shellCommand, environment, environment]));
 }

@@ -20,14 +20,19 @@ export function watchedTasks(
   specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "links">[],
 ): WatchedTask[] {
   const names = tasks.map(({ taskName }) => taskName);
-  const specOf = (name: string) => specs.find(({ taskName }) => taskName === name);
-  const linked = (name: string) =>
-    names.filter((other) => specOf(name)?.links.some(({ taskName }) => taskName === other));
+  const specOf = new Map(specs.map((spec) => [spec.taskName, spec]));
+  const links = new Map(
+    names.map((name) => {
+      const targets = new Set(specOf.get(name)?.links.map(({ taskName }) => taskName));
+      return [name, names.filter((other) => targets.has(other))];
+    }),
+  );
+  const linked = (name: string) => links.get(name) ?? [];
   const reached = new Map(names.map((name) => [name, reachedFrom(name, linked)]));
   const reaches = (from: string, to: string) => reached.get(from)?.has(to) === true;
   return tasks.map(({ taskName, copies, metricsPort }) => ({
     ...{ taskName, metricsPort },
-    copies: copies ?? specOf(taskName)?.replicas ?? 1,
+    copies: copies ?? specOf.get(taskName)?.replicas ?? 1,
     // Tasks that need each other would each explain the other's failure, and none would be reported.
     needs: linked(taskName).filter((other) => !reaches(other, taskName)),
     affects: names.filter((other) => other !== taskName && reaches(other, taskName)),

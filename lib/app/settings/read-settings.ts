@@ -28,7 +28,7 @@ export const OTHER_KEYS: string[] = KEYS.filter((key) => !(key in SETTING_VARIAB
  * @param context all keys of `context`
  * @throws Error naming the place, the rule and the value, or a key or a variable that misspells a setting
  */
-export function readSettings(env: Environment, context: Context = {}): Settings {
+export function readSettings(env: Environment, context: Context = {}): Settings & SettingValues {
   refuseMisspeltKeys(context);
   refuseMisspeltVariables(env);
   const read = keyReader(env, context);

@@ -2,8 +2,20 @@ import type { HostSettings } from "./context-objects";
 import type { MonitoringSettings } from "./monitoring-settings";
 import { SETTING_NAMES, SETTING_VARIABLES, type SettingName, type SettingValues } from "./schema";
 
+/** Settings that the second release did not have, so the objects in its programs lack them. A new setting belongs here too. */
+type LaterSetting =
+  | "allowSameName"
+  | "clusterTags"
+  | "clusterZones"
+  | "defaultsVersion"
+  | "machineSystem"
+  | "rebootHours"
+  | "shopRoutes"
+  | "shopVolumes";
+
 /** The settings of the app, and which of them the user has set. */
-export interface Settings extends SettingValues, MonitoringSettings {
+export interface Settings
+  extends Omit<SettingValues, LaterSetting>, Partial<Pick<SettingValues, LaterSetting>>, MonitoringSettings {
   /** Settings that cdktf.json or the environment sets. The others have defaults, which must not replace deployed values. */
   readonly given?: readonly SettingName[];
   /** Any text, which changes when the variable `registry_auth` does. Without it, there is no such variable. */
@@ -14,6 +26,12 @@ export interface Settings extends SettingValues, MonitoringSettings {
   readonly volumeHost?: string;
   /** The masters among those hosts, and the way to them. */
   readonly ownMasters?: Pick<HostSettings, "masters" | "bastion">;
+}
+
+/** Gives the settings that are missing their defaults. */
+export function completeSettings(settings: Settings): Settings & SettingValues {
+  const values = SETTING_NAMES.map((name) => [name, settings[name] ?? SETTING_VARIABLES[name].default]);
+  return { ...settings, ...(Object.fromEntries(values) as SettingValues) };
 }
 
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */

@@ -3,6 +3,7 @@ import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import { regionConditions } from "../settings/cluster-zones";
 import { monitoringVariables } from "../settings/monitoring-settings";
 import {
+  completeSettings,
   SETTING_NAMES,
   SETTING_VARIABLES,
   settingEnvName,
@@ -47,10 +48,11 @@ export class Variables {
    */
   constructor(
     private readonly stack: TerraformStack,
-    settings: Settings,
+    declared: Settings,
     needsNetworks: boolean,
     hasBastion = false,
   ) {
+    const settings = completeSettings(declared);
     this.accessKey = this.awsKey("access_key");
     this.secretKey = this.awsKey("secret_key");
     this.sessionToken = this.awsKey("session_token");

@@ -13,6 +13,7 @@ import type { CloudAgent } from "../volumes/cloud-volume-plan";
 import { Agents, type AgentsProps, agentSubnets } from "./agents";
 import type { ClusterPlan } from "./cluster-plan";
 import type { MesosClusterProps } from "./cluster-props";
+import { groupScope } from "./group-scope";
 import { NodeInstanceProfile } from "./instance-profile";
 import { quorum } from "./master-addresses";
 import { Masters, type NodeGroupProps } from "./masters";
@@ -102,7 +103,7 @@ export class Nodes {
       ...this.agentSettings(mesosResources(resources, group)),
       ...(spot === true && { NODE_SPOT: "true" }),
     };
-    const { hosts, members, machines } = new Agents(this.cluster, id, {
+    const { hosts, members, machines } = new Agents(groupScope(this.cluster, id), id, {
       ...this.agentProps,
       ...kind,
       typeRefusal: (address) => agentTypeRefusal({ path, type, address, group }),
@@ -133,7 +134,7 @@ export class Nodes {
       SCALING_GROUP: groupName,
       JOIN_SECRET: secretName,
     });
-    const { outdated, roleArn } = new ScalingGroup(this.cluster, id, {
+    const { outdated, roleArn } = new ScalingGroup(groupScope(this.cluster, id), id, {
       ...this.agentProps,
       ...kind,
       groupName,
