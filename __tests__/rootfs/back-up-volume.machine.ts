@@ -57,6 +57,18 @@ describe("a scheduled backup", () => {
     expect(readdirSync(box.path("home"))).toEqual(["db"]);
   }, 120_000);
 
+  it("gives up a repository that does not answer", async () => {
+    const script = `${BIN}/back-up-volume`;
+    box.write(script, box.read(script).replace(/ANSWER_SEC=\d+/, "ANSWER_SEC=1"));
+    box.command("restic", "exec sleep 900");
+
+    expect(await backUp()).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("cannot open the repository within 1 s"),
+    });
+    expect(notes()).toEqual(["failed"]);
+  });
+
   it.each([
     [
       "its copy breaks off",

@@ -153,6 +153,24 @@ it("a snapshot has the tags of its volume, and is awaited", () => {
   ]);
 });
 
+it.each([
+  [3, /^snap-1\n$/],
+  [12, /^AWS goes on with the snapshot snap-1, but its state is unknown: .*throttled/],
+])("a snapshot is awaited through %i failed questions", (failures, result) => {
+  box.command(
+    "aws",
+    `if [[ $2 == create-snapshot ]]; then echo '{"SnapshotId":"snap-1","State":"pending"}'; exit; fi
+    (($(wc -l <'${box.path("aws.calls")}') > ${failures + 1})) || { echo throttled >&2; exit 1; }
+    echo '{"Snapshots":[{"State":"completed"}]}'`,
+  );
+
+  expect(
+    evaluate(
+      `return require("./volumes/snapshots").makeSnapshot({ cluster: "shop", name: "a" }, ${JSON.stringify(DISK.disk)}, 1)`,
+    ),
+  ).toMatch(result);
+});
+
 it("restic stores nothing of an archive that breaks off", () => {
   box.command(
     "restic",

@@ -8,6 +8,7 @@ import { StackFolder } from "../stack-folder";
 import { isWellInTime } from "../start";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "./deployed-volumes";
 import { repositoryFor, Restic } from "./restic";
+import { makeSnapshot } from "./snapshots";
 import { progress, switchData, unpack } from "./volume-data";
 import { startUsers, stopUsers, usersOf } from "./volume-users";
 
@@ -93,10 +94,21 @@ async function prepareDisk(
   );
   await folder.read("init", "-input=false");
   return async (stop) => {
-    await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before: stop });
+    const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
+    await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before });
     if (disk.kept)
       progress(
         `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,
       );
   };
+}
+
+/** Terraform waits for a snapshot of the old disk while the service is stopped. After this one, that has only the last changes to save. */
+async function shortenFinalSnapshot(...snapshot: Parameters<typeof makeSnapshot>): Promise<void> {
+  progress("making a snapshot of the present data, while the service goes on");
+  try {
+    await makeSnapshot(...snapshot);
+  } catch (error) {
+    progress(`${(error as Error).message}; the service will be stopped until AWS has saved the whole disk`);
+  }
 }

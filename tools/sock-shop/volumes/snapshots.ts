@@ -7,6 +7,8 @@ import { progress } from "./volume-data";
 /** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
 const AGAIN_MS = 5_000;
+/** Failed questions in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
+const MOST_FAILURES = 12;
 
 /** A snapshot as the AWS CLI prints it; the parts that we read. */
 interface Snapshot {
@@ -31,10 +33,19 @@ export async function makeSnapshot(
   let snapshot = aws(region, "ec2", "create-snapshot", "--volume-id", id, ...tagged) as Snapshot;
   const { SnapshotId: made } = snapshot;
   progress(`waiting until ${made} is completed`);
-  while (snapshot.State === "pending") {
+  for (let failures = 0; snapshot.State === "pending";) {
     await sleep(againMs);
-    const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
-    [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
+    try {
+      const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
+      [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
+      failures = 0;
+    } catch (error) {
+      if (++failures < MOST_FAILURES) continue;
+      throw new Error(
+        `AWS goes on with the snapshot ${made}, but its state is unknown: ${(error as Error).message}`,
+        { cause: error },
+      );
+    }
   }
   if (snapshot.State === "completed") return made;
   throw new Error(
