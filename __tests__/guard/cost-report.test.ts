@@ -49,6 +49,7 @@ describe("CostReport", () => {
       "  3 t3.large               $0.27 an hour and $200 a month",
       "  4 public IPv4 addresses  $0.02 an hour and $15 a month",
       "  170 GB of gp3 volumes    $0.02 an hour and $15 a month",
+      expect.stringMatching(/^busy T3 machines add \$0\.05 /),
       expect.stringMatching(/^AWS's list prices of .*; for other regions, see .*costs\.md$/),
     ]);
   });

@@ -1,6 +1,10 @@
 import { type Costs, HOURS_A_MONTH, type Part } from "./costs";
 import { priceTable } from "./prices";
 
+/** @see https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/burstable-performance-instances-unlimited-mode.html */
+const CREDITS =
+  "busy T3 machines add $0.05 for each vCPU-hour above their baseline, which monthlyBudget does not count";
+
 /** `$0.34 an hour and $246 a month`. */
 function price(monthly: number): string {
   return `$${(monthly / HOURS_A_MONTH).toFixed(2)} an hour and $${monthly.toFixed(0)} a month`;
@@ -51,6 +55,7 @@ export function costText(costs: Costs, variable: string | undefined, page: strin
   return [
     `${least(costs)}${price(monthly)} in ${where(costs, variable)}, without traffic and logs`,
     ...parts.map((part) => `  ${part.name.padEnd(width)}  ${partPrice(part)}`),
+    ...(parts.some(({ name }) => /^\d+ t3a?\./.test(name)) ? [CREDITS] : []),
     `AWS's list prices of ${period(dates)}; for other regions, see ${page}`,
   ].join("\n");
 }

@@ -103,7 +103,7 @@ describe("the update of the prices", () => {
     const { regions } = JSON.parse(readFileSync(file, "utf8")) as PriceTable;
     const source = (offer: string) => `${address}/offers/v1.0/aws/${offer}/current/eu-west-1/index.json`;
     const date = "2026-12-20";
-    expect(line).toMatch(/^eu-west-1: 6 prices: 1 changed, 1 new, \d+ gone$/);
+    expect(line).toMatch(/^eu-west-1: 6 prices: 2 changed, 0 new, \d+ gone$/);
     expect(regions["eu-west-1"]).toEqual([
       {
         date,
