@@ -39,30 +39,27 @@ function stacksOf(project: string): string[] {
 
 it("a literal object of settings of the second release makes the stacks of the defaults", () => {
   const literal: Settings = {
-    ...{
-      clusterName: "sock-shop",
-      masterCount: 1,
-      masterType: "t3.small",
-      agentCount: 3,
-      agentType: "t3.large",
-    },
-    ...{
-      agentCpus: 0,
-      agentMemoryMiB: 0,
-      copies: 1,
-      monitoring: false,
-      clusterMetrics: false,
-      machineImage: "",
-    },
-    ...{
-      tls: false,
-      loadBalancer: false,
-      domainName: "",
-      hostedZoneId: "",
-      certificateArn: "",
-      accessLogBucket: "",
-    },
-    ...{ flowLogDays: 0, taskLogDays: 0, weaveRange: "10.32.0.0/12", forgetCluster: false },
+    clusterName: "sock-shop",
+    masterCount: 1,
+    masterType: "t3.small",
+    agentCount: 3,
+    agentType: "t3.large",
+    agentCpus: 0,
+    agentMemoryMiB: 0,
+    copies: 1,
+    monitoring: false,
+    clusterMetrics: false,
+    machineImage: "",
+    tls: false,
+    loadBalancer: false,
+    domainName: "",
+    hostedZoneId: "",
+    certificateArn: "",
+    accessLogBucket: "",
+    flowLogDays: 0,
+    taskLogDays: 0,
+    weaveRange: "10.32.0.0/12",
+    forgetCluster: false,
   };
   const stacks = (settings: Settings) => {
     const [app, state] = [testApp(), StateLocation.from("/project", undefined)];

@@ -5,7 +5,7 @@ import { validateIdentifier } from "../private/identifier";
 import { validateWholeNumber } from "../private/whole-number";
 import { validateGroupName } from "./task-properties/group-name";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "./cluster/agent-size";
-import { SHARED_IDS } from "./cluster/group-scope";
+import { takenGroupNames } from "./cluster/group-scope";
 
 export { GROUP_NEEDED, GROUP_OFFERED, groupResource, validateGroupName } from "./task-properties/group-name";
 
@@ -132,12 +132,7 @@ export function refuseLateGroup(cluster: Construct, groupName: string, [task]: r
     );
   }
   const isSame = (other: string) => other.toLowerCase() === groupName.toLowerCase();
-  const taken = [
-    ...cluster.node.children.filter(({ node }) => !SHARED_IDS.includes(node.id)),
-    ...(cluster.node.tryFindChild("Default")?.node.children ?? []).filter(({ node }) =>
-      SHARED_IDS.includes(node.id),
-    ),
-  ].find(({ node }) => isSame(node.id))?.node.id;
+  const taken = takenGroupNames(cluster).find(isSame);
   if (taken === undefined) return;
   throw new ValidationError(
     cluster,

@@ -169,11 +169,7 @@ export class LoadBalancer extends Construct {
   private nameIt(balancer: AwsLb): void {
     const { domainName, hostedZoneId } = this.props;
     if (domainName === undefined || hostedZoneId === undefined) return;
-    new AwsRoute53Record(this, "Record", {
-      zoneId: hostedZoneId,
-      name: domainName,
-      ...aliasOf(balancer),
-    });
+    new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
   }
 }
 

@@ -5,6 +5,7 @@ import {
   envName,
   SCHEMA,
   type SettingValues,
+  settingValues,
   SETTING_NAMES,
   SETTING_VARIABLES,
   settingEnvName,
@@ -36,8 +37,7 @@ export function readSettings(env: Environment, context: Context = {}): Settings 
     const value = read(name);
     return value === undefined ? [] : [[name, value] as const];
   });
-  const defaults = SETTING_NAMES.map((name) => [name, SETTING_VARIABLES[name].default]);
-  const values = Object.fromEntries([...defaults, ...found]) as SettingValues;
+  const values = settingValues(Object.fromEntries(found));
   const settings = { ...values, given: found.map(([name]) => name) };
   refuseWithoutBalancer(settings, env);
   refuseHalfResources(settings);

@@ -254,6 +254,12 @@ export const SETTING_VARIABLES: { readonly [Name in SettingName]: Setting<Settin
 /** Names of all settings. */
 export const SETTING_NAMES = Object.keys(SETTINGS) as SettingName[];
 
+/** The values of all settings, with defaults for those that are not given. */
+export function settingValues(given: Partial<SettingValues>): SettingValues {
+  const values = SETTING_NAMES.map((name) => [name, given[name] ?? SETTING_VARIABLES[name].default]);
+  return Object.fromEntries(values) as SettingValues;
+}
+
 /** The other keys that the app reads: objects, and values that are no Terraform variables. */
 const OTHERS = {
   agentGroups: {

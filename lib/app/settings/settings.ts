@@ -1,6 +1,12 @@
 import type { HostSettings } from "./context-objects";
 import type { MonitoringSettings } from "./monitoring-settings";
-import { SETTING_NAMES, SETTING_VARIABLES, type SettingName, type SettingValues } from "./schema";
+import {
+  SETTING_NAMES,
+  SETTING_VARIABLES,
+  type SettingName,
+  type SettingValues,
+  settingValues,
+} from "./schema";
 
 /** Settings that the second release did not have, so the objects in its programs lack them. A new setting belongs here too. */
 type LaterSetting =
@@ -30,8 +36,7 @@ export interface Settings
 
 /** Gives the settings that are missing their defaults. */
 export function completeSettings(settings: Settings): Settings & SettingValues {
-  const values = SETTING_NAMES.map((name) => [name, settings[name] ?? SETTING_VARIABLES[name].default]);
-  return { ...settings, ...(Object.fromEntries(values) as SettingValues) };
+  return { ...settings, ...settingValues(settings) };
 }
 
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */

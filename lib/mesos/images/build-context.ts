@@ -29,11 +29,12 @@ export function listContext(
   output: string,
 ): ContextEntry[] {
   const entries: ContextEntry[] = [];
+  const ruleSets = [rules].flat();
   let bytes = 0;
   const visit = (parent: string): void => {
     for (const name of fs.readdirSync(join(folder, parent)).sort()) {
       const path = parent + name;
-      const ignoring = [rules].flat().filter((one) => one.ignores(path));
+      const ignoring = ruleSets.filter((one) => one.ignores(path));
       if (join(folder, path) === output || ignoring.some((one) => !one.mayKeepBelow(path))) continue;
       const stats = fs.lstatSync(join(folder, path));
       const kind = kindOf(stats);

@@ -1,4 +1,4 @@
-import { type TaskRoute, titleOf } from "../task-properties/task-route";
+import { redirectTarget, type TaskRoute, titleOf } from "../task-properties/task-route";
 
 /** Browsers give up after this many redirects. */
 const MOST_REDIRECTS = 20;
@@ -18,14 +18,13 @@ export function redirectLoop(
   let [route, path]: [TaskRoute | undefined, string] = [start, start.path ?? "/"];
   while (route?.redirectTo !== undefined) {
     if (passed.push(titleOf(route)) > MOST_REDIRECTS) return [...new Set(passed)];
-    const [, host = "", port, prefix = ""]: (string | undefined)[] =
-      /^\w+:\/\/([^/:]+)(?::(\d+))?(.*)$/.exec(route.redirectTo) ?? [];
+    const { host, port, path: prefix } = redirectTarget(route.redirectTo);
     if (port !== undefined && port !== "80" && port !== "443") return undefined;
     // The router appends the whole path of the request. No route's path is longer than this.
-    path = (prefix.replace(/\/$/, "") + path).slice(0, 300);
+    path = (prefix + path).slice(0, 300);
     const names = path.split("/");
     route = names
-      .map((_, index) => find(host.toLowerCase() + names.slice(0, names.length - index).join("/")))
+      .map((_, index) => find(host + names.slice(0, names.length - index).join("/")))
       .find((found) => found !== undefined);
   }
   return undefined;

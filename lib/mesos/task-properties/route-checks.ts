@@ -8,7 +8,7 @@ import { validateWholeNumber } from "../../private/whole-number";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
 import type { CompleteTask } from "./task-rules";
-import { hostOf, routedPorts, type TaskRoute, titleOf } from "./task-route";
+import { hostOf, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
 
 const MOST_ROUTES = 100;
 
@@ -143,9 +143,8 @@ function validateRedirect(scope: Construct, route: TaskRoute): void {
       `'routes.${other}' must not be given with 'redirectTo', got both for ${titleOf(route)}; a redirect does not reach the task`,
     );
   }
-  const [, host, port, path = ""] = /^\w+:\/\/([^/:]+)(:\d+)?(.*)$/.exec(redirectTo) ?? [];
-  const leadsBack = path.replace(/\/$/, "") === "" && port === undefined;
-  if (leadsBack && host?.toLowerCase() === hostOf(route)) {
+  const { host, port, path } = redirectTarget(redirectTo);
+  if (host === hostOf(route) && port === undefined && path === "") {
     throw new ValidationError(
       scope,
       `'routes.redirectTo' must lead away from ${titleOf(route)}, got ${JSON.stringify(redirectTo)}; ` +

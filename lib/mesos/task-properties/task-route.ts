@@ -76,6 +76,12 @@ export function pathOf({ path = "/" }: TaskRoute): string {
   return path.replace(/\/$/, "");
 }
 
+/** The parts of a checked `redirectTo`, as the routers compare them: the host in lower case, and the path without a final slash. */
+export function redirectTarget(redirectTo: string): { host: string; port?: string; path: string } {
+  const [, host = "", port, path = ""] = /^\w+:\/\/([^/:]+)(?::(\d+))?(.*)$/.exec(redirectTo) ?? [];
+  return { host: host.toLowerCase(), port, path: pathOf({ path }) };
+}
+
 /** A route for people, like `notes.example.com/api`. No two routes of a cluster have the same. */
 export function titleOf(route: TaskRoute): string {
   return `${hostOf(route) ?? "*"}${pathOf(route)}`;

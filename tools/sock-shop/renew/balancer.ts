@@ -16,11 +16,11 @@ export async function awaitBalancer(
   say: (line: string) => void,
   wait: (milliseconds: number) => Promise<unknown> = sleep,
 ): Promise<void> {
+  if (process.env[SIMULATED_VARIABLE]) return;
   const balancers = stackNames(project).flatMap((name) =>
     resourcesOf(readStack(stackFolder(project, name)), "aws_lb"),
   );
-  if (process.env[SIMULATED_VARIABLE] || !balancers.some(({ args }) => args.load_balancer_type === "network"))
-    return;
+  if (!balancers.some(({ args }) => args.load_balancer_type === "network")) return;
   say(`waiting ${BALANCER_SEC} s, until the network load balancer uses it`);
   await wait(BALANCER_SEC * 1000);
 }

@@ -7,7 +7,7 @@ import { progress } from "./volume-data";
 /** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
 const AGAIN_MS = 5_000;
-/** Failed questions in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
+/** Failed requests in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
 const MOST_FAILURES = 12;
 
 /** A snapshot as the AWS CLI prints it; the parts that we read. */

@@ -169,7 +169,7 @@ function renamed(text: string, names: Observation["names"]): string {
   );
 }
 
-/** What the kernel has counted of a container. The recordings have version 1 of control groups, and the simulator version 2. */
+/** Removes the kernel's memory statistics. They differ: the recordings use version 1 of control groups, and the simulator version 2. */
 function withoutCounts(text: string): string {
   return text.replace(
     /(Memory limit exceeded: ).*\n+MEMORY STATISTICS.*\n(?:\w+:? \d+\n)+\n?/g,
