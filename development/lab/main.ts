@@ -20,6 +20,7 @@ import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/refused-machines";
 import { DEFAULT_COUNT, resultsTable } from "./results-table";
 import { SERVED_ROUTES } from "./routes/served-routes";
+import { SOAK } from "./soak/soak";
 import { UPGRADES } from "./upgrades/upgrades";
 import { KEPT_DATA } from "./volumes/kept-data";
 
@@ -37,6 +38,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   volumes: KEPT_DATA,
   routes: SERVED_ROUTES,
   jobs: COUNTED_RUNS,
+  soak: SOAK,
   alerts: SENT_ALERTS,
   upgrades: UPGRADES,
   firewalls: OWNERS_FIREWALLS,
@@ -62,6 +64,7 @@ Parts, each in a lab of its own:
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  soak      leaves a cluster with routes and a job running, and checks that what its machines use stays level
   alerts    stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
   upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
   firewalls deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
@@ -78,7 +81,7 @@ Examples:
   $ sudo npm run drills -- drills --programs ~/mesos-programs      # with a real Mesos
   $ sudo npm run drills -- --masters 1 --agents 2 --only traffic agent-reboots`;
 
-interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "system" | "programs"> {
+interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "hours" | "system" | "programs"> {
   readonly keep?: boolean;
   readonly list?: boolean;
   readonly write?: boolean;
@@ -100,6 +103,11 @@ function command(): Command {
       ...names,
       FORMER_NAMES[name] ?? name,
     ])
+    .option(
+      "--hours <number>",
+      "length of the soak, with the shipped periods instead of short ones",
+      wholeNumber,
+    )
     .addOption(systemOption())
     .addOption(programsOption())
     .option("--list", "list the drills")

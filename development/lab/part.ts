@@ -9,6 +9,8 @@ export interface RunOptions extends LabOptions {
   readonly agents: number;
   /** Names of the drills to play; by default all. */
   readonly only?: readonly string[];
+  /** Length of the soak, which then has the shipped periods; by default it takes ten minutes with shorter ones. */
+  readonly hours?: number;
 }
 
 /** Result of a run. */

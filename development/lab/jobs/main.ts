@@ -1,10 +1,9 @@
 import "../../../lib/app/plain-packages";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { App, Fn, TerraformStack } from "cdktf";
 import { type HostCluster, MesosJob, MesosTask, TaskSecret } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { type Declared, NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
+import { work } from "./work";
 
 /** One stack on hosts of your own: a service with its migration, a nightly job, a job that the events copy, and one that is removed. */
 function main(): void {
@@ -39,15 +38,6 @@ function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
     masters: declared.masters.map((host) => ({ host })),
     agents: declared.agents.map((host) => ({ host })),
   });
-}
-
-/** The image has bash. */
-function work(cluster: HostCluster, version: string, seconds: number) {
-  return {
-    ...{ cluster, image: "weaveworksdemos/edge-router:0.1.1", cpus: 0.01, memoryMiB: 32 },
-    command: ["/bin/bash", "-c", fs.readFileSync(path.join(__dirname, "work.sh"), "utf8")],
-    environment: { VERSION: version, WORK_SEC: String(seconds), CODE: "0" },
-  };
 }
 
 main();

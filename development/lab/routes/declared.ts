@@ -11,6 +11,8 @@ export interface Declared {
   readonly stopsFirst?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
+  /** With this schedule, a job `tick` takes the place of the database. */
+  readonly jobSchedule?: string;
 }
 
 /** Host names of the two applications, and those that come with `moreRoutes`. */

@@ -45,7 +45,7 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
     play: (stack) => stack.deploy({ version: "3", port: 4000, stopsFirst: true }),
   },
   { name: "route-copies", title: "five copies instead of three, then two", play: changeCopies },
-  { name: "route-crash", title: "a copy crashes", play: crash },
+  { name: "route-crash", title: "a copy crashes", play: crashCopy },
   { name: "route-drain", title: "an agent is drained", play: drain },
   { name: "route-added", title: "a second name, a redirect and a path with a password", play: addRoutes },
   { name: "route-certificate", title: "a certificate is renewed", play: renewCertificate },
@@ -69,7 +69,8 @@ async function changeCopies(stack: RoutedStack): Promise<void> {
   await stack.deploy({ copies: 2 });
 }
 
-async function crash({ cluster, declared }: RoutedStack): Promise<{ mayFailUntil: number }> {
+/** Kills a copy of `notes`. */
+export async function crashCopy({ cluster, declared }: RoutedStack): Promise<{ mayFailUntil: number }> {
   for (const agent of cluster.agents) {
     const { code, stdout } = await bash(agent, KILL, String(declared.port));
     if (code !== 0) continue;

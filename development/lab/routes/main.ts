@@ -2,10 +2,18 @@ import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { App, Fn, TerraformStack } from "cdktf";
-import { HealthCheck, type HostCluster, MesosTask, type TaskRoute, UpdateStrategy } from "../../../lib";
+import {
+  HealthCheck,
+  type HostCluster,
+  MesosJob,
+  MesosTask,
+  type TaskRoute,
+  UpdateStrategy,
+} from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import { pullName } from "../images/image-layout";
+import { work } from "../jobs/work";
 import { POSTGRES } from "../volumes/declared";
 import { AUTHORITY, AUTHORITY_PORT, type Declared, NAMES, SHARED_ADDRESS } from "./declared";
 
@@ -14,13 +22,12 @@ function main(): void {
   const app = new App();
   const declared = app.node.getContext("labRoutes") as Declared;
   const cluster = createCluster(new TerraformStack(app, "mesos"), declared);
-  const volume = cluster.addVolume("database", { host: declared.agents.at(-1), deleteOnRemoval: true });
-  new MesosTask(cluster, "Database", {
-    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432] },
-    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
-    healthCheck: HealthCheck.tcp(5432, { graceSec: 300 }),
-    volumes: [{ volume, path: "/var/lib/postgresql/data" }],
-  });
+  if (declared.jobSchedule === undefined) addDatabase(cluster, declared);
+  else
+    new MesosJob(cluster, "Tick", {
+      ...{ ...work(cluster, "1", 1), jobName: "tick" },
+      ...{ schedule: declared.jobSchedule, timeZone: "UTC" },
+    });
   const { version, copies, port, stopsFirst = false, moreRoutes = false } = declared;
   const route = { host: NAMES.notes, port, healthPath: "/health" };
   const more: TaskRoute[] = [
@@ -54,6 +61,16 @@ function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
       sharedAddress: SHARED_ADDRESS,
     },
+  });
+}
+
+function addDatabase(cluster: HostCluster, declared: Declared): void {
+  const volume = cluster.addVolume("database", { host: declared.agents.at(-1), deleteOnRemoval: true });
+  new MesosTask(cluster, "Database", {
+    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432] },
+    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
+    healthCheck: HealthCheck.tcp(5432, { graceSec: 300 }),
+    volumes: [{ volume, path: "/var/lib/postgresql/data" }],
   });
 }
 

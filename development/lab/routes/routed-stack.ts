@@ -1,41 +1,58 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Lab, LabMachine } from "../../../tools/lab";
+import type { LabPlace } from "../../../tools/lab/run-lab";
 import { within } from "../../../tools/lab/within";
 import { SKIP_SYNTH } from "../../../tools/project/narrated-run";
-import type { SimulatedProject } from "../../../tools/project/simulated-project";
+import { SimulatedProject } from "../../../tools/project/simulated-project";
 import { cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
-import type { PlainHost } from "../hosts/boot-hosts";
+import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
+import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
+import { startAuthority } from "./authority";
 import { Balancer } from "./balancer";
-import type { Declared } from "./declared";
+import { type Declared, NAMES, SHARED_ADDRESS } from "./declared";
 import { type Reply, request, type RequestOptions } from "./request";
 
 const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
 
-/** Options of a `RoutedStack`. */
-export interface RoutedStackOptions {
-  readonly hosts: readonly PlainHost[];
-  /** The root of the certificates, in PEM. */
-  readonly ca: string;
-  readonly print: (line: string) => void;
-}
-
 /** The stack of `main.ts` in a lab, behind a load balancer. */
 export class RoutedStack {
+  /** Boots plain hosts and an authority for certificates. Nothing is deployed yet. */
+  public static async start(
+    { lab, standIns, directory }: LabPlace,
+    options: RunOptions,
+  ): Promise<RoutedStack> {
+    const { source, print } = options;
+    const hosts = await bootHosts(lab, options);
+    const masters = hosts.filter(({ role }) => role === "master").map(({ machine }) => machine);
+    const ca = await startAuthority(lab, masters, { directory, print });
+    for (const name of Object.values(NAMES)) lab.addName(name, SHARED_ADDRESS);
+    const context = { artifacts: standIns.routes };
+    return new RoutedStack(
+      await SimulatedProject.start(lab, { source, directory, context }),
+      hosts,
+      ca,
+      print,
+    );
+  }
+
   public readonly cluster: LabCluster;
   public readonly balancer: Balancer;
   public declared: Declared;
 
-  constructor(
+  /** @param ca the root of the certificates, in PEM */
+  private constructor(
     public readonly project: SimulatedProject<Lab>,
-    private readonly options: RoutedStackOptions,
+    public readonly hosts: readonly PlainHost[],
+    private readonly ca: string,
+    private readonly print: (line: string) => void,
   ) {
     const [masters = [], agents = []] = ["master", "agent"].map((role) =>
-      options.hosts.filter((host) => host.role === role).map(({ host }) => host),
+      hosts.filter((host) => host.role === role).map(({ host }) => host),
     );
     this.declared = { masters, agents, version: "1", copies: 3, port: 3000 };
     this.cluster = new LabCluster(project.account);
@@ -50,7 +67,7 @@ export class RoutedStack {
 
   /** How requests for a URL reach the routers through the balancer. */
   public way(url: string): RequestOptions {
-    return { connect: () => this.balancer.connect(url.startsWith("https") ? 443 : 80), ca: this.options.ca };
+    return { connect: () => this.balancer.connect(url.startsWith("https") ? 443 : 80), ca: this.ca };
   }
 
   /**
@@ -75,9 +92,8 @@ export class RoutedStack {
     this.declared = { ...this.declared, ...changed };
     changeContext(this.project, { labRoutes: this.declared });
     const output = await cdktf(this.project, ["deploy", ...STACK]);
-    for (const line of new Set(output.match(/(?:await|leave)-routes: .*/g)))
-      this.options.print(`        ${line}`);
-    await takeAddresses(this.options.hosts);
+    for (const line of new Set(output.match(/(?:await|leave)-routes: .*/g))) this.print(`        ${line}`);
+    await takeAddresses(this.hosts);
   }
 
   /** @throws Error unless a deploy with these changes fails with this text */
@@ -92,12 +108,18 @@ export class RoutedStack {
   public async sockShop(...args: string[]): Promise<string> {
     const lines: string[] = [];
     await sockShop(this.project, args, { print: (line) => lines.push(line) });
-    for (const line of lines) this.options.print(`        ${line}`);
+    for (const line of lines) this.print(`        ${line}`);
     return lines.join("\n");
   }
 
   /** Destroys it, and returns the output. */
   public destroy(): Promise<string> {
     return cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH]);
+  }
+
+  /** Ends the balancer and the lab. */
+  public close(): Promise<void> {
+    this.balancer.close();
+    return this.project.close();
   }
 }

@@ -2,15 +2,13 @@ import type { LabMachine } from "../../../tools/lab";
 import { keepAllLogs } from "../../../tools/lab/machine-logs";
 import { inLab } from "../../../tools/lab/run-lab";
 import { within } from "../../../tools/lab/within";
-import { SimulatedProject } from "../../../tools/project/simulated-project";
-import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import type { PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";
 import { bash, mustSucceed } from "../lab-cluster";
 import { allWell, type Outcome, recorder, timed, outcomeLine } from "../outcome";
 import { chosen, type Part, type Run, type RunOptions } from "../part";
 import { POSTGRES } from "../volumes/declared";
-import { startAuthority } from "./authority";
 import { NAMES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
 import { Load } from "./load";
@@ -26,18 +24,11 @@ async function play(options: RunOptions): Promise<Run> {
   const images = await buildImages([POSTGRES], source, print);
   const outcomes: Outcome[] = [];
   const run = recorder(outcomes, print);
-  const succeeded = await inLab({ ...options, images }, async ({ lab, standIns, directory, interrupt }) => {
-    const hosts = await bootHosts(lab, options);
-    const masters = hosts.filter(({ role }) => role === "master").map(({ machine }) => machine);
-    const ca = await startAuthority(lab, masters, { directory, print });
-    for (const name of Object.values(NAMES)) lab.addName(name, SHARED_ADDRESS);
+  const succeeded = await inLab({ ...options, images }, async (place) => {
+    const { lab, interrupt } = place;
+    const stack = await RoutedStack.start(place, options);
+    const { hosts } = stack;
     const before = await footprints(hosts);
-    const project = await SimulatedProject.start(lab, {
-      source,
-      directory,
-      context: { artifacts: standIns.routes },
-    });
-    const stack = new RoutedStack(project, { hosts, ca, print });
     try {
       await run("a program on port 443 of an agent stops the deploy, which names it", () =>
         takePort(stack, hosts),
@@ -63,8 +54,7 @@ async function play(options: RunOptions): Promise<Run> {
         await changedSince(hosts, before);
       });
     } finally {
-      stack.balancer.close();
-      await project.close();
+      await stack.close();
     }
     return allWell(outcomes);
   });

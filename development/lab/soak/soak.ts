@@ -1,0 +1,114 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LabMachine } from "../../../tools/lab";
+import { keepAllLogs } from "../../../tools/lab/machine-logs";
+import { inLab } from "../../../tools/lab/run-lab";
+import type { Interrupt } from "../../../tools/terminal/interrupt";
+import { LAUNCHER } from "../jobs/job-stack";
+import { runsOn } from "../jobs/runs";
+import { bash, mustSucceed } from "../lab-cluster";
+import { allWell, type Outcome, recorder } from "../outcome";
+import type { Part, Run, RunOptions } from "../part";
+import { NAMES } from "../routes/declared";
+import { crashCopy } from "../routes/events";
+import { RoutedStack } from "../routes/routed-stack";
+import { floors, growths, parseUsage, type Usage } from "./usage";
+
+const LEVEL = { name: "stays-level", title: "descriptors, memory, processes, files and disk use stay level" };
+
+/** A cluster with routes, certificates and a job that is left running, while all that its machines use is counted. */
+export const SOAK: Part = { drills: [LEVEL], play };
+
+const USAGE = fs.readFileSync(path.join(__dirname, "usage.sh"), "utf8");
+const NOTES = `https://${NAMES.notes}/`;
+
+/** How fast things happen. */
+interface Pace {
+  readonly samples: number;
+  readonly sampleSec: number;
+  readonly jobSec: number;
+  /** Lines for the launcher's `etc/periods`. */
+  readonly periods: string;
+}
+
+/** Ten minutes, in which the job runs as often as one of every five minutes does in five hours. */
+const FAST: Pace = {
+  ...{ samples: 60, sampleSec: 10, jobSec: 10 },
+  periods: "VIEW_SEC=1 TICK_SEC=1 AGENTS_SEC=3 GAP_SEC=1 AGAIN_SEC=3 STEADY_SEC=5 LEAVING_SEC=30",
+};
+
+/** A copy crashes after this many samples. */
+const CRASH_SAMPLES = 6;
+
+async function play(options: RunOptions): Promise<Run> {
+  const { source, print, hours } = options;
+  const pace = hours === undefined ? FAST : { samples: 60 * hours, sampleSec: 60, jobSec: 60, periods: "" };
+  const outcomes: Outcome[] = [];
+  const run = recorder(outcomes, print);
+  const succeeded = await inLab(options, async (place) => {
+    const stack = await RoutedStack.start(place, options);
+    try {
+      if (await run("an application with HTTPS and a job run", () => begin(stack, pace))) {
+        await run(LEVEL.title, () => stayLevel(stack, pace, { ...options, interrupt: place.interrupt }));
+        await run("the job has kept running, and the application answers", () => stillWorks(stack, pace));
+      }
+      if (!allWell(outcomes)) await keepAllLogs(place.lab, source, print);
+      await run("a destroy succeeds", () => stack.destroy());
+    } finally {
+      await stack.close();
+    }
+    return allWell(outcomes);
+  });
+  return { succeeded, outcomes };
+}
+
+async function begin(stack: RoutedStack, { jobSec, periods }: Pace): Promise<void> {
+  // Units read it when they start.
+  for (const master of stack.cluster.masters)
+    await mustSucceed(
+      master,
+      "bash",
+      "-c",
+      `mkdir -p ${LAUNCHER}/etc && echo ${periods} >${LAUNCHER}/etc/periods`,
+    );
+  await stack.deploy({ copies: 2, jobSchedule: jobSec < 60 ? `*:*:0/${jobSec}` : "*:*" });
+  await stack.expect(NOTES, 200);
+}
+
+/** @throws Error with all that has grown */
+async function stayLevel(
+  stack: RoutedStack,
+  { samples, sampleSec }: Pace,
+  { source, print, interrupt }: RunOptions & { readonly interrupt: Interrupt },
+): Promise<void> {
+  const { all, masters } = stack.cluster;
+  const seen = new Map<LabMachine, Usage[]>(all.map((machine) => [machine, []]));
+  const file = path.join(source, ".lab/usage.json");
+  const began = Date.now();
+  for (let sample = 1; sample <= samples && !interrupt.happened; sample++) {
+    await sleep(Math.max(0, began + sample * sampleSec * 1000 - Date.now()));
+    for (const [machine, usages] of seen) usages.push(parseUsage((await bash(machine, USAGE)).stdout));
+    fs.writeFileSync(file, JSON.stringify([...seen].map(([{ address }, usages]) => ({ address, usages }))));
+    await stack.expect(NOTES, 200);
+    if (sample % CRASH_SAMPLES === 1) await crashCopy(stack);
+    if (sample % 10 === 0) print(`        ${sample} of ${samples} samples are in ${file}`);
+  }
+  for (const master of masters) {
+    const [early, late] = floors(seen.get(master) ?? [], "descriptors of mesos-master.service");
+    print(`        Mesos on ${master.address} had ${early} descriptors, and has ${late}`);
+    if (early === 0) throw new Error(`the samples of ${master.address} must have its Mesos, got none`);
+  }
+  const grown = [...seen].flatMap(([{ address }, usages]) =>
+    growths(usages).map((one) => `${address}: ${one}`),
+  );
+  if (grown.length > 0) throw new Error(grown.join("; "));
+}
+
+/** On a busy machine, a late run makes up for several. */
+async function stillWorks(stack: RoutedStack, { samples, sampleSec, jobSec }: Pace): Promise<void> {
+  const due = (samples * sampleSec) / jobSec;
+  const runs = runsOn(stack.cluster.agents, "tick").filter(({ isComplete }) => isComplete);
+  if (runs.length < due / 2) throw new Error(`the job must have run about ${due} times, got ${runs.length}`);
+  await stack.expect(NOTES, 200);
+}
