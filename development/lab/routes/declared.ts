@@ -11,6 +11,8 @@ export interface Declared {
   readonly stopsFirst?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
+  /** Another one installs the router on the masters again, as another release does. */
+  readonly acmeEmail?: string;
   /** With this schedule, a job `tick` takes the place of the database. */
   readonly jobSchedule?: string;
 }

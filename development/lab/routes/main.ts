@@ -59,6 +59,7 @@ function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
     router: {
       cidrs: ["0.0.0.0/0"],
       acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
+      acmeEmail: declared.acmeEmail,
       sharedAddress: SHARED_ADDRESS,
     },
   });

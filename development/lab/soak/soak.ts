@@ -4,7 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/lab";
 import { keepAllLogs } from "../../../tools/lab/machine-logs";
 import { inLab } from "../../../tools/lab/run-lab";
+import { within } from "../../../tools/lab/within";
 import type { Interrupt } from "../../../tools/terminal/interrupt";
+import { served } from "../cluster-state";
 import { LAUNCHER } from "../jobs/job-stack";
 import { runsOn } from "../jobs/runs";
 import { bash, mustSucceed } from "../lab-cluster";
@@ -13,6 +15,7 @@ import type { Part, Run, RunOptions } from "../part";
 import { NAMES } from "../routes/declared";
 import { crashCopy } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
+import { repairLeak } from "./repaired-leak";
 import { floors, growths, parseUsage, type Usage } from "./usage";
 
 const LEVEL = { name: "stays-level", title: "descriptors, memory, processes, files and disk use stay level" };
@@ -52,6 +55,7 @@ async function play(options: RunOptions): Promise<Run> {
       if (await run("an application with HTTPS and a job run", () => begin(stack, pace))) {
         await run(LEVEL.title, () => stayLevel(stack, pace, { ...options, interrupt: place.interrupt }));
         await run("the job has kept running, and the application answers", () => stillWorks(stack, pace));
+        await run("a deploy repairs masters that have run out of descriptors", () => repairLeak(stack));
       }
       if (!allWell(outcomes)) await keepAllLogs(place.lab, source, print);
       await run("a destroy succeeds", () => stack.destroy());
@@ -110,5 +114,9 @@ async function stillWorks(stack: RoutedStack, { samples, sampleSec, jobSec }: Pa
   const due = (samples * sampleSec) / jobSec;
   const runs = runsOn(stack.cluster.agents, "tick").filter(({ isComplete }) => isComplete);
   if (runs.length < due / 2) throw new Error(`the job must have run about ${due} times, got ${runs.length}`);
+  await within(180, "both copies", async () => {
+    const { state } = await stack.cluster.leading();
+    if (served(state).notes !== 2) throw new Error("one is missing");
+  });
   await stack.expect(NOTES, 200);
 }
