@@ -128,6 +128,34 @@ describe("wait-service", () => {
     expect([code, stderr.trimEnd().split("\n").at(-1)]).toEqual([1, `wait-service: web: ${reason}`]);
   });
 
+  it("fails long before its time limit when the image does not know the user", async () => {
+    const reason = "the image has no 'web' in /etc/passwd";
+    const data = `${reason}\n`;
+    const read = `/frameworks/F1/executors/${TASK}/runs/latest/stderr&offset=`;
+    const attempt = {
+      ...{ task_id: { value: TASK }, framework_id: { value: "F1" }, agent_id: { value: "S0" } },
+      labels: { labels: [{ key: "cdktf-mesos:definition", value: "hash" }] },
+      statuses: [{ state: "TASK_FAILED", message: "Command exited with status 1" }],
+    };
+    periods("TICK_SEC=0");
+    sandbox.write(`run/${TASK}/updates`, "1763870000 TASK_FAILED\n");
+    sandbox.write(`run/${TASK}/output`, "  message: 'Command exited with status 1'\n");
+    answers({
+      "5050/state": state(),
+      "5050/api/v1": { get_tasks: { completed_tasks: [attempt] } },
+      "5050/slaves": { slaves: [AGENT] },
+      [`${read}-1`]: { data: "", offset: data.length },
+      [`${read}0&length=${data.length}`]: { data },
+    });
+
+    const { code, stderr } = await wait("600");
+
+    expect([code, stderr.trimEnd().split("\n").at(-1)]).toEqual([
+      1,
+      `wait-service: web: ${reason}; correct 'user', or give its number`,
+    ]);
+  });
+
   it("fails when AWS has refused a secret four times, with what it said", async () => {
     const states = "1763870000 NO_SECRET\n    message: no value for A\n";
     sandbox.write(`run/${TASK}/updates`, "1763870000 NO_SECRET\n");

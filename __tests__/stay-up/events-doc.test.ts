@@ -14,6 +14,7 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
     "pull of a shared layer",
   ],
   "its image can never be pulled": ["pull never"],
+  "it stays `staging`, as after its agent's disk was full": ["staging for ever"],
   "it is unhealthy": ["unhealthy"],
   "an agent is lost, and comes back": ["agent lost and back", "agent cut off and back"],
   "an agent's process is restarted": ["agent restarted"],

@@ -1,6 +1,6 @@
 import { eventually } from "../../tools/simulated-aws/account/eventually";
 import { type Service, service } from "./service";
-import type { StayUpCluster } from "./stay-up-cluster";
+import type { Changes, StayUpCluster } from "./stay-up-cluster";
 
 /** Something that happens to a cluster, and what must come of it at once. That all is as declared in the end is not said. */
 export interface Row {
@@ -11,6 +11,7 @@ export interface Row {
    * @default false
    */
   readonly ofMasters?: boolean;
+  readonly changes?: Changes;
   play(cluster: StayUpCluster): Promise<void>;
 }
 
@@ -65,6 +66,14 @@ export const SERVICE_EVENTS: readonly Row[] = [
       expect(output).toContain("404 Not Found");
       expect(succeeded).toBe(false);
       cluster.plan({});
+    },
+  },
+  {
+    event: "staging for ever",
+    changes: { periods: { PULL_SEC: 3 } },
+    play: async (cluster) => {
+      cluster.plan({ web: "first-start-stalls" });
+      await cluster.mustDeploy(WEB);
     },
   },
   {

@@ -39,6 +39,7 @@ const PERIODS = {
   GAP_SEC: 1,
   ELECTED_SEC: 1,
   AGAIN_SEC: 2,
+  PULL_SEC: 600,
 };
 const RESTART_DROP_IN = "/etc/systemd/system/mesos-task@.service.d/restart.conf";
 const FAIL_OVER = { electionSec: 1, reregisterSec: 2, reregisterTimeoutSec: 15 };

@@ -94,12 +94,12 @@ export class Executor {
   }
 
   private async start(): Promise<void> {
-    const { startDelaySec, task, fault } = this.options;
+    const { startDelaySec, task, fault, attempt } = this.options;
     const { signal } = this.stopped;
     const delay = startDelaySec > 0 ? sleep(startDelaySec * 1000, undefined, { signal }) : Promise.resolve();
     // without a delay too, the leader must have recorded the launch first
     await delay.catch(() => undefined);
-    if (signal.aborted) return;
+    if (signal.aborted || (fault === "first-start-stalls" && attempt === 1)) return;
     const started = await this.launch();
     if (started === undefined) return;
     const command = started instanceof OwnTask ? started.command : started;

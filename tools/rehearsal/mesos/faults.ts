@@ -9,7 +9,7 @@ import { hostPath } from "../machine-path";
  * cannot be launched, its command exits with 1 at once or exceeds its memory limit, or its health check never passes.
  *
  * These pass by themselves: the first offer is too small, the first two pulls of the image fail, the first pull
- * collides with another one of the same layer, or no master answers for 20 s after mesos-execute first starts.
+ * collides with another one of the same layer, the first start stays staging for ever, or no master answers for 20 s after mesos-execute first starts.
  */
 export type Fault = (typeof FAULTS)[number];
 
@@ -27,6 +27,7 @@ const FAULTS = [
   "first-offer-too-small",
   "pull-fails-twice",
   "layer-shared",
+  "first-start-stalls",
   "master-silent",
 ] as const;
 

@@ -33,6 +33,14 @@ report_part() {
   printf '%s\n  %s\n' "$heading" "${text//$'\n'/$'\n  '}"
 }
 
+# Prints why the last failed run of a definition has not found its user, and fails if it has. The agent's mesos-containerizer writes that.
+report_unknown_user() {
+  local attempt
+  attempt=$(mesos_tasks | report_attempts "$1" | grep $'\tTASK_FAILED\t' | tail -n 1) || return
+  report_from_sandbox "$attempt" stderr sandbox_tail 15 \
+    | sed -nE "s@^the image has no '.*' in /etc/(passwd|group)\$@&; correct 'user', or give its number@p" | grep .
+}
+
 # The last three runs of a definition, the newest last: task, framework, agent, state, reason and message, with tabs between.
 report_attempts() {
   jq --raw-output --arg hash "$1" '[.get_tasks | (.tasks, .completed_tasks, .unreachable_tasks)[]?
