@@ -154,9 +154,7 @@ describe("Alertmanager with our configuration", () => {
     await allHave(1, "This is a test");
 
     expect(about("mail", "This is a test")[0]).toContain(PAGE);
-    // the older one does not count messages by channel
-    expect(well).toBe(OWN !== "");
-    if (!OWN) return;
+    expect(well).toBe(true);
     expect(lines.filter((line) => line.endsWith(" sent"))).toHaveLength(CHANNELS.length);
     alertmanager.write("tmp/alerts/slack", `${inbox.url}/refused`);
     expect(await testReport(ask)).toEqual({

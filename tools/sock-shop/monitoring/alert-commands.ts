@@ -7,7 +7,7 @@ import { readDuration } from "../past-time";
 import { alertmanagerOf, ALERTS_TASK, HEARTBEAT, sentAlerts, TEST } from "./alertmanager";
 import type { AskService } from "./ask-service";
 import { ALL, endSilences, silence, silenceLine, silences } from "./silences";
-import { hasChannels, sendTest } from "./test-message";
+import { channelsOf, sendTest } from "./test-message";
 
 const HELP = `
 Exit codes:
@@ -80,18 +80,14 @@ export function alertReport(ask: AskService): Report {
 
 /** Sends the test message, and lists how each channel has taken it. */
 export async function testReport(ask: AskService): Promise<Report> {
-  if (!hasChannels(ask)) {
+  const channels = channelsOf(ask);
+  if (channels.length === 0) {
     const line =
       "'alerts' has only a heartbeat, which takes no messages; add a channel, such as mail or webhook";
     return { lines: [line], well: false };
   }
-  const results = [...(await sendTest(ask))];
-  if (results.length === 0) {
-    const line =
-      "this Alertmanager is too old to report results, as in the lab; see whether the message has arrived";
-    return { lines: [line], well: false };
-  }
-  const well = results.every(([, result]) => result === "sent");
+  const results = [...(await sendTest(ask, channels))];
+  const well = results.length > 0 && results.every(([, result]) => result === "sent");
   const last = well
     ? "a second message follows in a few minutes, when the test is resolved"
     : `to see why, run: npx ${COMMAND} logs ${ALERTS_TASK}`;
