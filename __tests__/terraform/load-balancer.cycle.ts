@@ -70,6 +70,21 @@ describeTerraform("the stack mesos with a load balancer and flow logs", () => {
     expect(await stack.plan("-detailed-exitcode")).toMatchObject({ code: 0 });
   });
 
+  it("fails if its name is outside the zone", async () => {
+    const { cloud } = terraform.project;
+    const id = SETTINGS.CDKTF_MESOS_HOSTED_ZONE_ID;
+    cloud.put("aws_route53_zone", { id, name: "example.com" });
+    const wrong = { CDKTF_MESOS_AGENT_COUNT: "2", CDKTF_MESOS_DOMAIN_NAME: "shop.example.org" };
+
+    const { code, output } = await declare({ ...SETTINGS, ...wrong }).apply();
+
+    cloud.remove("aws_route53_zone", id);
+    expect([code, output.replace(/[\s│]+/g, " ")]).toEqual([
+      1,
+      expect.stringContaining(`got "shop.example.org", which became "shop.example.org.example.com"`),
+    ]);
+  });
+
   it("is destroyed without a rest", async () => {
     expect(await terraform.project.stack("mesos").destroy()).toMatchObject({ code: 0 });
     expect(terraform.project.cloud.objects()).toEqual([]);

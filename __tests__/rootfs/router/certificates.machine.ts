@@ -185,4 +185,14 @@ describe("an order that fails", () => {
     expect([tries, master.orders()]).toEqual(["1", 1]);
     expect(Number(next) - Date.now() / 1000).toBeGreaterThan(10);
   });
+
+  it("is repeated only once a day if it keeps failing, as the authority would pause the name", async () => {
+    const master = new Master();
+    const tried = "var/lib/cdktf-mesos/router/tried/other.test";
+    master.write(tried, "30 here 0 it has failed\n");
+    await master.keep(["other.test"]);
+    await becomes(() => master.read(tried).startsWith("31 "), true);
+
+    expect((Number(master.read(tried).split(" ")[2]) - Date.now() / 1000) / 3600).toBeCloseTo(24, 0);
+  });
 });

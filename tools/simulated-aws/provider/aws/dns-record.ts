@@ -15,6 +15,8 @@ export const DNS_RECORD: Rules = {
         `[Tried to create resource record set [name='${name}.', type='${type}'] but it already exists]`,
       );
     }
-    return { id, fqdn: name };
+    // The provider appends the name of the zone to a name outside it. Zones that nobody has created here take all names.
+    const domain = text(cloud.get("aws_route53_zone", zone)?.name ?? name);
+    return { id, fqdn: `.${name}`.endsWith(`.${domain}`) ? name : `${name}.${domain}` };
   },
 };
