@@ -38,7 +38,7 @@ const IN_REGION = {
   lifecycle: {
     ignore_changes: expect.arrayContaining(["region"]),
     postcondition: expect.arrayContaining([
-      expect.objectContaining({ condition: "${self.region == var.aws_region}" }),
+      expect.objectContaining({ condition: expect.stringContaining("self.region == data.aws_region.") }),
     ]),
   },
 };

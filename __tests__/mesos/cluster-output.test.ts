@@ -26,6 +26,7 @@ describe("the output of a cluster", () => {
         bastion: { host: "192.0.2.1", port: 22 },
         masters: [machine],
         agents: [machine, machine, machine],
+        node_addresses: ["10.0.0.4", ...Array<unknown>(3).fill(expect.stringContaining(".private_ip}"))],
         outdated: expect.stringMatching(/^\$\{try\(.*demo-agent-big-2/),
         urls: [expect.stringMatching(/^http:\/\/\$\{aws_lb\./)],
       },

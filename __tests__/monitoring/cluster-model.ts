@@ -1,3 +1,4 @@
+import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { watchedOwnTasks } from "../../lib/monitoring/own-tasks";
 import { type WatchedTask, watchedTasks } from "../../lib/monitoring/watched-tasks";
@@ -50,7 +51,7 @@ export class ClusterModel {
     this.masters = new Map(
       MASTERS.slice(0, masterCount).map((one, index) => [one, index ? "follows" : "leads"]),
     );
-    const cluster = { clusterName: "notes", agentCount: AGENTS.length };
+    const cluster = { clusterName: "notes", agentCount: AGENTS.length, defaultsVersion: NEWEST_DEFAULTS };
     this.props = { cluster, alerts: {} } as unknown as MonitoringProps;
     const specs = APPLICATION.map((task) => ({
       ...task,

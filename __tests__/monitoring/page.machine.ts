@@ -131,6 +131,20 @@ describe("the monitoring page, in a browser at 1400 and 390 px", () => {
     },
   );
 
+  testWith("chromium", "shows the names of the machines that its address has", async () => {
+    const page = await (browser as Browser).newPage();
+    await page.goto(`${prometheus.url}/consoles/services.html?${MASTERS[0]}=master-1&${AGENTS[0]}=agent-1`);
+
+    await until(async () => {
+      expect(await page.locator("#details h3").allInnerTexts()).toEqual([
+        ...[`agent-1 (${AGENTS[0]})`, `Agent ${AGENTS[1]}`, `Agent ${AGENTS[2]}`],
+        `master-1 (${MASTERS[0]})`,
+      ]);
+    });
+    expect(await page.innerText("#details")).toMatch(/db-data\s+agent-1 \(/);
+    await page.close();
+  });
+
   testWith("chromium", "names a stopped database, and not the requests that fail", async () => {
     Object.assign(cluster, { failing: 1 }).running.db = 0;
 

@@ -22,7 +22,7 @@ const password = TaskSecret.fromTerraform(variable.stringValue);
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
-  defaultsVersion: DefaultsVersion.V5,
+  defaultsVersion: DefaultsVersion.V6,
   network: new Network(stack, "Network", { networkName: "notes" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

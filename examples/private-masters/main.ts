@@ -45,7 +45,7 @@ const bastion = new Instance(stack, "Bastion", {
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V5,
+  defaultsVersion: DefaultsVersion.V6,
   network,
   masterCount: 3,
   keyName: KEY_NAME,

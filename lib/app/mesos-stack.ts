@@ -155,6 +155,8 @@ export class MesosStack extends TerraformStack {
     return new MesosCluster(this, "Cluster", {
       ...settings,
       ...artifacts,
+      // `refuseSecondCluster` checks this earlier
+      allowSameName: true,
       masterType: defaultSettings(settings).includes("masterType") ? undefined : settings.masterType,
       image: machineImageOf(settings.machineSystem, settings.machineImage),
       agentResources: agentResources(settings),

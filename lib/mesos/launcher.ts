@@ -80,7 +80,7 @@ export interface LauncherProps {
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly openPorts?: readonly OpenPort[];
   /** Data for the output, which only a cluster that creates its machines has. */
-  readonly machines?: Pick<ClusterOutputProps, "agents" | "outdated" | "rebootHours">;
+  readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
 }
 
 const DIRECTORY = join(__dirname, "launcher");

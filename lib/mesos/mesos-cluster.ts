@@ -26,8 +26,10 @@ import { Outbound } from "./cluster/outbound";
 import { usableRegistryAuth } from "./cluster/registry-auth";
 import { ImportedCluster, type MesosClusterAttributes } from "./imported-cluster";
 import { Launcher } from "./launcher";
+import { keepClusterRegion } from "./live-cluster-rules/kept-region";
 import { MasterCount } from "./live-cluster-rules/master-count";
 import { outdatedMachines } from "./live-cluster-rules/outdated-machines";
+import { refuseSameName } from "./live-cluster-rules/same-name";
 import { keepWeaveRange } from "./live-cluster-rules/weave-range";
 import { leanAgentArchive } from "./node/node-files";
 import type { NodeArtifacts } from "./node/node-artifacts";
@@ -37,7 +39,7 @@ import { Routers } from "./routes/routers";
 import { otherKeyFiles } from "./ssh/host-logins";
 import type { MesosHost } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
-import type { DefaultsVersion } from "./task-properties/defaults-version";
+import { DefaultsVersion } from "./task-properties/defaults-version";
 import { groupResource } from "./task-properties/group-name";
 import { CloudVolumes } from "./volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "./volumes/volume";
@@ -180,6 +182,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.volumes = this.createVolumes(props, plan, privateKey);
     this._routers = this.createRouters(props, plan);
     this._launcher = this.createLauncher(props, plan);
+    keepClusterRegion(this, props.network);
     waitFor(privateKey, [this, props.network], this.volumes.report);
   }
 
@@ -397,7 +400,12 @@ export class MesosCluster extends Construct implements IMesosCluster {
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
-      machines: { agents: this.agents, outdated: this.outdatedMachines, rebootHours },
+      machines: {
+        agents: this.agents,
+        addresses: () => [...this.masterAddresses, ...this.agentAddresses],
+        outdated: this.outdatedMachines,
+        rebootHours,
+      },
       agents: {
         count: agentCount,
         resources: agentResources,
@@ -436,17 +444,20 @@ function allowOutbound(
     .rules;
 }
 
-/** Creates what machines wait for: access to the internet, and the check that the number of masters has not changed. */
+/** Creates what machines wait for: access to the internet, and the checks that the cluster is the only one of its name and has its number of masters. */
 function createChecks(
   cluster: Construct,
-  { clusterName, network, registryAuth }: MesosClusterProps,
+  props: MesosClusterProps,
   plan: ClusterPlan,
   { rules }: Firewall,
 ): TerraformData[] {
+  const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V1 } = props;
+  const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
   const reachable = new TerraformData(cluster, "Reachable", {
     dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess)],
     lifecycle: registryAuth === undefined ? undefined : usableRegistryAuth(cluster, registryAuth),
   });
+  if (!allowSameName) refuseSameName(cluster, clusterName, reachable);
   const { record } = new MasterCount(cluster, "MasterCount", {
     clusterName,
     vpcId: network.vpcId,

@@ -65,7 +65,10 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
   return {
     taskName: PAGE_TASK,
     image: PROMETHEUS,
-    shellCommand: startPrometheus({ "rules.yml": JSON.stringify(rules(tasks)), ...pageFiles() }),
+    shellCommand: startPrometheus({
+      "rules.yml": JSON.stringify(rules(tasks)),
+      ...pageFiles(cluster.defaultsVersion),
+    }),
     environment: {
       CONFIG: JSON.stringify(prometheusConfig(tasks, alerts && labels)),
       SETTINGS: JSON.stringify({ cluster: cluster.clusterName, charts }),

@@ -27,6 +27,8 @@ export interface ClusterOutput {
   readonly bastion?: Bastion;
   readonly masters: readonly MachineOutput[];
   readonly agents: readonly MachineOutput[];
+  /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, or an earlier release deployed it. */
+  readonly node_addresses?: readonly string[];
   readonly outdated: readonly string[];
   /** Absent if machines do not reboot by themselves. */
   readonly reboot_hours?: string;
@@ -80,6 +82,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
   return {
     ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
     reboot_hours: same?.reboot_hours,
+    node_addresses: same?.node_addresses,
     agents: hosts.map(
       (host, index) => [agents[index], ...agents].find((agent) => agent?.host === host) ?? { host },
     ),

@@ -15,6 +15,8 @@ export interface DeployedCluster {
   /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
   readonly agents: readonly string[];
+  /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
+  readonly nodeAddresses?: readonly string[];
   /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
   readonly shopUrls: readonly string[];
   /** Whether the stack names these URLs, so that something answers there even without routes. */
@@ -65,6 +67,7 @@ export function findCluster(project: string, stack: string, wanted?: string): De
     user: cluster.ssh_user,
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),
+    nodeAddresses: cluster.node_addresses,
     shopUrls: shopUrls(urls.length > 0 ? urls : addresses.map((agent) => `http://${agent}`)),
     hasFront: urls.length > 0,
     privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),

@@ -15,6 +15,9 @@ const OUTPUTS = {
   cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }] } },
   agent_addresses: { value: ["192.0.2.7"] },
   exports: { value: "export KEY=key SSH_PORT=22" },
+  mesos_cluster_shop_0123abcd: {
+    value: { masters: [{ host: "192.0.2.1" }], node_addresses: ["10.0.0.4", "10.0.16.4"] },
+  },
 };
 
 /** Runs the command where ssh lists these services with their state, and prints the port that it is asked to forward. */
@@ -48,11 +51,11 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
 const SERVICES = { carts: "TASK_RUNNING", monitoring: "TASK_RUNNING" };
 
 describe("the command sock-shop open --monitoring", () => {
-  it("prints the URL of the page, and forwards its port to Prometheus", () => {
+  it("prints the URL of the page with the names of the machines, and forwards its port to Prometheus", () => {
     expect(openMonitoring(SERVICES, "--port", "29091")).toEqual({
       status: 0,
       stdout:
-        "http://localhost:29091/consoles/services.html\nuntil Ctrl-C\n" +
+        "http://localhost:29091/consoles/services.html?10.0.0.4=master-1&10.0.16.4=agent-1\nuntil Ctrl-C\n" +
         "forwards localhost:29091:monitoring.mesos-executeinstance.weave.local:9090\n",
       stderr: "",
     });

@@ -1,6 +1,6 @@
-import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
 import type { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
+import { namesakes } from "../../mesos/live-cluster-rules/same-name";
 import { waitFor } from "../../mesos/ssh/private-key";
 import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
@@ -23,14 +23,7 @@ export function refuseSecondCluster(
   preflight: TerraformData,
 ): void {
   const scope = new Construct(stack, "SameName");
-  const masters = new DataAwsNetworkInterfaces(scope, "Masters", {
-    filter: [
-      { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
-      { name: "tag:Name", values: [`${clusterName}-master-1`] },
-      { name: "attachment.status", values: ["attached"] },
-    ],
-  });
-  const found = `data.aws_network_interfaces.${masters.friendlyUniqueId}.ids`;
+  const found = namesakes(scope, "Masters", clusterName);
   preflight.addOverride("input", `\${join(", ", ${found})}`);
   preflight.lifecycle = { ignoreChanges: ["input"] };
   const first = `terraform_data.${preflight.friendlyUniqueId}.input`;

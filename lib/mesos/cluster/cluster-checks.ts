@@ -39,6 +39,7 @@ const KINDS = {
     agentType: "text",
     startTimeoutSec: "number",
     taskLogDays: "number",
+    allowSameName: "flag",
   },
 } as const;
 

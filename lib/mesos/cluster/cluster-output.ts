@@ -13,6 +13,8 @@ export interface ClusterOutputProps {
   readonly masters: readonly MesosHost[];
   /** The agents, to which groups may still be added. Those of an imported cluster are unknown. */
   readonly agents?: readonly MesosHost[];
+  /** Addresses by which Mesos knows the masters, and the agents. */
+  readonly addresses?: () => readonly string[];
   /** Names of the machines that differ from their declaration. */
   readonly outdated?: string[];
   /** Hours in which machines reboot for updates, if they do. */
@@ -40,6 +42,7 @@ export class ClusterOutput extends Construct {
       bastion: bastionOf(ssh),
       masters: masters.map(machineOutput),
       agents: agents.map(machineOutput),
+      node_addresses: props.addresses?.(),
       outdated,
       reboot_hours: props.rebootHours,
       urls: this.urls,

@@ -103,4 +103,11 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    * @default - the output is on the agents only, and is gone with them
    */
   readonly taskLogDays?: number;
+  /**
+   * Whether the first deploy goes on if a cluster of the same name already runs in the region. Usually, that means that its Terraform
+   * state is missing here.
+   *
+   * @default - false from `DefaultsVersion.V6` on, and true before
+   */
+  readonly allowSameName?: boolean;
 }

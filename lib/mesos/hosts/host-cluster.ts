@@ -128,6 +128,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       rebootHours: plan.rebootHours,
       reach,
     });
+    this.keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
     this.volumes = this.createVolumes(props, privateKey);
@@ -186,6 +187,20 @@ export class HostCluster extends Construct implements IMesosCluster {
     return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
   }
 
+  /**
+   * Releases differ in how they write an `instanceId` into the trigger by which a host joins. So such a host keeps that trigger, and
+   * joins again whenever it is set up again.
+   */
+  private keepJoined(join: Join): void {
+    for (const { id, name, instanceId, machine } of [...this.plan.masters, ...this.plan.agents]) {
+      if (instanceId === name) continue;
+      join.resourceOf(machine).lifecycle = {
+        ignoreChanges: ['triggers["instance_id"]'],
+        replaceTriggeredBy: [(this.node.findChild(id) as HostSetup).adopted],
+      };
+    }
+  }
+
   private createRouters({ router, forget = false, gone = [] }: HostClusterProps, join: Join): Routers {
     const { clusterName, masters } = this;
     const { ssh, agents } = this.plan;
@@ -217,7 +232,11 @@ export class HostCluster extends Construct implements IMesosCluster {
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.volumes.removal, this.routers.removal],
       routers: this.routers,
-      machines: { agents: this.agents, rebootHours: this.plan.rebootHours },
+      machines: {
+        agents: this.agents,
+        addresses: () => [...this.plan.masters, ...this.plan.agents].map(({ nodeAddress }) => nodeAddress),
+        rebootHours: this.plan.rebootHours,
+      },
       agents: {
         count: this.plan.agents.length,
         resources: props.agentResources,

@@ -17,6 +17,8 @@ export enum DefaultsVersion {
   V4 = 4,
   /** As `V4`, and the machines of a `MesosCluster` reboot for updates at night: see `rebootHours`. */
   V5 = 5,
+  /** As `V5`, a `MesosCluster` refuses to be the second of its name (see `allowSameName`), and the monitoring page names machines. */
+  V6 = 6,
 }
 
 /** Defaults that differ between versions. */
@@ -38,10 +40,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V5;
+export const NEWEST_DEFAULTS = DefaultsVersion.V6;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

@@ -3,6 +3,7 @@ import { forwardPort } from "../connection/forward-port";
 import { firstToAnswer } from "../connection/run";
 import { askCopies } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
+import { nodeNames } from "../nodes";
 import { serviceHost } from "../service-health";
 import { serviceThrough } from "./ask-service";
 
@@ -19,7 +20,7 @@ const WORKED_MS = 15_000;
  * takes another agent if its own is lost.
  */
 export async function openMonitoring(cluster: DeployedCluster, port: number): Promise<void> {
-  const address = `http://localhost:${port}/consoles/services.html`;
+  const address = `http://localhost:${port}/consoles/services.html${namesQuery(cluster)}`;
   for (;;) {
     const target = `${serviceHost(servingTask(cluster))}:${PROMETHEUS_PORT}`;
     const began = Date.now();
@@ -27,6 +28,13 @@ export async function openMonitoring(cluster: DeployedCluster, port: number): Pr
     if (process.exitCode === 0 || Date.now() - began < WORKED_MS) return;
     process.stderr.write("the connection has ended; connecting again\n");
   }
+}
+
+/** Tells the page the names of the machines, which Mesos and Prometheus do not know. */
+function namesQuery(cluster: DeployedCluster): string {
+  const names = [...nodeNames(cluster).values()];
+  const pairs = cluster.nodeAddresses?.map((address, index) => `${address}=${names[index]}`);
+  return pairs?.length === names.length ? `?${pairs.join("&")}` : "";
 }
 
 /** @throws Error with the fix, if no Prometheus answers */

@@ -12,7 +12,7 @@ new NullProvider(stack, "Null");
 // One master and two agents. Before you deploy, put in your key pair, its private key and your own address.
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "my-app",
-  defaultsVersion: DefaultsVersion.V5,
+  defaultsVersion: DefaultsVersion.V6,
   network: new Network(stack, "Network", { networkName: "my-app" }),
   agentCount: 2,
   keyName: "my-key-pair",

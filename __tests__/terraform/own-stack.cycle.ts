@@ -1,0 +1,118 @@
+import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { TerraformStack } from "cdktf";
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { DefaultsVersion, HostCluster, type MesosClusterProps } from "../../lib";
+import { testCluster } from "../support/stacks";
+import {
+  describeTerraform,
+  type Json,
+  type StackFolder,
+  type TerraformProject,
+  terraformProject,
+} from "../support/terraform";
+
+let project: TerraformProject;
+let privateKeyFile: string;
+
+function withProject(): void {
+  beforeAll(async () => {
+    project = await terraformProject();
+    privateKeyFile = join(project.directory, "key");
+    spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", privateKeyFile]);
+  });
+  afterAll(() => project.close());
+}
+
+function synth(name: string, fill: (stack: TerraformStack) => void): StackFolder {
+  project.synth((app) => {
+    const stack = new TerraformStack(app, name);
+    new NullProvider(stack, "Null");
+    fill(stack);
+  });
+  return project.stack(name);
+}
+
+/** Applies a stack without logging in to machines, which are only records here. */
+async function deploy(stack: StackFolder, change = (text: string) => text): Promise<void> {
+  const text = change(readFileSync(join(stack.directory, "cdk.tf.json"), "utf8"));
+  const template = JSON.parse(text, (key, value: Json) => (key === "provisioner" ? undefined : value));
+  expect(await project.write(template, template["//"].metadata.stackName).apply()).toMatchObject({ code: 0 });
+}
+
+async function refusal(stack: StackFolder): Promise<string> {
+  const { code, output } = await stack.plan();
+  return code === 0 ? "none" : output.replace(/[\s│╷╵]+/g, " ");
+}
+
+describeTerraform("a cluster on AWS in a stack of your own", () => {
+  withProject();
+  const cluster = (name: string, props: Partial<MesosClusterProps> = {}, region = "eu-west-1") =>
+    synth(name, (stack) => {
+      new AwsProvider(stack, "Aws", { region });
+      testCluster(stack, { agentCount: 1, ssh: { privateKeyFile }, ...props });
+    });
+  const newest = { defaultsVersion: DefaultsVersion.V6 };
+  const MOVED = "the cluster is in eu-west-1, but the region of the AWS provider is us-east-1";
+
+  it("keeps its region, also if an earlier release has not recorded it", async () => {
+    await deploy(cluster("first"));
+    expect(await refusal(cluster("first", {}, "us-east-1"))).toContain(MOVED);
+
+    const record = Object.keys(await project.stack("first").resources()).find((address) =>
+      /^terraform_data\..*Kept-Region_Record/.test(address),
+    );
+    expect(await project.stack("first").forget(record as string)).toMatchObject({ code: 0 });
+    expect(await refusal(cluster("first", {}, "us-east-1"))).toContain(MOVED);
+  });
+
+  it("does not take itself for a second one when it gets the newest defaults", async () => {
+    await deploy(cluster("first", newest));
+
+    expect(await refusal(cluster("first", newest))).toBe("none");
+  });
+
+  it("is not created beside one of the same name, unless that is allowed, as it was before", async () => {
+    expect(await refusal(cluster("second", newest))).toMatch(
+      /a cluster named demo already runs in this region \(its first master has "eni-\w+"\)/,
+    );
+    expect(await refusal(cluster("second", { ...newest, allowSameName: true }))).toBe("none");
+    expect(await refusal(cluster("second", { ...newest, clusterName: "other" }))).toBe("none");
+    expect(await refusal(cluster("second", { defaultsVersion: DefaultsVersion.V5 }))).toBe("none");
+  });
+
+  it("can be destroyed, and created again", async () => {
+    await deploy(cluster("first", newest));
+    expect(await project.stack("first").destroy()).toMatchObject({ code: 0 });
+
+    expect(await refusal(cluster("second", newest))).toBe("none");
+  });
+});
+
+describeTerraform("a host of your own with an instanceId", () => {
+  withProject();
+  const hosts = (name: string, instanceId: string) =>
+    synth(name, (stack) => {
+      const [masters, agents] = [[{ host: "192.0.2.1", instanceId }], [{ host: "192.0.2.2", instanceId }]];
+      new HostCluster(stack, "Cluster", { clusterName: "home", masters, agents, ssh: { privateKeyFile } });
+    });
+  const joins = async (stack: StackFolder) => {
+    const changes: { address: string; change: Json }[] = (await stack.planJson()).resource_changes;
+    return changes
+      .filter(({ address }) => /^null_resource\.Cluster_Join_(?!Ready)/.test(address))
+      .map(({ change }) => change.actions.join());
+  };
+
+  it.each([
+    ["second", (text: string) => text.replace(/("instance_id": ")[\d.]+_2"/g, '$12"')],
+    ["third", (text: string) => text],
+  ])("joins again only with another one, if the %s release has deployed it", async (name, asReleased) => {
+    await deploy(hosts(name, "2"), asReleased);
+
+    expect(await joins(hosts(name, "2"))).toEqual(["no-op", "no-op"]);
+    expect(await joins(hosts(name, "3"))).toEqual(["delete,create", "delete,create"]);
+  });
+});
