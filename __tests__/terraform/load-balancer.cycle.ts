@@ -74,7 +74,11 @@ describeTerraform("the stack mesos with a load balancer and flow logs", () => {
     const { cloud } = terraform.project;
     const id = SETTINGS.CDKTF_MESOS_HOSTED_ZONE_ID;
     cloud.put("aws_route53_zone", { id, name: "example.com" });
-    const wrong = { CDKTF_MESOS_AGENT_COUNT: "2", CDKTF_MESOS_DOMAIN_NAME: "shop.example.org" };
+    const wrong = {
+      CDKTF_MESOS_AGENT_COUNT: "2",
+      CDKTF_MESOS_CERTIFICATE_ARN: CERTIFICATE,
+      CDKTF_MESOS_DOMAIN_NAME: "shop.example.org",
+    };
 
     const { code, output } = await declare({ ...SETTINGS, ...wrong }).apply();
 

@@ -40,7 +40,8 @@ function synth(name: string, fill: (stack: TerraformStack) => void): StackFolder
 async function deploy(stack: StackFolder, change = (text: string) => text): Promise<void> {
   const text = change(readFileSync(join(stack.directory, "cdk.tf.json"), "utf8"));
   const template = JSON.parse(text, (key, value: Json) => (key === "provisioner" ? undefined : value));
-  expect(await project.write(template, template["//"].metadata.stackName).apply()).toMatchObject({ code: 0 });
+  const { code, output } = await project.write(template, template["//"].metadata.stackName).apply();
+  expect(code === 0 ? "deployed" : output).toBe("deployed");
 }
 
 async function refusal(stack: StackFolder): Promise<string> {

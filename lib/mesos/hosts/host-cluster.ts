@@ -196,7 +196,9 @@ export class HostCluster extends Construct implements IMesosCluster {
       if (instanceId === name) continue;
       join.resourceOf(machine).lifecycle = {
         ignoreChanges: ['triggers["instance_id"]'],
-        replaceTriggeredBy: [(this.node.findChild(id) as HostSetup).adopted],
+        replaceTriggeredBy: [
+          `null_resource.${(this.node.findChild(id) as HostSetup).adopted.friendlyUniqueId}`,
+        ],
       };
     }
   }
