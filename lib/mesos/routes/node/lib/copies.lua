@@ -1,11 +1,12 @@
 -- Part of HAProxy: keeps the servers of each backend equal to the copies that may get requests, without a reload.
 --
--- It also runs in a process that a reload has replaced, whose kept connections may still bring a request.
+-- It also runs in a process that a reload has replaced, whose kept connections may still bring a request. From HAProxy 2.9 on, such
+-- a process ignores a new address of a server. So it only gives up servers, and reaches newer copies through the server "direct".
 local RUN = "/run/mesos-router/"
 
 local time, copies_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
-local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, and when each other one became free
+local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the copies without one
 
 local function read(name)
   local file = io.open(RUN .. name)
@@ -41,7 +42,7 @@ local function targets(copies, port, routed)
   return found
 end
 
-local function follow(name, servers, wanted)
+local function follow(name, servers, wanted, is_replaced)
   slots[name] = slots[name] or { used = {}, freed = {} }
   local used, freed = slots[name].used, slots[name].freed
   local gone = {}
@@ -52,10 +53,15 @@ local function follow(name, servers, wanted)
     servers[id]:set_maint() -- its open requests go on
     used[id], freed[id] = nil, os.time()
   end
+  if is_replaced then
+    slots[name].others = {}
+    for target in pairs(wanted) do table.insert(slots[name].others, target) end
+    wanted = {}
+  end
   for target in pairs(wanted) do
     local oldest
     for id in pairs(servers) do
-      if not used[id] and (not oldest or (freed[id] or 0) < (freed[oldest] or 0)) then oldest = id end
+      if id ~= "direct" and not used[id] and (not oldest or (freed[id] or 0) < (freed[oldest] or 0)) then oldest = id end
     end
     if not oldest and #gone > 0 then
       oldest = table.remove(gone)
@@ -71,7 +77,7 @@ local function follow(name, servers, wanted)
   for _, id in ipairs(gone) do free(id) end
 end
 
-local function follow_all()
+local function follow_all(has_started)
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id then return end
   if id ~= copies_id then
@@ -80,9 +86,10 @@ local function follow_all()
       copies[task] = copies[task] or {}
       copies[task][address] = ports
     end
+    local is_replaced = has_started and core.get_info().Stopping == 1
     for name, backend in pairs(core.backends) do
       local task, port = name:match("^(.+):([1-9]%d*):%d+$")
-      if task then follow(name, backend.servers, targets(copies[task], port, routed[task])) end
+      if task then follow(name, backend.servers, targets(copies[task], port, routed[task]), is_replaced) end
     end
   end
   time, copies_id = its_time, id
@@ -93,11 +100,15 @@ core.register_init(follow_all) -- before the first request
 core.register_task(function()
   while true do
     core.msleep(250)
-    local ok, problem = pcall(follow_all)
+    local ok, problem = pcall(follow_all, true)
     if not ok then core.Alert("copies.lua: " .. tostring(problem)) end
   end
 end)
 
+core.register_fetches("copy", function(txn)
+  local others = (slots[txn.f:be_name()] or {}).others or {}
+  return #others > 0 and others[math.random(#others)] or "none"
+end)
 core.register_fetches("closes", function() return read("closes") and "yes" or "no" end)
 core.register_fetches("state", function() return time .. " " .. (os.time() - checked) end)
 core.register_fetches("checked", function()
