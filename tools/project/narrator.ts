@@ -22,7 +22,7 @@ export class Narrator {
   private readonly heard: string[] = [];
   private readonly begun = new Map<string, number>();
   private readonly running = new Map<string, number>();
-  private readonly phases = new Set<string>();
+  private readonly told = new Set<string>();
 
   /** @param print called with each line to print */
   constructor(private readonly print: (line: string) => void) {}
@@ -36,8 +36,10 @@ export class Narrator {
   public hear(line: string): void {
     const text = plainText(line);
     if (text.trim() !== "" && !DECORATION.test(text)) this.heard.push(text);
+    // a warning of the synth
+    if (text.startsWith("WARN [")) this.tellOnce(text);
     const event = deployEvent(line);
-    if (event?.kind === "phase") this.tellPhase(event.text);
+    if (event?.kind === "phase") this.tellOnce(event.text);
     if (event?.kind === "summary") this.tell(event.text);
     if (event?.kind === "output") this.tellOutput(event);
     if (event?.kind === "resource") this.tellResource(event);
@@ -48,10 +50,10 @@ export class Narrator {
     return this.heard.filter((line, index) => line !== this.heard[index - 1]).slice(-count);
   }
 
-  /** Prints that a phase begins, once: on terminals, the CLI writes its lines again and again. */
-  private tellPhase(text: string): void {
-    if (this.phases.has(text)) return;
-    this.phases.add(text);
+  /** Prints a line once: on terminals, the CLI writes its lines again and again. */
+  private tellOnce(text: string): void {
+    if (this.told.has(text)) return;
+    this.told.add(text);
     this.tell(text);
   }
 

@@ -10,6 +10,12 @@ function told(...lines: string[]): string[] {
 }
 
 describe("Narrator", () => {
+  it("tells each warning of the synth once", () => {
+    const warning = 'WARN [app/Web]: the first line of "web/run.sh" ends in CR';
+
+    expect(told(`\u001b[33m${warning}\u001b[39m`, "INFO [app/Costs]: $1", warning)).toEqual([warning]);
+  });
+
   test.each([
     ["Cluster/Masters/Master1/Machine/Resource", "Cluster/Masters/Master1/Machine"],
     ["Cluster/Agents/Agent12/Resource", "Cluster/Agents/Agent12"],

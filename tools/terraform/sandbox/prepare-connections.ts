@@ -35,7 +35,8 @@ const REPLACED = [
 /** Folder in a lab for keys that single machines accept instead of the lab's. Connections keep these. */
 export const OWN_KEYS = "cdktf-mesos-lab-keys";
 
-const KEY_FILE = /^\$\{file\((.*)\)\}$/s;
+/** The path of a key, as people read it in a connection, and as `privateKey` of the library does. */
+const KEY_FILE = /(?<=^\$\{file\().*(?=\)\}$)|(?<=, try\(file\().*(?=\), textdecodebase64\()/s;
 
 /**
  * Makes the connections of a stack log in with the rehearsal's key, and finds out which hosts, ports and keys they use.
@@ -56,7 +57,7 @@ export async function prepareConnections(
     valuesOf("port", "bastion_port"),
   ]);
   const keys = connections.flatMap(({ block }) => [block.private_key, block.bastion_private_key]);
-  const files = keys.flatMap((key) => KEY_FILE.exec(String(key))?.[1] ?? []);
+  const files = keys.flatMap((key) => (isOwnKey(key) ? [] : (KEY_FILE.exec(String(key))?.[0] ?? [])));
   const keyFiles = await context.evaluate([...new Set(files)].map((file) => `\${${file}}`));
   const made = addressesIn(stack);
   const leads = (host: string | undefined) => !host || made.has(host) || context.isMachine(host);
@@ -79,8 +80,12 @@ export async function prepareConnections(
   };
 }
 
+function isOwnKey(key: unknown): boolean {
+  return String(key).includes(`/${OWN_KEYS}/`);
+}
+
 function logInWith(privateKeyFile: string, connection: Block): void {
-  if (String(connection.private_key).includes(`/${OWN_KEYS}/`)) return;
+  if (isOwnKey(connection.private_key)) return;
   for (const name of REPLACED) Reflect.deleteProperty(connection, name);
   const path = JSON.stringify(privateKeyFile).replace(/[$%](?=\{)/g, "$&$&");
   Object.assign(connection, { private_key: `\${file(${path})}`, agent: false });

@@ -1,5 +1,8 @@
+import { DefaultTokenResolver, StringConcat, Tokenization } from "cdktf";
+import { privateKey } from "../../../../lib/mesos/ssh/private-key";
 import type { Template } from "../../../../tools/stacks/template";
 import { prepareConnections } from "../../../../tools/terraform/sandbox/prepare-connections";
+import { testStack } from "../../../support/stacks";
 
 const KEY = "/rehearsal/key";
 
@@ -62,6 +65,18 @@ describe("prepareConnections", () => {
     });
 
     expect(problems).toEqual([]);
+  });
+
+  it("finds the file of a key that the library reads, which its scripts use too", async () => {
+    const key = Tokenization.resolve(privateKey("/keys/mine.pem"), {
+      scope: testStack(),
+      resolver: new DefaultTokenResolver(new StringConcat()),
+    }) as string;
+    const values = { '${pathexpand("/keys/mine.pem")}': "/keys/mine.pem" };
+
+    const { keyFiles } = await prepare(connectTo({ host: "127.1.2.3", private_key: key }), values);
+
+    expect(keyFiles).toEqual(["/keys/mine.pem"]);
   });
 
   it("has connections log in with the rehearsal's key, whatever they name", async () => {
