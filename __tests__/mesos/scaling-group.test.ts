@@ -2,6 +2,7 @@ import { AutoscalingGroup } from "@cdktf/provider-aws/lib/autoscaling-group";
 import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
+import { TerraformVariable } from "cdktf";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { ScalingGroupProps } from "../../lib/mesos/agent-group";
 import { userDataFiles } from "../../tools/rehearsal/user-data";
@@ -65,10 +66,15 @@ describe("a group that AWS scales", () => {
     ]);
   });
 
-  it("has room for 16 KB of passwords and logins in its secret, and refuses more than fit", () => {
-    const [{ lifecycle }] = resourcesOf(stack, SecretsmanagerSecretVersion) as [Block];
+  it("has room for 15 KB of logins in its secret", () => {
+    const other = testStack();
+    const logins = new TerraformVariable(other, "logins", { type: "string" });
+    logins.addOverride("ephemeral", true);
+    const registryAuth = logins.stringValue;
+    testCluster(other, { registryAuth }).addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 3 });
+    const [{ lifecycle }] = resourcesOf(other, SecretsmanagerSecretVersion) as [Block];
 
-    expect(Number(/<= (\d+)\}$/.exec(lifecycle.precondition[0].condition)?.[1])).toBeGreaterThan(16_000);
+    expect(Number(/(\d+) bytes/.exec(lifecycle.precondition[0].error_message)?.[1])).toBeGreaterThan(15_000);
   });
 
   it("finds its image when that is deprecated", () => {

@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { TerraformStack } from "cdktf";
+import { TerraformStack, TerraformVariable } from "cdktf";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -44,8 +44,8 @@ async function deploy(stack: StackFolder, change = (text: string) => text): Prom
   expect(code === 0 ? "deployed" : output).toBe("deployed");
 }
 
-async function refusal(stack: StackFolder): Promise<string> {
-  const { code, output } = await stack.plan();
+async function refusal(stack: StackFolder, ...args: string[]): Promise<string> {
+  const { code, output } = await stack.plan(...args);
   return code === 0 ? "none" : output.replace(/[\s│╷╵]+/g, " ");
 }
 
@@ -58,6 +58,21 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     });
   const newest = { defaultsVersion: DefaultsVersion.V6 };
   const MOVED = "the cluster is in eu-west-1, but the region of the AWS provider is us-east-1";
+
+  it("is refused by its first plan if its logins do not fit into the secret of a group that AWS scales", async () => {
+    const stack = synth("scaled", (scope) => {
+      new AwsProvider(scope, "Aws", { region: "eu-west-1" });
+      const logins = new TerraformVariable(scope, "logins", { type: "string" });
+      logins.addOverride("ephemeral", true);
+      const props = { ssh: { privateKeyFile }, registryAuth: logins.stringValue };
+      testCluster(scope, props).addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 2 });
+    });
+    const withLogin = (length: number) =>
+      `-var=logins=${JSON.stringify({ auths: { "registry.example": { auth: "a".repeat(length) } } })}`;
+
+    expect(await refusal(stack, withLogin(14_000))).toBe("none");
+    expect(await refusal(stack, withLogin(17_000))).toMatch(/'registryAuth' must have at most 1\d{4} bytes/);
+  });
 
   it("keeps its region, also if an earlier release has not recorded it", async () => {
     await deploy(cluster("first"));

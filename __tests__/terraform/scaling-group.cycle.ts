@@ -23,7 +23,7 @@ describeTerraform("the machines of a group that AWS scales", () => {
   afterAll(() => project.close());
 
   /** @param isRefreshed whether a changed template replaces the machines, as in an earlier release, or as AWS does when it is told to */
-  function declare(instanceType: string, isRefreshed = false, passwords = ""): StackFolder {
+  function declare(instanceType: string, isRefreshed = false): StackFolder {
     project.synth((app) => {
       const stack = new TerraformStack(app, "scaled");
       new AwsProvider(stack, "Aws", { region: "eu-west-1" });
@@ -40,7 +40,7 @@ describeTerraform("the machines of a group that AWS scales", () => {
         ...{ network, publicAddresses: true, subnetIds: network.publicSubnetIds, securityGroupId },
         ...{ instanceType, imageId: "ami-1", keyName: "demo", volumeGiB: 50 },
         ...{ minCount: 1, maxCount: 2, spot: false, dependsOn: [], reach: [] },
-        ...{ passwords, files: "", userData: () => ({ files: [], command: ["true"] }) },
+        ...{ passwords: "", files: "", userData: () => ({ files: [], command: ["true"] }) },
         masterRoleArn: new NodeInstanceProfile(stack, "Masters", masters).roleArn,
       });
       const resource = group.node.findChild("Resource") as AutoscalingGroup;
@@ -52,16 +52,6 @@ describeTerraform("the machines of a group that AWS scales", () => {
 
   const machines = () =>
     project.cloud.objects("aws_instance").map(({ id, instance_type: type }) => [id, type] as const);
-
-  it("are refused by the plan if their secret would be too large for AWS", async () => {
-    const plan = (length: number) => declare("m7i.large", false, "x".repeat(length)).plan();
-
-    expect(await plan(65_000)).toMatchObject({ code: 0 });
-    expect(await plan(65_536)).toMatchObject({
-      code: 1,
-      output: expect.stringMatching(/must\s+have\s+at\s+most\s+65\d{3}\s+characters/),
-    });
-  });
 
   it("outlive an upgrade, are shown as out of date, and go when AWS is told to replace them", async () => {
     expect(await declare("m7i.large", true).apply()).toMatchObject({ code: 0 });

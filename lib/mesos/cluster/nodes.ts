@@ -143,6 +143,7 @@ export class Nodes {
       subnetIds: kind.subnetIds ?? agentSubnets(this.agentProps),
       userData: () => nodeUserData("agent", settings(), this.props.plan.artifacts),
       secretsVersion: this.props.options.registryAuthVersion,
+      registryAuth: this.props.options.registryAuth,
       taskLogs: this.taskLogs,
       masterRoleArn: this.masters.roleArn,
     });

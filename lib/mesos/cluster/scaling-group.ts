@@ -3,7 +3,7 @@ import { IamRolePolicy as AwsRolePolicy } from "@cdktf/provider-aws/lib/iam-role
 import type { LaunchTemplate as AwsLaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { SecretsmanagerSecret as AwsSecret } from "@cdktf/provider-aws/lib/secretsmanager-secret";
 import { SecretsmanagerSecretVersion as AwsSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
-import { Fn, type ITerraformDependable, TerraformLocal, Token } from "cdktf";
+import { Fn, type ITerraformDependable, TerraformLocal, type TerraformResourceLifecycle, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { CloudConfig } from "../../machine/cloud-config";
 import { sha256 } from "../../private/hash";
@@ -30,6 +30,12 @@ export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> 
   readonly secretName: string;
   /** Terraform expression for the passwords, as lines `NAME="value"`. */
   readonly passwords: string;
+  /**
+   * The logins among the passwords, before they are encoded. Unlike the others, they are known in the first plan.
+   *
+   * @default - none
+   */
+  readonly registryAuth?: string;
   /**
    * Version of the secrets, which Terraform does not compare.
    *
@@ -98,28 +104,27 @@ export class ScalingGroup extends Construct {
   }
 
   private storeSecret(secret: AwsSecret): AwsSecretVersion {
-    const passwords = new TerraformLocal(this, "Passwords", this.config.passwords);
-    const secrets = passwords.asString;
-    const { files } = this.config;
-    const room = SECRET_CHARACTERS - JSON.stringify({ secrets: 0, files }).length;
+    const { passwords: secrets, files, registryAuth } = this.config;
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
       secretStringWo: Fn.jsonencode({ secrets, files }),
       // Terraform sends the value again when this number changes. It depends on the files and a given version, because nothing
       // that is derived from a password may be in the state.
       secretStringWoVersion: parseInt(sha256(files + (this.config.secretsVersion ?? "")).slice(0, 7), 16),
-      // Only Terraform knows the logins.
-      lifecycle: {
-        precondition: [
-          {
-            condition: `\${length(jsonencode(local.${passwords.friendlyUniqueId})) <= ${room}}`,
-            errorMessage:
-              `${this.node.path}: the passwords of agents, with 'registryAuth' in base64, must have at most ${room} characters, ` +
-              "because AWS limits the size of a secret; keep only the logins that tasks need in 'registryAuth'",
-          },
-        ],
-      },
+      lifecycle: registryAuth === undefined ? undefined : this.roomFor(registryAuth),
     });
+  }
+
+  /** Stops a plan with logins that do not fit into the secret. Only Terraform knows them. */
+  private roomFor(registryAuth: string): TerraformResourceLifecycle {
+    const characters = SECRET_CHARACTERS - PASSWORD_CHARACTERS - JSON.stringify(this.config.files).length;
+    const bytes = 3 * Math.floor(characters / 4);
+    const logins = new TerraformLocal(this, "Logins", Fn.base64encode(registryAuth));
+    const errorMessage =
+      `${this.node.path}: 'registryAuth' must have at most ${bytes} bytes, because AWS limits the size of a secret; ` +
+      "keep only the logins that tasks need";
+    const condition = `\${length(local.${logins.friendlyUniqueId}) <= ${characters}}`;
+    return { precondition: [{ condition, errorMessage }] };
   }
 
   private grantRights(profile: NodeInstanceProfile, secret: AwsSecret): AwsRolePolicy {
@@ -179,6 +184,9 @@ export class ScalingGroup extends Construct {
 
 /** @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
 const SECRET_CHARACTERS = 65_536;
+
+/** Enough for the passwords of agents, with their names and the JSON around them. */
+const PASSWORD_CHARACTERS = 1000;
 
 /** How long AWS waits for a machine that leaves its cluster, in seconds. */
 const LEAVING_SEC = 300;
