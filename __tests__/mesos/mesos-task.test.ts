@@ -1,12 +1,13 @@
 import { TerraformVariable, Token } from "cdktf";
 
+import type { IMesosCluster } from "../../lib";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
 import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
 import { sha256 } from "../../lib/private/hash";
 import { connectingById, connectionTo } from "../support/connecting";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -438,13 +439,20 @@ describe("MesosTask", () => {
   });
 
   describe("validateNumber", () => {
+    it("refuses 100 cpus, and warns of them on an imported cluster", () => {
+      const problem = "'cpus' must be at most 99.9, the most that version 2 of control groups takes, got 100";
+      const stack = testStack();
+      const declare = (cluster: IMesosCluster) =>
+        new MesosTask(cluster, "Web", { cluster, taskName: "web", image: "nginx:1.27", cpus: 100 });
+      declare(importedCluster(stack));
+
+      expect(warningsOf(stack)).toEqual([expect.stringContaining(problem)]);
+      expect(() => declare(testCluster(testStack()))).toThrow(problem);
+    });
+
     test.each<[TaskProps, string]>([
-      [{ cpus: 0 }, "'cpus' must be from 0.01 to 99.9, got 0"],
-      [
-        { cpus: 100 },
-        "'cpus' must be from 0.01 to 99.9, got 100; reserve fewer, as a task may still use all idle CPUs of its agent",
-      ],
-      [{ cpus: NaN }, "'cpus' must be from 0.01 to 99.9, got NaN"],
+      [{ cpus: 0 }, "'cpus' must be from 0.01 to 1024, got 0"],
+      [{ cpus: NaN }, "'cpus' must be from 0.01 to 1024, got NaN"],
       [{ memoryMiB: 31 }, "'memoryMiB' must be from 32, the least Mesos takes, to 16777216, got 31"],
       [{ startTimeoutSec: 0 }, "'startTimeoutSec' must be a whole number from 1 to 86400, got 0"],
       [{ startTimeoutSec: 1.5 }, "'startTimeoutSec' must be a whole number from 1 to 86400, got 1.5"],

@@ -5,6 +5,7 @@ import {
   HostCluster,
   type IMesosCluster,
   LoadBalancer,
+  MachineImage,
   MesosTask,
   type MesosTaskProps,
   RouteCertificate,
@@ -435,6 +436,16 @@ describe("the routers of a cluster", () => {
       expect(warningsOf(stack)).toEqual([expect.stringContaining(`${problem}; install a current lego`)]);
     },
   );
+
+  it.each([
+    [MachineImage.debian13(), 1],
+    [MachineImage.fromId("ami-0123456789abcdef0", "admin"), 0],
+  ])("refuse such a provider unless the image may have another lego: %#", (image, refusals) => {
+    const cluster = testCluster(testStack(), { image, router: { ...OFFICE, dnsProvider: "cloudflare" } });
+    addTask(cluster, { routes: [{ host: "a.com" }] });
+
+    expect(cluster.node.validate()).toHaveLength(refusals);
+  });
 
   it("share no address on AWS", () => {
     expect(() => testCluster(testStack(), { router: { ...OFFICE, sharedAddress: "10.0.0.9" } })).toThrow(

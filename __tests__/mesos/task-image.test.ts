@@ -186,6 +186,8 @@ it.each<[string, string[], string[]]>([
 
 it.each([
   ["ghcr.io/MyOrg/App:1.0", "; registries take only paths in lower case"],
+  ["a/b..c", ""],
+  ["a/-b", ""],
   ["MyOrg/app", "; registries take only paths in lower case"],
   ["nginx@sha256:abc123", "; a digest is sha256: and 64 lower-case hexadecimal digits"],
 ])("refuses the image %s", (image, cause) => {

@@ -36,7 +36,7 @@ export function budgetProblem({ region, parts, monthly, unknown }: Costs, budget
   if (unknown.length === 0) return "";
   return (
     `monthlyBudget cannot be checked in ${region}, because prices are not known; ` +
-    `leave it out, or use other types. ${list}`
+    `leave it out, or use only parts that have a price. ${list}`
   );
 }
 

@@ -24,8 +24,10 @@ export class MachineImage {
 
   /** Ubuntu 26.04 LTS: the newest image from Canonical when a machine is created. */
   public static ubuntu2604(): MachineImage {
-    return new MachineImage("ubuntu", (scope) =>
-      lookUp(scope, CANONICAL, "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-*"),
+    return new MachineImage(
+      "ubuntu",
+      (scope) => lookUp(scope, CANONICAL, "ubuntu/images/hvm-ssd-gp3/ubuntu-resolute-26.04-amd64-server-*"),
+      false,
     );
   }
 
@@ -52,17 +54,31 @@ export class MachineImage {
    * @param sshUser the user that logs in by key and may use sudo
    */
   public static fromId(imageId: string, sshUser: string): MachineImage {
-    return new MachineImage(sshUser, (scope) => {
-      validateIdentifier(scope, "image", imageId);
-      return imageId;
-    });
+    return new MachineImage(
+      sshUser,
+      (scope) => {
+        validateIdentifier(scope, "image", imageId);
+        return imageId;
+      },
+      false,
+    );
   }
 
   private constructor(
     /** The user that logs in by key and may use sudo. */
     public readonly sshUser: string,
     private readonly resolve: (scope: Construct) => string,
+    private readonly isKnown = true,
   ) {}
+
+  /**
+   * Whether we know which versions of programs its machines get.
+   *
+   * @internal
+   */
+  public get _isKnown(): boolean {
+    return this.isKnown;
+  }
 
   /** @internal */
   public _imageId(scope: Construct): string {

@@ -348,7 +348,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const routers = new Routers(this, "Routers", {
       ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.join },
       environment: { ON_AWS: "yes" },
-      hasPlainImage: image === undefined,
+      hasPlainImage: image?._isKnown ?? true,
       scaledGroups: () =>
         this.groups.flatMap(({ group, maxCount }) =>
           maxCount === undefined ? [] : groupResource(group as string),

@@ -1,5 +1,5 @@
 const REGISTRY = /(?:localhost|[a-zA-Z0-9][\w-]*\.[\w.-]*|[a-zA-Z0-9][\w.-]*(?=:))(?::\d+)?\//.source;
-const PATH = /[a-z0-9][a-z0-9_.-]*(?:\/[a-z0-9_.-]+)*/.source;
+const PATH = /[a-z0-9]+(?:(?:[/._]|__|-+)[a-z0-9]+)*/.source;
 const DIGEST = /sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}/.source;
 
 /**
@@ -7,7 +7,7 @@ const DIGEST = /sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}/.so
  *
  * @see https://github.com/opencontainers/distribution-spec/blob/main/spec.md#pulling-manifests
  */
-export const DOCKER_IMAGE = new RegExp(`^(?:${REGISTRY})?${PATH}(?::\\w[\\w.-]*)?(?:@(?:${DIGEST}))?$`);
+export const DOCKER_IMAGE = new RegExp(`^(?:${REGISTRY})?${PATH}(?::\\w[\\w.-]{0,127})?(?:@(?:${DIGEST}))?$`);
 
 /** The end of a message about a name that is not valid: its cause, if that is a common one. */
 export function imageNameHint(name: string): string {

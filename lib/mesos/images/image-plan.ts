@@ -63,7 +63,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   try {
     const dockerfile = readText(file);
     const entries = listFiles(scope, folder, file);
-    warnOfLineEnds(scope, folder, entries);
+    warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
@@ -171,8 +171,7 @@ function listFiles(scope: Construct, folder: string, dockerfile: string): Contex
   return listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
 }
 
-function warnOfLineEnds(scope: Construct, folder: string, entries: readonly ContextEntry[]): void {
-  const [first, ...more] = scriptsWithCr(folder, entries);
+function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {
   if (first === undefined) return;
   Annotations.of(scope).addWarning(
     `the first line of ${JSON.stringify(join(folder, first))}${more.length === 0 ? "" : ` and of ${more.length} more`} ends in CR, ` +

@@ -38,7 +38,8 @@ const PARTS =
 export function calendarFault(schedule: string): ScheduleFault | undefined {
   if (WORDS.includes(schedule)) return undefined;
   const match = PARTS.exec(`${schedule} `);
-  if (match === null) return FORM;
+  // only the day can be counted from the end
+  if (match === null || /~.*[-~]/.test(schedule)) return FORM;
   const [, days, date, time] = match;
   const dateFields = [FIELDS.year, FIELDS.month, date?.includes("~") ? FIELDS.dayFromEnd : FIELDS.day];
   const dateParts = date?.split(/[-~]/) ?? [];
@@ -71,13 +72,19 @@ function weekdayFault(item: string): ScheduleFault | undefined {
   const name = (number: number): string => (WEEKDAYS[number] as string).slice(0, 3);
   return {
     rule: "have ranges of days within a week from Monday to Sunday",
-    fix: `write "${range(first, 6, name)},${range(0, last, name)}"`,
+    fix: `replace "${item}" with "${range(first, 6, name)},${range(0, last, name)}"`,
   };
 }
 
 /** Checks a number or a range, with or without a step. */
 function itemFault(item: string, field: Field): ScheduleFault | undefined {
   const [name, least, most] = field;
+  if (/^\*\/\d+$/.test(item)) {
+    return {
+      rule: "have steps that begin at a number",
+      fix: `replace "${item}" with "${least}${item.slice(1)}"`,
+    };
+  }
   const number = field === FIELDS.second ? "\\d+(?:\\.\\d+)?" : "\\d+";
   const match = new RegExp(`^(${number})(?:\\.\\.(${number}))?(?:/(${number}))?$`).exec(item);
   const [first = NaN, end, step] = (match?.slice(1) ?? []).map((text: string | undefined, index) =>
@@ -98,17 +105,20 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
   if (last < first) {
     return {
       rule: "have ranges that end after they begin",
-      fix: `write "${range(first, most, String)},${range(least, last, String)}"`,
+      fix: `replace "${item}" with "${range(first, most, String)},${range(least, last, String)}"`,
     };
   }
   if (field === FIELDS.second && end !== undefined && first + (step ?? 1) > end) {
-    return { rule: "have ranges of seconds with more than one time", fix: `write "${first}"` };
+    return {
+      rule: "have ranges of seconds with more than one time",
+      fix: `replace "${item}" with "${first}"`,
+    };
   }
   const second = first + (step ?? 0) * (field === FIELDS.dayFromEnd ? -1 : 1);
   if (step !== 0 && (end !== undefined || (second >= least && second < most + 1))) return undefined;
   return {
     rule: `have steps that stay within the ${name} from ${least} to ${most}`,
-    fix: 'write "*:00" for every hour, and "0/2:00" for every second hour',
+    fix: `replace "${item}" with "${first}", or take a smaller step`,
   };
 }
 

@@ -43,7 +43,7 @@ export function calendarOfCron(schedule: string): string | ScheduleFault {
   const wrong = COLUMNS[lists.indexOf(undefined)];
   if (wrong !== undefined) {
     return {
-      rule: `have ${wrong[0]} from ${wrong[1]} to ${wrong[2]}`,
+      rule: `have ${wrong[0]} from ${wrong[1]} to ${wrong[2]}, and ranges that end after they begin`,
       fix: 'write a number, a list like "1,3", a range like "1-5", or a step like "*/2"',
     };
   }

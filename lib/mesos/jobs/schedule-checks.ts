@@ -13,6 +13,16 @@ const LONGEST_SCHEDULE = 200;
  */
 const SHORT_ZONES = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(" ");
 
+/** Words that are not written like "Berlin", in those names of the database for which Node reports another name. */
+const ODD_WORDS = `
+  ACT BajaNorte BajaSur CHAT ComodRivadavia CST6CDT DeNoronha EasterIsland EST5EDT GB GMT GMT0 IN LHI MST7MDT NSW NZ PST8PDT SU UCT US UTC
+`
+  .trim()
+  .split(/\s+/);
+
+/** Node still takes these, which the database no longer has. */
+const REMOVED_ZONES = /^(?:SystemV\/|US\/Pacific-New$|Canada\/East-Saskatchewan$)/i;
+
 /**
  * @returns the schedule as a calendar event of systemd
  * @throws ValidationError when the schedule or its time zone cannot work, or only one of them is given
@@ -45,12 +55,19 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
 export function knownZone(timeZone: string): string | undefined {
   if (!/^[A-Za-z][\w+/-]{0,63}$/.test(timeZone)) return undefined;
   if (timeZone.length === 3) return SHORT_ZONES.find((name) => name === timeZone.toUpperCase());
-  if (/^SystemV\//i.test(timeZone)) return undefined;
+  if (REMOVED_ZONES.test(timeZone)) return undefined;
   try {
     // For some names, this is an older one of the same zone.
     const found = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
     if (found.toLowerCase() === timeZone.toLowerCase()) return found;
-    return timeZone.replace(/(?<=^|\/)[a-z]/g, (letter) => letter.toUpperCase());
+    return timeZone
+      .toLowerCase()
+      .replace(
+        /[a-z]\w*?(?=[/_+-]|$)/g,
+        (word) =>
+          ODD_WORDS.find((odd) => odd.toLowerCase() === word) ??
+          word.replace(/./, (letter) => letter.toUpperCase()),
+      );
   } catch {
     return undefined;
   }

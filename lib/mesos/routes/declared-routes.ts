@@ -113,7 +113,7 @@ export class DeclaredRoutes {
       const loop = redirectLoop(route, find);
       if (loop === undefined) return [];
       return (
-        `${path}: 'routes.redirectTo' must lead to a route that does not redirect for ever, got ${JSON.stringify(route.redirectTo)}, ` +
+        `${path}: 'routes.redirectTo' must not cause a redirect loop, got ${JSON.stringify(route.redirectTo)}, ` +
         `which leads back to ${loop.join(", ")}; a redirect keeps the whole path, so add a route for the target in this app, ` +
         "or let the application redirect"
       );

@@ -1,5 +1,5 @@
 import type { Construct } from "constructs";
-import { Token } from "cdktf";
+import { Annotations, Token } from "cdktf";
 import { ValidationError } from "../../errors";
 import { validateKnownNumber, validateWholeNumber } from "../../private/whole-number";
 
@@ -32,12 +32,18 @@ export function amount(least: number, most: number, reason?: string): NumberChec
  */
 const MOST_CPUS = 99.9;
 
-/** Allows the numbers of CPUs with which a container starts. */
-export function validateCpus(scope: Construct, property: string, cpus: number): void {
-  validateKnownNumber(scope, property, cpus);
-  if (cpus >= 0.01 && cpus <= MOST_CPUS) return;
-  const fix = cpus > MOST_CPUS ? "; reserve fewer, as a task may still use all idle CPUs of its agent" : "";
-  throw new ValidationError(scope, `'${property}' must be from 0.01 to ${MOST_CPUS}, got ${cpus}${fix}`);
+/**
+ * Allows the numbers of CPUs with which a container starts.
+ *
+ * @param isImported such a cluster may have version 1 of control groups, which takes more, and so gets only a warning
+ */
+export function validateCpus(scope: Construct, cpus: number, isImported: boolean): void {
+  if (cpus <= MOST_CPUS) return;
+  const problem =
+    `'cpus' must be at most ${MOST_CPUS}, the most that version 2 of control groups takes, got ${cpus}; ` +
+    "reserve fewer, as a task may still use all idle CPUs of its agent";
+  if (!isImported) throw new ValidationError(scope, problem);
+  Annotations.of(scope).addWarning(problem);
 }
 
 /** Allows numbers that only Terraform knows, and those that pass another check. */

@@ -8,7 +8,7 @@ import {
 } from "./defaults-version";
 import { validateGroupName } from "./group-name";
 import type { MesosTaskProps } from "./mesos-task-props";
-import { amount, orToken, validateCpus, validatePorts, wholeNumber } from "./number-checks";
+import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
 import { validateRoutes } from "./route-checks";
 import { validateLinkedPorts } from "./task-link";
 import { validateSecrets } from "./task-secret";
@@ -74,7 +74,7 @@ export const TASK_RULES = {
   environment: { kind: "object", check: validateVariables, default: () => ({}) },
   secrets: { kind: "object", check: validateSecrets, default: () => ({}) },
   secretsVersion: { kind: "text", check: (scope, name, text) => validateTexts(scope, name, [text]) },
-  cpus: { kind: "number", check: validateCpus, default: () => 0.2 },
+  cpus: { kind: "number", check: amount(0.01, 1024), default: () => 0.2 },
   memoryMiB: {
     kind: "number",
     check: amount(32, 2 ** 24, "the least Mesos takes"),
