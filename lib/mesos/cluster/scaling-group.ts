@@ -104,7 +104,8 @@ export class ScalingGroup extends Construct {
   }
 
   private storeSecret(secret: AwsSecret): AwsSecretVersion {
-    const { passwords: secrets, files, registryAuth } = this.config;
+    const { passwords, files, registryAuth } = this.config;
+    const secrets = new TerraformLocal(this, "Passwords", passwords).asString;
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
       secretStringWo: Fn.jsonencode({ secrets, files }),
