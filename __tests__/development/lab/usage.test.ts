@@ -1,4 +1,4 @@
-import { growths, parseUsage } from "../../../development/lab/soak/usage";
+import { growths, parseUsage, together } from "../../../development/lab/soak/usage";
 
 const MASTER = "descriptors of mesos-master.service";
 
@@ -21,14 +21,27 @@ describe("what a machine uses", () => {
     });
   });
 
-  it("has grown if its floor has risen", () => {
+  it("has grown if it stays above its earlier level", () => {
     expect(growths(series(MASTER, [30, 35, 40, 45, 50, 55, 60, 65]))).toEqual([
-      `${MASTER} grew from 40 to 60`,
+      `${MASTER} grew from 45 to 60`,
     ]);
   });
 
   it("is level in spite of peaks, and of growth at the start", () => {
     expect(growths(series(MASTER, [5, 20, 40, 41, 40, 90, 400, 42]))).toEqual([]);
+  });
+
+  it("is level although a sample has caught a process at its start", () => {
+    expect(growths(series(MASTER, [81, 81, 81, 81, 59, 81, 81, 81, 81, 81, 81, 81]))).toEqual([]);
+  });
+
+  it("is level for agents together when a task moves between them", () => {
+    const [left, entered] = [
+      series("files of /var", [90, 90, 0, 0]),
+      series("files of /var", [0, 0, 90, 90]),
+    ];
+
+    expect([growths(entered).length, growths(together([left, entered]))]).toEqual([1, []]);
   });
 
   it("has grown if something new has come and stayed", () => {

@@ -16,7 +16,7 @@ import { NAMES } from "../routes/declared";
 import { crashCopy } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
 import { repairLeak } from "./repaired-leak";
-import { floors, growths, parseUsage, type Usage } from "./usage";
+import { growths, levels, parseUsage, together, type Usage } from "./usage";
 
 const LEVEL = { name: "stays-level", title: "descriptors, memory, processes, files and disk use stay level" };
 
@@ -35,9 +35,9 @@ interface Pace {
   readonly periods: string;
 }
 
-/** Ten minutes, in which the job runs as often as one of every five minutes does in five hours. */
+/** Eleven minutes, in which the job runs as often as one of every five minutes does in five hours. Samples catch it in each of its phases. */
 const FAST: Pace = {
-  ...{ samples: 60, sampleSec: 10, jobSec: 10 },
+  ...{ samples: 60, sampleSec: 11, jobSec: 10 },
   periods: "VIEW_SEC=1 TICK_SEC=1 AGENTS_SEC=3 GAP_SEC=1 AGAIN_SEC=3 STEADY_SEC=5 LEAVING_SEC=30",
 };
 
@@ -86,7 +86,7 @@ async function stayLevel(
   { samples, sampleSec }: Pace,
   { source, print, interrupt }: RunOptions & { readonly interrupt: Interrupt },
 ): Promise<void> {
-  const { all, masters } = stack.cluster;
+  const { all, masters, agents } = stack.cluster;
   const seen = new Map<LabMachine, Usage[]>(all.map((machine) => [machine, []]));
   const file = path.join(source, ".lab/usage.json");
   const began = Date.now();
@@ -99,13 +99,16 @@ async function stayLevel(
     if (sample % 10 === 0) print(`        ${sample} of ${samples} samples are in ${file}`);
   }
   for (const master of masters) {
-    const [early, late] = floors(seen.get(master) ?? [], "descriptors of mesos-master.service");
+    const [early, late] = levels(seen.get(master) ?? [], "descriptors of mesos-master.service");
     print(`        Mesos on ${master.address} had ${early} descriptors, and has ${late}`);
     if (early === 0) throw new Error(`the samples of ${master.address} must have its Mesos, got none`);
   }
-  const grown = [...seen].flatMap(([{ address }, usages]) =>
-    growths(usages).map((one) => `${address}: ${one}`),
-  );
+  const grownOn = (name: string, machines: readonly LabMachine[]) =>
+    growths(together(machines.map((machine) => seen.get(machine) ?? []))).map((one) => `${name}: ${one}`);
+  const grown = [
+    ...masters.flatMap((master) => grownOn(master.address, [master])),
+    ...grownOn("agents", agents),
+  ];
   if (grown.length > 0) throw new Error(grown.join("; "));
 }
 

@@ -26,14 +26,26 @@ function ownerName(owner: string): string {
   return /([^/]+\.service)(\/|$)/.exec(owner)?.[1]?.replace(/@.*/, "@") ?? owner;
 }
 
+/** Adds up the samples of machines between which tasks move. */
+export function together(machines: readonly (readonly Usage[])[]): Usage[] {
+  const sums: Record<string, number>[] = [];
+  for (const [index, usage] of machines.flatMap((samples) => [...samples.entries()])) {
+    const sum = (sums[index] ??= {});
+    for (const [key, amount] of Object.entries(usage)) sum[key] = (sum[key] ?? 0) + amount;
+  }
+  return sums;
+}
+
 /**
- * The least amount in the second quarter of a run, and in the last one. The least, because processes and files come and go at any moment,
- * and only a leak raises the floor. In the first quarter, caches fill.
+ * The median of an amount in the second quarter of a run, and its minimum in the last one. Processes and files come and go at any moment,
+ * but only a leak keeps the amount above its usual value. In the first quarter, caches fill.
  */
-export function floors(samples: readonly Usage[], key: string): [early: number, late: number] {
+export function levels(samples: readonly Usage[], key: string): [early: number, late: number] {
   const quarter = Math.floor(samples.length / 4);
-  const least = (part: readonly Usage[]) => Math.min(...part.map((usage) => usage[key] ?? 0));
-  return [least(samples.slice(quarter, 2 * quarter)), least(samples.slice(-quarter))];
+  const sorted = (part: readonly Usage[]) =>
+    part.map((usage) => usage[key] ?? 0).sort((one, other) => one - other);
+  const median = sorted(samples.slice(quarter, 2 * quarter))[Math.floor(quarter / 2)];
+  return [median ?? 0, sorted(samples.slice(-quarter))[0] ?? 0];
 }
 
 /** Describes all that has not stayed level. */
@@ -41,7 +53,7 @@ export function growths(samples: readonly Usage[]): string[] {
   if (samples.length < 4) throw new Error(`a level needs at least 4 samples, got ${samples.length}`);
   return [...new Set(samples.flatMap((usage) => Object.keys(usage)))].flatMap((key) => {
     const [kind = ""] = key.split(" ");
-    const [early, late] = floors(samples, key);
+    const [early, late] = levels(samples, key);
     const slack = (SLACK[kind] ?? 0) + (kind === "memory" ? early * MEMORY_SHARE : 0);
     return late > early + slack ? [`${key} grew from ${early} to ${late}`] : [];
   });
