@@ -68,7 +68,7 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
       testCluster(scope, props).addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 2 });
     });
     const withLogin = (length: number) =>
-      `-var=logins=${JSON.stringify({ auths: { "registry.example": { auth: "a".repeat(length) } } })}`;
+      `-var=logins=${JSON.stringify({ auths: { "registry.example": { auth: btoa(`me:${"a".repeat(0.75 * length)}`) } } })}`;
 
     expect(await refusal(stack, withLogin(14_000))).toBe("none");
     expect(await refusal(stack, withLogin(17_000))).toMatch(/'registryAuth' must have at most 1\d{4} bytes/);
