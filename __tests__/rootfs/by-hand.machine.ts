@@ -27,7 +27,11 @@ launcher_lock_offers() { :; }
 launcher_unlock_offers() { :; }
 mesos_end_frameworks() { :; }
 sandbox_url() { echo "./$2"; }
-mesos_read() { if [[ $2 == .offset ]]; then wc -c <"\${1%%&*}"; else cat "\${1%%&*}"; fi; }`;
+mesos_read() {
+  local file offset length
+  IFS='&' read -r file offset length <<<"$1"
+  if [[ $2 == .offset ]]; then wc -c <"$file"; else tail -c "+$((\${offset#*=} + 1))" "$file" | head -c "\${length#*=}"; fi
+}`;
 
 const LOG = "I1224 03:00:00.000000     7 executor.cpp:740]";
 const SUBSCRIBED = "Subscribed with ID F-1\n";
