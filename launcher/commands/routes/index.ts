@@ -1,0 +1,3 @@
+import type { Command } from "../command";
+
+export const ROUTE_COMMANDS: Readonly<Record<string, Command>> = {};
