@@ -4,7 +4,7 @@ import type { Context } from "./commands/command";
 import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { type Paths, pathsOf } from "./model/paths";
-import { serveCommands, socketClient } from "./system/control-socket";
+import { isAnswering, serveCommands, socketClient } from "./system/control-socket";
 import { nodeHost } from "./system/node-host";
 
 async function serve(paths: Paths): Promise<void> {
@@ -15,10 +15,13 @@ async function serve(paths: Paths): Promise<void> {
 async function contextOf(name: string, paths: Paths): Promise<Context> {
   const host = await nodeHost(paths, (line) => process.stderr.write(`${name}: ${line}\n`));
   let whole: Promise<string> | undefined;
-  const input = (): Promise<string> =>
+  const input = (until?: RegExp): Promise<string> =>
     (whole ??= new Promise((done) => {
       let text = "";
-      process.stdin.setEncoding("utf8").on("data", (more: string) => (text += more));
+      process.stdin.setEncoding("utf8").on("data", (more: string) => {
+        text += more;
+        if (until?.test(text)) done(text);
+      });
       process.stdin.on("end", () => done(text)).on("error", () => done(text));
     }));
   let isOpen = true;
@@ -42,6 +45,7 @@ async function main([name = "", ...args]: string[]): Promise<void> {
   // A command keeps running when the client that started it is gone.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   if (name === "serve") return serve(paths);
+  if (name === "ping") process.exit((await isAnswering(await contextOf(name, paths))) ? 0 : 1);
   const command = COMMANDS[name];
   if (command === undefined) throw new Error(`the launcher has no command '${name}'`);
   const code = await runCommand(name, command, await contextOf(name, paths), args);

@@ -19,8 +19,8 @@ export interface Context extends Host {
   print(text: string): void;
   /** Writes to standard error, without the name of the command. */
   printError(text: string): void;
-  /** Reads standard input to its end. */
-  input(): Promise<string>;
+  /** Reads standard input to its end, or until what has come matches a pattern. */
+  input(until?: RegExp): Promise<string>;
   /** Waits, and tells whether standard input is still open. Once it has ended, nobody reads the output any more. */
   pause(seconds: number): Promise<boolean>;
 }

@@ -70,6 +70,8 @@ export interface Part {
   update?(update: Update): void;
   /** This launcher ends a task. */
   ending?(task: Task, why: string): void;
+  /** A task cannot start, for a reason that Mesos never sees. It is called once for each change of the reason. */
+  hindered?(task: TaskId, why: string): void;
 }
 
 export interface Haste {
