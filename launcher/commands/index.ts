@@ -1,6 +1,7 @@
 import { AGENT_COMMANDS } from "./agents";
 import type { Command } from "./command";
 import { IMAGE_COMMANDS } from "./images";
+import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
 import { REPORT_COMMANDS } from "./reports";
 import { ROUTE_COMMANDS } from "./routes";
@@ -14,4 +15,5 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   ...ROUTE_COMMANDS,
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
+  ...installCommands(() => Object.keys(COMMANDS)),
 };

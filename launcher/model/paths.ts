@@ -16,6 +16,8 @@ export interface Paths {
   /** The router's scripts and settings, if the cluster has one. */
   readonly router: string;
   readonly routerSettings: string;
+  /** The units of systemd. */
+  readonly units: string;
 }
 
 /** @param system put before each path of the system, so that tests can use a folder of their own */
@@ -30,6 +32,7 @@ export function pathsOf(root: string, system = ""): Paths {
     routes: `${system}/run/mesos-routes`,
     router: `${system}/opt/cdktf-mesos/router`,
     routerSettings: `${system}/etc/cdktf-mesos/router`,
+    units: `${system}/etc/systemd/system`,
   };
 }
 

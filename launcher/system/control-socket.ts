@@ -46,6 +46,11 @@ export function socketClient(host: Host): LauncherClient {
   };
 }
 
+/** Whether the process runs, and has read its files. */
+export async function isAnswering(host: Host): Promise<boolean> {
+  return (await send<boolean>(host, { kind: "reload" })) === true;
+}
+
 /** What commands do while the process does not run. It reads all files when it starts. */
 export function withoutLauncher(host: Host): LauncherClient {
   return {

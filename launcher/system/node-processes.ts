@@ -29,9 +29,9 @@ function argumentsOf(pid: string): string[] {
   }
 }
 
-function kill(pid: number): void {
+function kill(pid: number, signal?: "SIGKILL"): void {
   try {
-    process.kill(pid);
+    process.kill(pid, signal);
   } catch {
     // It has ended already.
   }
@@ -50,12 +50,12 @@ export const nodeProcesses: Processes = {
     const child = spawned(program, args, options, (code) => to.ended(code));
     for (const input of [child.stdout, child.stderr])
       createInterface({ input }).on("line", (line) => to.line(line));
-    return { kill: () => void child.kill() };
+    return { kill: (signal) => void child.kill(signal) };
   },
   find(prefixes) {
     const fits = (word: string): boolean => prefixes.some((prefix) => word.startsWith(prefix));
     return readdirSync("/proc")
       .filter((pid) => /^\d+$/.test(pid) && argumentsOf(pid).some(fits))
-      .map((pid) => ({ kill: () => kill(Number(pid)) }));
+      .map((pid) => ({ kill: (signal) => kill(Number(pid), signal) }));
   },
 };

@@ -67,7 +67,8 @@ export interface Finished {
 }
 
 export interface RunningProcess {
-  kill(): void;
+  /** @param signal default SIGTERM */
+  kill(signal?: "SIGKILL"): void;
 }
 
 export interface ProcessListener {

@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
@@ -12,6 +11,7 @@ import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/c
 import { DeclaredTasks } from "./capacity/declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "./images/task-image";
+import { launcherFolder } from "./launcher-folder";
 import type { OpenPort } from "./node/ports";
 import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
@@ -83,9 +83,7 @@ export interface LauncherProps {
   readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
 }
 
-const DIRECTORY = join(__dirname, "launcher");
-
-/** Scripts and a systemd unit on each master that run `mesos-execute`, and the resource that stops their services. */
+/** The process on each master that starts tasks with `mesos-execute`, its commands, and the resource that stops their services. */
 export class Launcher extends Construct {
   public readonly ssh: ResolvedSshAccess;
   public readonly hosts: MesosHost[];
@@ -258,7 +256,7 @@ export class Launcher extends Construct {
   }
 
   private createFiles(): NullResource[] {
-    const asset = scriptDirectory(this, "Files", DIRECTORY);
+    const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
     return this.hosts.map((machine, index) => {
       const upload = `${UPLOADS}/launcher`;
