@@ -16,6 +16,8 @@ export interface Paths {
   /** The router's scripts and settings, if the cluster has one. */
   readonly router: string;
   readonly routerSettings: string;
+  /** On the first master, the machine that has its turn to reboot for updates. */
+  readonly rebootTurn: string;
   /** The units of systemd. */
   readonly units: string;
 }
@@ -32,6 +34,7 @@ export function pathsOf(root: string, system = ""): Paths {
     routes: `${system}/run/mesos-routes`,
     router: `${system}/opt/cdktf-mesos/router`,
     routerSettings: `${system}/etc/cdktf-mesos/router`,
+    rebootTurn: `${system}/var/lib/cdktf-mesos/reboots/turn`,
     units: `${system}/etc/systemd/system`,
   };
 }
