@@ -60,9 +60,18 @@ export function requireName(name = ""): string {
 const LOCK_SEC = 900;
 
 /** Allows one change at a time of a service or job. A command keeps running when its client is gone, so the next one may meet it. */
-export async function changing<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+export function changing<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+  return locked(host, serviceLock(host.paths, name), name, change);
+}
+
+/** The same for something that all services share, such as `images`. */
+export function holding<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+  return locked(host, `${host.paths.run}/${name}.lock`, name, change);
+}
+
+async function locked<T>(host: Host, file: string, name: string, change: () => Promise<T>): Promise<T> {
   host.files.makeFolder(host.paths.run, 0o755);
-  const release = await host.files.lock(serviceLock(host.paths, name), LOCK_SEC);
+  const release = await host.files.lock(file, LOCK_SEC);
   if (release === undefined) throw new Failure(`another change of ${name} has been running for 15 minutes`);
   try {
     return await change();

@@ -7,10 +7,9 @@
 import { imageOf, labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
-import { Failure } from "../command";
+import { holding } from "../command";
 
 const KEPT = 3;
-const LOCK_SEC = 900;
 
 export interface Version {
   readonly generation: string;
@@ -45,15 +44,10 @@ export function readVersions(host: Host): Version[] {
 }
 
 /** Adds versions, and forgets the oldest ones of each image. */
-export async function addVersions(host: Host, versions: readonly Version[]): Promise<void> {
-  host.files.makeFolder(host.paths.run, 0o755);
-  const release = await host.files.lock(`${host.paths.run}/versions.lock`, LOCK_SEC);
-  if (release === undefined) throw new Failure("another change of versions has been running for 15 minutes");
-  try {
-    host.files.write(fileOf(host), formatVersions(newest([...versions, ...readVersions(host)])));
-  } finally {
-    release();
-  }
+export function addVersions(host: Host, versions: readonly Version[]): Promise<void> {
+  return holding(host, "versions", async () =>
+    host.files.write(fileOf(host), formatVersions(newest([...versions, ...readVersions(host)]))),
+  );
 }
 
 function newest(versions: Version[]): Version[] {
