@@ -21,7 +21,7 @@ export interface LaunchRequest {
   readonly task: TaskId;
   /** The leader by whose view the task is started. No other one gets it. */
   readonly leader: Leader;
-  /** Asked when the request's turn has come, which may take long. */
+  /** Asked when the request's turn has come, which may take long, and at each step until the task is submitted. */
   isStillWanted(): boolean;
   /** Gets each line of `mesos-execute` that is not part of an update. */
   line?(text: string): void;
@@ -34,6 +34,13 @@ export type LaunchResult =
   | { readonly kind: "cancelled" }
   | { readonly kind: "no-master" | "no-offer" }
   | { readonly kind: "ended"; readonly code: number; readonly lastLine: string };
+
+export type RunResult =
+  | Exclude<LaunchResult, { kind: "submitted" }>
+  /** It has ended with this update, in whatever state. */
+  | { readonly kind: "finished"; readonly update: Update }
+  /** Its time is over, or it has vanished. Its framework is ended. */
+  | { readonly kind: "late" };
 
 /** What the process offers to its parts. */
 export interface Launcher {
@@ -51,6 +58,10 @@ export interface Launcher {
   reload(name: string): void;
   /** Starts a task by `mesos-execute`. One looks for an offer at a time, in the order of the calls. */
   launch(request: LaunchRequest): Promise<LaunchResult>;
+  /** The same, and waits until the task has ended. */
+  runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult>;
+  /** Tells all parts why a task does not start, if Mesos never sees that. */
+  hinder(task: TaskId, why: string): void;
   /** Ends a task with its framework at once, unless that is under way. Call it at each step until the task has left the view. */
   end(task: Task, why: string): void;
 }

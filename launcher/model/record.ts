@@ -22,6 +22,10 @@ export interface TaskRecord {
   readonly refusal?: string;
   /** Whether Mesos has refused the definition, so that there are no more tries. */
   readonly isGivenUp: boolean;
+  /** Whether this master has started the task, and has yet to look which services must restart after it. */
+  readonly owesRestarts?: boolean;
+  /** The frameworks of the tasks that are still to restart. */
+  readonly followers?: readonly string[];
 }
 
 export const NEW_RECORD: TaskRecord = {
