@@ -12,6 +12,7 @@ import { DeclaredTasks } from "./capacity/declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "./images/task-image";
 import { launcherFolder } from "./launcher-folder";
+import { nodeJsArguments } from "./node/node-artifacts";
 import type { OpenPort } from "./node/ports";
 import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
@@ -67,6 +68,8 @@ export interface LauncherProps {
   /** Address by which `mesos-execute --master` finds the leading master. */
   readonly masterUrl: string;
   readonly options: LauncherOptions;
+  /** Prefix for the URL from which a master may download Node. */
+  readonly mirror?: string;
   /** Resources without which the masters cannot be reached: created before the launcher, and destroyed after it. */
   readonly reach: ITerraformDependable[];
   /** The agents, which run the tasks. */
@@ -258,8 +261,9 @@ export class Launcher extends Construct {
   private createFiles(): NullResource[] {
     const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
+    const upload = `${UPLOADS}/launcher`;
+    const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
     return this.hosts.map((machine, index) => {
-      const upload = `${UPLOADS}/launcher`;
       return new NullResource(this, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
@@ -293,7 +297,7 @@ export class Launcher extends Construct {
           },
           {
             type: "remote-exec",
-            inline: [`sudo bash ${upload}/bin/install-launcher ${this.root} ${this.hosts.length}`],
+            inline: [`sudo bash ${upload}/bin/install-launcher ${args}`],
           },
         ]),
       });

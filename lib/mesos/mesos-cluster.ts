@@ -397,6 +397,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: this.masterUrl,
       options,
+      mirror: options.artifactMirror,
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,

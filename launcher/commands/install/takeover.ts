@@ -4,6 +4,7 @@
  */
 import { readServices } from "../../model/declared";
 import { parseTaskId } from "../../model/ids";
+import { publishingFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import { systemctl } from "./programs";
 import { JOBS_UNIT, runsScript, TASK_TEMPLATE } from "./units";
@@ -39,6 +40,7 @@ export function notePaused(host: Host): void {
 export async function endOldLauncher(host: Host): Promise<void> {
   const { files, paths } = host;
   for (const link of files.list(linksOf(host)).filter(isOldUnit)) files.remove(`${linksOf(host)}/${link}`);
+  if (files.exists(`${paths.units}/${ROUTES_UNIT}`)) files.write(publishingFile(host), "");
   files.remove(`${paths.units}/${ROUTES_UNIT}`);
   await systemctl(host, "daemon-reload");
   // With this lock, no mesos-execute is about to submit a task or a run, which the new process would not see and start too.

@@ -2,6 +2,7 @@ import { readServices } from "../../model/declared";
 import { uninstallRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import type { Command, Context } from "../command";
+import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
 import { runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
@@ -30,7 +31,15 @@ async function stop(context: Context, names: readonly string[]): Promise<void> {
   for (const job of jobNames(context).filter((name) => names.includes(name))) await removeJob(context, job);
   const services = readServices(context);
   const tasks = names.flatMap((name) => services.get(name)?.installed ?? []).map(({ id }) => id);
-  if (tasks.length > 0) await runInstalled(context, "stop-task", ...tasks);
+  if (tasks.length === 0) return;
+  await runInstalled(context, "stop-task", ...tasks);
+  // That ends them only on the host that leads, which may be a new one without these definitions.
+  const left = await awaitAllGone(
+    context,
+    names.filter((name) => services.has(name)),
+  );
+  if (left === undefined) context.log("no leading master answers, so tasks may go on");
+  for (const { service, framework } of left ?? []) context.log(stillRuns(service, [framework]));
 }
 
 async function remove(context: Context): Promise<void> {

@@ -1,14 +1,17 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
+import { removeUnits } from "../install/units";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 
-/** With `--unit`, it only removes what the jobs have outside the launcher's folder, for a host that leaves its cluster and still has some. */
+/** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */
 export const REMOVE_JOB: Command = {
   usage: "JOB | --unit",
   accepts: (args) => args.length === 1,
   run: (context, [name]) =>
-    name === "--unit" ? removeMetrics(context) : removeJob(context, requireName(name)),
+    name === "--unit"
+      ? removeUnits(context).then(() => removeMetrics(context))
+      : removeJob(context, requireName(name)),
 };
 
 /** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */
