@@ -165,7 +165,7 @@ function incomplete(field: string): Answer {
 }
 
 /** Id of a connection. It has the form of a UUID, and no other leader has the same. */
-function streamId({ leader }: ClusterState, process: number): string {
+export function streamId({ leader }: ClusterState, process: number): string {
   const digits = createHash("md5").update(`${leader?.id} ${process}`).digest("hex");
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
