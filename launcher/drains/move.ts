@@ -64,14 +64,13 @@ async function markAgain(context: Context, { leader }: View, left: readonly Task
   return unmarked.length > 0;
 }
 
-/**
- * Lets the moving tasks of an agent stay, so that no successors are tried in vain. One whose successor has been launched goes on moving:
- * without its mark, the launcher would have to end one of two equal tasks.
- */
+/** Lets the moving tasks of an agent stay, so that no more successors are tried. One whose successor is healthy is about to end anyway. */
 export async function keepTasks(context: Context, { leader, tasks }: View, agent: string): Promise<void> {
   if (leader === undefined) return;
   const live = tasks.filter(({ isLive }) => isLive);
-  const followed = new Set(live.filter(({ isMoving }) => !isMoving).map(({ replica }) => replica));
+  const followed = new Set(
+    live.filter((task) => task.isHealthy && !task.isMoving).map(({ replica }) => replica),
+  );
   for (const task of live)
     if (task.agent === agent && task.isMoving && !followed.has(task.replica))
       await setMoving(context, leader, task.framework, false);
