@@ -38,16 +38,16 @@ export class Follower {
   /**
    * Learns what has happened up to a new view. The leader comes first, because it has a run before the agent does.
    *
-   * @param hasNews whether an update of a run has come
+   * @param mustAsk whether to ask the leader even if the view shows no change
    */
-  public async follow(listed: ListedRuns, hasNews: boolean): Promise<void> {
+  public async follow(listed: ListedRuns, mustAsk: boolean): Promise<void> {
     const jobs = this.store.all();
     const tasks = jobs.flatMap(({ name }) => listed.of(name));
     const text = tasks.map((task) => `${task.id} ${task.state} ${listed.isWatched(task)}`).join();
     // A short run of another master may be in no view.
     const isExpected = (job: Job): boolean =>
       this.isUnclear(job, listed) || dueNow(this.planner.plan(job), this.planner.now()) !== undefined;
-    if ((hasNews || text !== this.heardOf || jobs.some(isExpected)) && (await this.askLeader()))
+    if ((mustAsk || text !== this.heardOf || jobs.some(isExpected)) && (await this.askLeader()))
       this.heardOf = text;
     await this.census.advance(listed.view, (runs) => this.store.learn(runs));
     await this.followOnAgents(listed);

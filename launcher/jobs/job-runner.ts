@@ -18,9 +18,7 @@ import { Planner } from "./planner";
 import { Starter } from "./starter";
 
 export function jobsPart(launcher: Launcher): Part {
-  const runner = new JobRunner(launcher);
-  runner.reload();
-  return runner;
+  return new JobRunner(launcher);
 }
 
 class JobRunner implements Part {
@@ -131,15 +129,14 @@ class JobRunner implements Part {
     if (this.isLooking || !(isNew || this.hasNews)) return Infinity;
     const waitSec = this.lookedAt + periods.JOBS_TICK_SEC - clock.elapsed();
     if (waitSec > 0) return Math.max(waitSec, 0.01);
-    const { hasNews } = this;
-    [this.isLooking, this.hasNews, this.lookedAt, this.followed] = [
-      true,
-      false,
-      clock.elapsed(),
-      listed.view,
-    ];
+    // The first run of this process needs such an answer, and should not have to wait for it.
+    const mustAsk = this.hasNews || follower.heardAt < (this.leadsSince ?? -Infinity) + periods.GAP_SEC;
+    this.isLooking = true;
+    this.hasNews = false;
+    this.lookedAt = clock.elapsed();
+    this.followed = listed.view;
     const work = isNew
-      ? follower.follow(listed, hasNews).then(() => this.pass(follower, listed.view))
+      ? follower.follow(listed, mustAsk).then(() => this.pass(follower, listed.view))
       : follower.askLeader();
     this.inBackground(work.finally(() => (this.isLooking = false)));
     return Infinity;

@@ -7,7 +7,7 @@ import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "../services/volumes";
 import { jobFile } from "./job-files";
 
-export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted">;
+export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
 
 export type Outcome =
   | { readonly kind: "submitted"; readonly framework: string; readonly agent: string; readonly hash: string }
@@ -61,7 +61,7 @@ async function prepareVolumes(
   const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };
   const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };
   const result = await launcher.runToEnd(
-    { ...start, task, definition: JSON.stringify(fill) },
+    { ...start, task, line: undefined, definition: JSON.stringify(fill) },
     host.periods.FILL_SEC,
   );
   if (result.kind === "late") return refused("its volumes could not be prepared");

@@ -5,8 +5,8 @@ import type { Job } from "./job-files";
 import type { JobStore } from "./job-store";
 import { dueNow } from "./plan";
 import type { Planner } from "./planner";
-import { oneLine } from "./runs";
-import { refused, startRun } from "./start-run";
+import { oneLine, runId } from "./runs";
+import { refused, type Start, startRun } from "./start-run";
 
 /** Starts runs, one of a job at a time, and records the result of each start. */
 export class Starter {
@@ -37,23 +37,15 @@ export class Starter {
   public async start(job: Job, task: TaskId, { leader }: Follower, mayStart: () => boolean): Promise<void> {
     const { launcher, store, planner } = this;
     const { host } = launcher;
-    const isStillWanted = (): boolean => {
-      const current = store.read(job.name);
-      return (
-        mayStart() &&
-        current?.hash === job.hash &&
-        dueNow(planner.plan(current), planner.now())?.task.id === task.id
-      );
-    };
     this.starting.add(job.name);
-    const outcome = await startRun(launcher, { task, leader, isStillWanted }).catch((error: Error) =>
-      refused(error.message),
-    );
+    const start = { task, leader, ...this.wish(job, task, mayStart) };
+    const outcome = await startRun(launcher, start).catch((error: Error) => refused(error.message));
     this.starting.delete(job.name);
     if (outcome.kind !== "submitted") {
       this.failedAt.set(job.name, host.clock.elapsed());
       if (outcome.kind === "cancelled") return;
       host.log(`${task.id} does not start: ${outcome.why}`);
+      if (outcome.why !== job.refusal?.why) launcher.hinder(task, outcome.why);
       return store.setRefusal(job.name, outcome.why);
     }
     const { hash, agent, framework } = outcome;
@@ -67,15 +59,28 @@ export class Starter {
   }
 
   /** Records a run that Mesos has refused. Neither the leader nor an agent ever lists it. */
-  public noteError(job: Job, { state, framework, message, ...task }: Update): void {
-    const now = this.planner.now();
-    const {
-      began = now,
-      hash = job.hash,
-      agent = "-",
-    } = job.runs.find((run) => run.task.id === task.id) ?? {};
+  public noteError(job: Job, { id, number, generation, state, framework, message }: Update): void {
+    const known = job.runs.find(({ task }) => task.id === id);
+    const { began = this.planner.now(), hash = job.hash, agent = "-" } = known ?? {};
+    const task = runId(job.name, number, generation);
     this.store.learn([
       { task, state, began, ended: began, hash, agent, framework, message: oneLine(message) },
     ]);
+  }
+
+  /** Once its `mesos-execute` is at work, only the removal of the job stops a run: Mesos may have it already, and would kill it. */
+  private wish({ name, hash }: Job, task: TaskId, mayStart: () => boolean): Omit<Start, "task" | "leader"> {
+    const { store, planner } = this;
+    let isAtWork = false;
+    return {
+      line: () => (isAtWork = true),
+      isStillWanted() {
+        const job = store.read(name);
+        if (job === undefined || isAtWork) return job !== undefined;
+        return (
+          mayStart() && job.hash === hash && dueNow(planner.plan(job), planner.now())?.task.id === task.id
+        );
+      },
+    };
   }
 }

@@ -1,4 +1,3 @@
-import { createHash } from "crypto";
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import { jobFile, parseSettings, type Settings, statusFiles } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
@@ -8,7 +7,7 @@ import { secondsOf } from "../../model/ids";
 import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
-import { claimUpload, type Upload, withSecrets } from "../upload";
+import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
 import { serveMetrics } from "./metrics-asset";
 import { isTime } from "./planned";
 
@@ -36,8 +35,7 @@ async function install(context: Context, job: string, upload: Upload, generation
   const settings = parseSettings(label);
   if (settings.schedule !== "") await requireSchedule(context, job, settings);
   // With the generation, a job that was removed and is declared again does not take the runs of the old one for its own.
-  const text = `${generation} ${upload.definition.replace(/\n+$/, "")}\n`;
-  const hash = createHash("sha256").update(text).digest("hex");
+  const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
   const adapted = asksForLatest(runsAs(uploaded, ""));
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
   const definition = withSecrets({ ...adapted, labels: { labels } }, upload);

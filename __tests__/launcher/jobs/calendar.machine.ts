@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
 import fc from "fast-check";
-import { calendarFault } from "../../lib/mesos/jobs/calendar-event";
-import { Sandbox, shipped } from "./sandbox";
+import { checkSchedule, localText, nextTime } from "../../../launcher/jobs/calendar";
+import { nodeProcesses } from "../../../launcher/system/node-processes";
+import { calendarFault } from "../../../lib/mesos/jobs/calendar-event";
 
 const YEAR = 2027;
 
@@ -17,33 +18,42 @@ const ZONES: readonly [string, Record<string, string>][] = [
   ["America/Santiago", {}],
 ];
 
-describe("a schedule at 02:30", () => {
-  const sandbox = new Sandbox();
-  afterAll(() => sandbox.remove());
-  const script = sandbox.write(
-    "script",
-    `set -euo pipefail
-    source '${shipped("mesos/launcher/lib/calendar.sh")}'
-    time=$(TZ=$1 date --date ${YEAR}-01-01 +%s)
-    # each run begins a few seconds late
-    for _ in {1..365}; do calendar_next time 02:30 "$1" $((time + 3)) && echo "$time"; done`,
+const seconds = (time: string) => Date.parse(`${time}Z`) / 1000;
+
+it.each(ZONES)("a schedule at 02:30 has one run on each day of a year in %s", async (timeZone, moved) => {
+  const clock = new Intl.DateTimeFormat("sv", { timeZone, dateStyle: "short", timeStyle: "short" });
+  const days = Array.from({ length: 365 }, (_, day) =>
+    new Date(Date.UTC(YEAR, 0, day + 1)).toISOString().slice(5, 10),
   );
+  let time = Number(spawnSync("date", [`--date=TZ="${timeZone}" ${YEAR}-01-01`, "+%s"]).stdout);
+  const times: string[] = [];
+  while (times.length < days.length) {
+    // each run begins a few seconds late
+    time = (await nextTime(nodeProcesses, "02:30", timeZone, time + 3)) ?? 0;
+    times.push(clock.format(time * 1000));
+  }
 
-  it.each(ZONES)("has one run on each day of a year in %s", async (timeZone, moved) => {
-    const { stdout, stderr } = await sandbox.run(script, [timeZone]);
+  expect(times).toEqual(days.map((day) => `${YEAR}-${day} ${moved[day] ?? "02:30"}`));
+});
 
-    const clock = new Intl.DateTimeFormat("sv", { timeZone, dateStyle: "short", timeStyle: "short" });
-    const days = Array.from({ length: 365 }, (_, day) =>
-      new Date(Date.UTC(YEAR, 0, day + 1)).toISOString().slice(5, 10),
-    );
-    expect(stderr).toBe("");
-    expect(
-      stdout
-        .trim()
-        .split("\n")
-        .map((time) => clock.format(Number(time) * 1000)),
-    ).toEqual(days.map((day) => `${YEAR}-${day} ${moved[day] ?? "02:30"}`));
-  });
+it("a frequent schedule pauses while clocks show an hour for the second time", async () => {
+  const next = await nextTime(nodeProcesses, "*:0/15", "Europe/Berlin", seconds("2027-10-31 01:05"));
+
+  expect(await localText(nodeProcesses, "Europe/Berlin", next ?? 0)).toBe("2027-10-31 03:00:00 CET");
+});
+
+it("a schedule in the past has no next time", async () => {
+  expect(await nextTime(nodeProcesses, "2020-01-01", "UTC", seconds("2027-01-01 00:00"))).toBeUndefined();
+});
+
+it.each([
+  ["Mon..Fri 03:00", "valid"],
+  ["daily", "valid"],
+  ["03:00 Europe/Berlin", "invalid"],
+  ["03:00 UTC", "invalid"],
+  ["--help", "invalid"],
+])("the schedule %s is %s", async (schedule, verdict) => {
+  expect(await checkSchedule(nodeProcesses, schedule)).toBe(verdict);
 });
 
 it.each([
@@ -55,12 +65,8 @@ it.each([
   ["*-*-1/10 00:00", "2027-02-21 00:00", "2027-03-01 00:00"],
   ["1/5-01 3,5/7:10..20/5", "2027-11-01 19:20", "2028-01-01 03:10"],
   ["*-*~7/2 00:00", "2027-01-25 00:00", "2027-01-27 00:00"],
-])("the schedule %s goes from %s to %s", (schedule, from, to) => {
-  const seconds = (time: string) => `${Date.parse(`${time}Z`) / 1000}`;
-  const script = 'source "$0"; calendar_next time "$1" UTC "$2"; printf %s "$time"';
-  const args = [shipped("mesos/launcher/lib/calendar.sh"), schedule, seconds(from)];
-
-  expect(spawnSync("bash", ["-euc", script, ...args], { encoding: "utf8" }).stdout).toBe(seconds(to));
+])("the schedule %s goes from %s to %s", async (schedule, from, to) => {
+  expect(await nextTime(nodeProcesses, schedule, "UTC", seconds(from))).toBe(seconds(to));
 });
 
 it("the synth refuses exactly the calendar events that systemd refuses", () => {
