@@ -39,7 +39,8 @@ export const nodeFiles: Files = {
   },
   // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.
   lock(path, waitSec) {
-    const descriptor = fs.openSync(path, "a", 0o600);
+    // This sets the time of the file, by which the masters postpone night reboots after a change.
+    const descriptor = fs.openSync(path, "w", 0o600);
     const release = (): void => fs.closeSync(descriptor);
     const wait = waitSec === 0 ? ["--nonblock"] : ["--wait", String(waitSec)];
     return new Promise((done, fail) => {
