@@ -1,4 +1,5 @@
 import type { Command } from "../command";
+import { events } from "./events";
 import { isLeading } from "./is-leading";
 import { status } from "./status";
 import { taskLog } from "./task-log";
@@ -7,6 +8,7 @@ import { unitLog } from "./unit-log";
 import { waitService } from "./wait-service";
 
 export const REPORT_COMMANDS: Readonly<Record<string, Command>> = {
+  events,
   "is-leading": isLeading,
   status,
   "task-log": taskLog,
