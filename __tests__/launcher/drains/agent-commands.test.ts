@@ -1,3 +1,4 @@
+import type { Command } from "../../../launcher/commands/command";
 import { AGENT_COMMANDS } from "../../../launcher/commands/agents";
 import { LABELS } from "../../../launcher/model/definition";
 import { FRAMEWORK_NAME, MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
@@ -22,7 +23,7 @@ let calls: string[];
 let answer: (type: string, agent: string) => boolean;
 let openSubscriptions: number;
 
-const run = (name: string, args = [ADDRESS]) => host.run(name, AGENT_COMMANDS[name]!, args);
+const run = (name: string, args = [ADDRESS]) => host.run(name, AGENT_COMMANDS[name] as Command, args);
 const change = (more: Partial<MasterState>) => (host.state = host.state && { ...host.state, ...more });
 const frameworks = () => host.state?.frameworks ?? [];
 const relabel = (id: string, labels: FrameworkJson["labels"]) =>

@@ -1,6 +1,7 @@
+import type { Command } from "../../../launcher/commands/command";
 import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
 import type { FrameworkJson } from "../../../launcher/model/mesos-json";
-import { viewOf } from "../../../launcher/model/view";
+import { type Task, viewOf } from "../../../launcher/model/view";
 import { secondsUntilLeft } from "../../../launcher/routes/leaving";
 import { changeMarks } from "../../../launcher/routes/marks";
 import { masterState } from "../support/mesos-state";
@@ -16,7 +17,8 @@ beforeEach(() => {
 });
 
 describe("leave-routes", () => {
-  const leave = (...args: string[]) => host.run("leave-routes", ROUTE_COMMANDS["leave-routes"]!, args);
+  const leave = (...args: string[]) =>
+    host.run("leave-routes", ROUTE_COMMANDS["leave-routes"] as Command, args);
 
   beforeEach(() => {
     host.state = masterState([
@@ -59,7 +61,7 @@ describe("leave-routes", () => {
 describe("the wait of the launcher's process", () => {
   function seconds(...frameworks: FrameworkJson[]): number {
     const view = viewOf(masterState(frameworks), host.clock.now());
-    return secondsUntilLeft(host, view, view.tasks[0]!);
+    return secondsUntilLeft(host, view, view.tasks[0] as Task);
   }
   const old = routed("F-1", "web-1");
 

@@ -1,3 +1,4 @@
+import type { Command } from "../../../launcher/commands/command";
 import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
 import { LABELS } from "../../../launcher/model/definition";
 import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
@@ -70,7 +71,7 @@ describe("the routes of an upload", () => {
 
 describe("await-routes", () => {
   const SERVED = "await-routes: the routers serve web at web.org, web.org/api\n";
-  const run = () => host.run("await-routes", ROUTE_COMMANDS["await-routes"]!, ["web"]);
+  const run = () => host.run("await-routes", ROUTE_COMMANDS["await-routes"] as Command, ["web"]);
 
   /** Only the router of the first agent answers. It applies an index after three seconds. */
   function answer(reasonAt: (seconds: number) => string | undefined = () => undefined): void {
