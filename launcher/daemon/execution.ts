@@ -19,6 +19,12 @@ export function startsFolder({ paths }: Pick<Host, "paths">): string {
   return `${paths.run}/starts`;
 }
 
+/** The variables with which Mesos' programs use TLS. A deploy can turn it on or off while the launcher runs. */
+function tlsSettings({ files, paths }: Host): Record<string, string> {
+  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(/^(\w+)=(.*)$/gm);
+  return Object.fromEntries([...lines].map(([, name = "", value = ""]) => [name, value]));
+}
+
 /** One process of `mesos-execute`, from its start until the launcher takes its framework over. */
 export class Execution {
   private readonly file: string;
@@ -48,7 +54,11 @@ export class Execution {
       ...(files.exists(secret) ? ["--principal=launcher", `--secret=file://${secret}`] : []),
     ];
     // Nobody connects to it. By default, it would wait for a random time before it connects to the master.
-    const environment = { LIBPROCESS_IP: "127.0.0.1", MESOS_CONNECTION_DELAY_MAX: "1ms" };
+    const environment = {
+      ...tlsSettings(host),
+      LIBPROCESS_IP: "127.0.0.1",
+      MESOS_CONNECTION_DELAY_MAX: "1ms",
+    };
     const listener = { line: (text: string) => this.read(text), ended: (code: number) => this.finish(code) };
     this.process = processes.start("mesos-execute", args, { environment }, listener);
     this.cancelLimit = this.limit(periods.MASTER_SEC, "no-master");

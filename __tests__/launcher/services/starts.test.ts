@@ -19,6 +19,7 @@ beforeEach(() => {
 describe("a start", () => {
   it("gives mesos-execute the leader's address and files, and nothing secret in its arguments", async () => {
     host.files.put(`${host.paths.secrets}/launcher-secret`, "s3cret");
+    host.files.put(`${host.paths.secrets}/tls.env`, "LIBPROCESS_SSL_ENABLED=true\n");
     await host.start();
 
     expect(host.executes[0]?.args).toEqual([
@@ -26,7 +27,10 @@ describe("a start", () => {
       ...["--checkpoint", "--no-partition_aware", "--principal=launcher"],
       "--secret=file:///etc/cdktf-mesos/secrets/launcher-secret",
     ]);
-    expect(host.executes[0]?.environment).toMatchObject({ LIBPROCESS_IP: "127.0.0.1" });
+    expect(host.executes[0]?.environment).toMatchObject({
+      LIBPROCESS_IP: "127.0.0.1",
+      LIBPROCESS_SSL_ENABLED: "true",
+    });
     expect(host.files.list("/run/cdktf-mesos/starts")).toEqual([]);
   });
 
