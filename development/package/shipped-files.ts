@@ -2,7 +2,8 @@ import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Makes sure that every script of the library is executable in the installed package, because machines run them.
+ * Makes sure that every script of the library is executable in the installed package, because machines run them, and that the launcher
+ * is built.
  *
  * @param source folder of the library's sources
  * @param installed the same folder of the installed package
@@ -12,6 +13,7 @@ export function checkScripts(source: string, installed: string): void {
   const scripts = filesBelow(source).filter((path) => /(?:^|\/)bin\/[^/]+$/.test(path));
   if (scripts.length === 0) throw new Error(`${JSON.stringify(source)} holds no scripts in a directory bin`);
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
+  accessSync(join(installed, "mesos/launcher/launcher.js"));
 }
 
 /**
