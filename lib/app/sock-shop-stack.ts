@@ -54,6 +54,7 @@ export class SockShopStack extends TerraformStack {
       masters: withLogins(facts.masters, settings),
       agentRoleArns: settings.onOwnHosts === true ? undefined : agentRoleArns,
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
+      masterType: settings.onOwnHosts === true ? undefined : settings.masterType,
       agentCount: settings.agentCount + groupedAgents(groups),
       agentResources: sizeOfAll(settings, groups),
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),

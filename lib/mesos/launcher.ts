@@ -74,6 +74,8 @@ export interface LauncherProps {
   readonly reach: ITerraformDependable[];
   /** The agents, which run the tasks. */
   readonly agents: AgentPool;
+  /** Instance type of the masters, if known. */
+  readonly masterType?: string;
   /** ARN of the masters' IAM role, if known. */
   readonly masterRoleArn?: string;
   /** Gives the ARNs of the IAM roles of all agents, or of those of a group, if they have any. */
@@ -133,7 +135,7 @@ export class Launcher extends Construct {
     this.defaultsVersion = defaultsVersion;
     this.agents = props.agents;
     this.masterRoleArn = props.masterRoleArn;
-    this.tasks = new DeclaredTasks(scope, props.agents);
+    this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
     this.teardown = new Teardown(this, "Teardown", {
       hosts: props.hosts,

@@ -388,7 +388,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   private createLauncher(
     options: MesosClusterProps,
-    { ssh, agentCount, agentResources, rebootHours }: ClusterPlan,
+    { ssh, masterType, agentCount, agentResources, rebootHours }: ClusterPlan,
   ): Launcher {
     const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
@@ -414,6 +414,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
         members: this.nodes.members,
         groups: this.groups,
       },
+      masterType,
       masterRoleArn: this.masterRoleArn,
       agentRoleArns: (group) => this.nodes.rolesOf(group),
     });
