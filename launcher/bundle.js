@@ -11,6 +11,7 @@ const REPOSITORY = join(__dirname, "..");
 const SCRIPTS = "lib/mesos/launcher";
 /** Everything that the uploaded folder is made from. */
 const SOURCES = ["launcher", SCRIPTS, "lib/mesos/task-definitions/definition-format.ts", "tsconfig.json"];
+const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
@@ -46,7 +47,7 @@ let privateCache;
 
 /** The usual place for caches, or a folder for this process alone if the clone is read-only. */
 function cacheFolder() {
-  const shared = join(dirname(require.resolve("esbuild/package.json")), "../.cache/cdktf-mesos-launcher");
+  const shared = join(dirname(ESBUILD_MANIFEST), "../.cache/cdktf-mesos-launcher");
   try {
     fs.mkdirSync(shared, { recursive: true });
     fs.accessSync(shared, fs.constants.W_OK);
@@ -68,7 +69,7 @@ function removeOld(cache) {
 }
 
 function sourcesHash() {
-  const hash = createHash("sha256").update(require("esbuild/package.json").version);
+  const hash = createHash("sha256").update(fs.readFileSync(ESBUILD_MANIFEST));
   for (const file of SOURCES.flatMap(filesOf))
     hash.update(`\0${file}\0`).update(fs.readFileSync(join(REPOSITORY, file)));
   return hash.digest("hex").slice(0, 32);
