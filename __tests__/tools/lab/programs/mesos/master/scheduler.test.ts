@@ -32,6 +32,7 @@ let endpoint: string;
 let toAgent: ToAgent[];
 
 beforeAll(() => {
+  jest.spyOn(process.stderr, "write").mockReturnValue(true);
   const subject = ["-subj", "/CN=master", "-addext", `subjectAltName=IP:${HOST}`];
   const args = ["req", "-x509", "-newkey", "rsa:2048", "-noenc", "-keyout", "-", ...subject];
   writeFileSync(pem, execFileSync("openssl", args, { stdio: "pipe" }));
