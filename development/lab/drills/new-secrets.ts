@@ -8,7 +8,7 @@ import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
 const FOR_SERVICES = `
 set -euo pipefail
 cd /opt/cdktf-mesos/launcher
-ls tasks | sed -n 's/-1[.]wanted$//p' | xargs --no-run-if-empty --max-args=1 --max-procs=4 "bin/$1"`;
+ls tasks | sed -n 's/-1[.]wanted$//p' | xargs --no-run-if-empty --max-args=1 --max-procs=20 "bin/$1"`;
 
 /**
  * Stops Mesos and deletes ZooKeeper's data, as in docs/operations.md: the data opens only to the old password, and none of it
@@ -38,15 +38,13 @@ export async function giveNewSecrets(
   const join = (role: NodeRole) => (machine: LabMachine) =>
     joinAgain(machine, secretLines(role, secret, options));
   const onMasters = (...argv: string[]) => Promise.all(masters.map((master) => mustSucceed(master, ...argv)));
-  // The launcher reads the settings for TLS when it starts. Tasks outlive it, and would keep the old ones too.
-  await onMasters("systemctl", "stop", "mesos-launcher");
+  // Tasks would keep the old settings for TLS.
   await onMasters("bash", "-c", FOR_SERVICES, "bash", "pause-service");
   await onMasters("bash", "-c", STOP);
   await Promise.all(masters.map(join("master")));
   await Promise.all(agents.map(join("agent")));
   await joined();
   await onMasters("bash", "-c", FOR_SERVICES, "bash", "resume-service");
-  await onMasters("systemctl", "start", "mesos-launcher");
 }
 
 async function joinAgain(machine: LabMachine, lines: readonly string[]): Promise<void> {
