@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 
 import { NEW_RECORD } from "../../../launcher/model/record";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
