@@ -2,9 +2,12 @@ import { labelOf } from "../../../launcher/model/definition";
 import { isLive } from "../../../launcher/model/mesos-json";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
-import type { Known, Task, Witness } from "./mesos/task";
+import type { Listed, Task, Witness } from "./mesos/task";
 import { type JobSpec, REMOVABLE, type ServiceSpec } from "./workload";
 import type { World } from "./world/world";
+
+/** Mesos has no teardown on a condition, so a launcher can end a task of whose recovery the leader has learnt only so many seconds ago. */
+const NEWS_SEC = 3;
 
 /** Judges the launchers by what really happens. Each rule is checked at the events that can break it, so it holds after every step. */
 export class Judge implements Witness {
@@ -68,14 +71,14 @@ export class Judge implements Witness {
     }
   }
 
-  public removes(known: Known, cause: "teardown" | "disconnection"): void {
-    const { task } = known;
+  public removes(listed: Listed, cause: "teardown" | "disconnection"): void {
+    const { task } = listed;
     // Until a launcher has taken it over, a task depends on its `mesos-execute`.
     if (cause === "disconnection" && !task.wasHeld) this.cutShort.add(task);
     else if (cause === "disconnection") this.world.fail(`needless end: ${task} ends with a connection`);
     else if (this.expectsCalm && task.hasProcesses && !task.id.isFill)
       this.world.fail(`needless end: ${task} is torn down, though only launchers and masters have failed`);
-    else if (!task.isRun && !task.id.isFill) this.judgeUpdate(known);
+    else if (!task.isRun && !task.id.isFill) this.judgeUpdate(listed);
     for (const others of this.standIns.values()) others.delete(task);
     this.standIns.delete(task);
   }
@@ -107,7 +110,11 @@ export class Judge implements Witness {
   }
 
   /** An update may take one replica away if the service stops first, and none otherwise. A stand-in that has failed is not its fault. */
-  private judgeUpdate({ task, state, statuses }: Known): void {
+  private judgeUpdate({ task, state, statuses, changedAt, isSilent }: Listed): void {
+    const stopsFirst = labelOf(task.info, "update") === "STOP_FIRST";
+    // Nobody can tell an agent that restarts from one that is lost, whose replica should be updated first.
+    if (stopsFirst && isSilent) return;
+    if (this.world.time - changedAt < NEWS_SEC) return;
     const { service, replica, number } = task.id;
     const isKnownToServe =
       state === "TASK_RUNNING" && (!task.info.health_check || statuses.at(-1)?.healthy === true);
@@ -117,7 +124,7 @@ export class Judge implements Witness {
     const taken = [...this.takenAway.values()].filter(
       ({ id }) => id.service === service && id.number <= (this.fewest.get(service) ?? 0),
     );
-    if (taken.length > (labelOf(task.info, "update") === "STOP_FIRST" ? 1 : 0))
+    if (taken.length > (stopsFirst ? 1 : 0))
       this.world.fail(`too many taken away: nothing serves instead of ${taken.join(" and ")}`);
   }
 

@@ -70,7 +70,9 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {
     going.push(random.pick(random.chance(0.35) ? work : faults)(scene));
-    await world.sleep(random.period(0.2, 30));
+    const lurks = random.chance(0.6);
+    if (lurks) await world.lurk(random.between(3, 20));
+    await world.sleep(lurks ? random.period(0.02, 2) : random.period(0.2, 25));
   }
   operator.clumsiness = 0;
   const cancel = world.after(RECOVERY_SEC, () => world.fail("no recovery: a command does not end"));

@@ -99,6 +99,7 @@ export class Cluster {
     if (candidates.length === 0) return;
     this.elected = new Master(`M${++this.terms}`, this.world.random.pick(candidates), this);
     this.leaders.push(this.elected);
+    this.world.stir();
     this.vacantSec = 0;
     this.world.note(this.elected.id, `is elected on ${this.elected.machine.name}`);
   }

@@ -5,15 +5,11 @@ import { type Agent, type Link, REMEMBERED } from "./agent";
 import type { Cluster } from "./cluster";
 import { fits } from "./resources";
 import type { Stream } from "./stream";
-import { type FrameworkInfo, type Known, type Task, withStatus } from "./task";
+import { type FrameworkInfo, type Known, type Listed, type Task, withStatus } from "./task";
 
 const HEARTBEAT_SEC = 15;
 /** After how long a silent agent is inactive, and after how long it is given up. One that has never registered with this master gets longer. */
 const [INACTIVE_SEC, UNREACHABLE_SEC, REREGISTER_SEC] = [50, 75, 600];
-
-export interface Listed extends Known {
-  list: "tasks" | "unreachable_tasks" | "completed_tasks";
-}
 
 /** Each framework of the launcher has at most one task. */
 export interface Framework {
@@ -52,6 +48,10 @@ export class Master {
 
   public get isAlive(): boolean {
     return this.process.isAlive;
+  }
+
+  private get time(): number {
+    return this.machine.world.time;
   }
 
   /** Called each second. */
@@ -110,7 +110,7 @@ export class Master {
       return this.notify(task, this.statusOf(task, "TASK_LOST", "REASON_INVALID_OFFERS"));
     this.note(`launches ${task}`);
     this.cluster.witness.launched(task);
-    framework.listed = { task, state: "TASK_STAGING", statuses: [], list: "tasks" };
+    framework.listed = { task, state: "TASK_STAGING", statuses: [], list: "tasks", changedAt: this.time };
     const { info } = framework;
     this.toAgent(task.agent, () => task.agent.launch(task, info));
   }
@@ -120,6 +120,7 @@ export class Master {
     const listed = this.frameworks.get(task.framework)?.listed;
     if (listed?.list === "tasks") {
       if (isLive(listed.state)) listed.state = latestState;
+      if (listed.statuses.at(-1) !== status) listed.changedAt = this.time;
       listed.statuses = withStatus(listed.statuses, status);
     }
     this.notify(task, status);
@@ -154,7 +155,9 @@ export class Master {
     );
     if (listed !== undefined) {
       if (isLive(listed.state)) {
-        this.cluster.witness.removes(listed, cause);
+        // No agent listens to a deposed master for long.
+        const isHeard = this.cluster.elected === this || listed.task.agent.link?.master === this;
+        if (isHeard) this.cluster.witness.removes(listed, cause);
         this.conclude(listed, "TASK_KILLED", "REASON_FRAMEWORK_REMOVED");
       }
       listed.list = "completed_tasks";
@@ -192,6 +195,7 @@ export class Master {
     if (registration?.link !== link || !registration.isConnected) return;
     this.note(`has lost its connection to ${link.agent.id}`);
     registration.isConnected = false;
+    for (const listed of this.listedOn(link.agent)) listed.isSilent = true;
     if (link.agent.link === link) link.agent.link = undefined;
   }
 
@@ -217,7 +221,11 @@ export class Master {
     if (this.completed.some((one) => one.id === id)) return this.shutDown(task);
     const framework = this.frameworks.get(id) ?? { id, info };
     this.frameworks.set(id, framework);
-    if (framework.listed?.list !== "tasks") framework.listed = { ...known, list: "tasks" };
+    if (framework.listed?.list !== "tasks")
+      framework.listed = { ...known, list: "tasks", changedAt: this.time };
+    if (framework.listed.isSilent) Object.assign(framework.listed, { isSilent: false, changedAt: this.time });
+    // An earlier leader may have removed it, without reaching its agent.
+    if (task.serves) this.cluster.witness.serves(task);
     if (framework.stream) this.toAgent(task.agent, () => task.agent.updateFramework(id, framework.info));
   }
 

@@ -24,6 +24,7 @@ export class MesosExecute extends Process {
     private readonly output: ProcessListener,
   ) {
     super(parent.machine, args);
+    cluster.world.stir();
     this.atExit.add(() => parent.after(0.001, () => output.ended(this.code)));
     this.after(cluster.world.random.period(0.02, 0.3), () => {
       const info = parseJson<TaskInfo>(files.read(this.flag("--task=file://")));

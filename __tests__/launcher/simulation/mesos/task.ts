@@ -53,6 +53,15 @@ export interface Known {
   statuses: readonly StatusV1[];
 }
 
+/** A task in a list of a master. */
+export interface Listed extends Known {
+  list: "tasks" | "unreachable_tasks" | "completed_tasks";
+  /** When the master last learnt something new of it, by the time of the world. */
+  changedAt: number;
+  /** Whether the master has lost its connection to the agent. */
+  isSilent?: boolean;
+}
+
 /** Mesos keeps only the last of several statuses in a row with the same state. */
 export function withStatus(statuses: readonly StatusV1[], status: StatusV1): StatusV1[] {
   return [...(statuses.at(-1)?.state === status.state ? statuses.slice(0, -1) : statuses), status];
@@ -65,5 +74,5 @@ export interface Witness {
   begins(task: Task): void;
   serves(task: Task): void;
   /** A master removes the framework of a task that it counts as live. */
-  removes(known: Known, cause: "teardown" | "disconnection"): void;
+  removes(listed: Listed, cause: "teardown" | "disconnection"): void;
 }

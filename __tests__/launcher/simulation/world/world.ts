@@ -25,6 +25,7 @@ export class World {
   /** A binary heap. */
   private readonly timers: Timer[] = [];
   private count = 0;
+  private lurker?: () => void;
 
   constructor(seed: number) {
     this.random = new Random(Math.imul(seed, 0x9e3779b1));
@@ -60,6 +61,18 @@ export class World {
         done();
       }),
     );
+  }
+
+  /** Sleeps until something delicate is under way, for at most these seconds. */
+  public lurk(seconds: number): Promise<void> {
+    return Promise.race([this.sleep(seconds), new Promise<void>((done) => (this.lurker = done))]);
+  }
+
+  /** Marks the beginning of something delicate, such as a start or an election. */
+  public stir(): void {
+    this.lurker?.();
+    this.lurker = undefined;
+    this.hasPromises = true;
   }
 
   /** Takes steps until a story has ended, or a rule is broken. */
