@@ -43,7 +43,7 @@ export class Frameworks {
     const { clock, periods } = this.host;
     this.dropDead(view.leader);
     if (view.leader === undefined) return;
-    const common = { leads, hasLeftovers, isSettled: isSettled(view, clock.now(), periods) };
+    const knowsAll = isSettled(view, clock.now(), periods);
     const listed = new Set(view.tasks.map((task) => task.framework));
     const alone = view.frameworks.filter((framework) => !framework.isConnected);
     this.aloneSince = new Map(alone.map(({ id }) => [id, this.aloneSince.get(id) ?? askedAt]));
@@ -52,7 +52,9 @@ export class Frameworks {
       const held = this.held.get(id);
       if (held !== undefined && framework.hasLiveTask) continue;
       const facts = {
-        ...common,
+        leads,
+        hasLeftovers,
+        isSettled: knowsAll,
         isOwn: service !== undefined && owns(service),
         isListed: listed.has(id),
         heldSec: held && askedAt - (held.subscribedAt ?? askedAt),
@@ -118,7 +120,8 @@ export class Frameworks {
       const acknowledge = { agent_id, task_id, uuid };
       await held.subscription.call({ type: "ACKNOWLEDGE", framework_id: { value: framework }, acknowledge });
     }
-    if (isLive(state)) void this.watcher.refresh();
+    // An end that only the master has concluded is undone when the agent comes back, and this process may have been paused since.
+    if (isLive(state) || uuid === undefined) void this.watcher.refresh();
     else this.end(framework, held.leader);
   }
 

@@ -53,7 +53,13 @@ export class Launches {
     while (clock.elapsed() - began < limitSec && clock.elapsed() - knownAt < periods.UNLISTED_SEC) {
       update = await Promise.race([ended, clock.sleep(LOOK_SEC).then(() => undefined)]);
       if (update !== undefined || !this.hasSameLeader(request)) break;
-      if (this.launcher.view.tasks.some((task) => task.framework === framework)) knownAt = clock.elapsed();
+      const { leader, tasks, frameworks } = this.launcher.view;
+      if (tasks.some((task) => task.framework === framework)) knownAt = clock.elapsed();
+      // No update follows when a command tears it down, as in a deploy.
+      else if (knownAt > began && leader !== undefined && frameworks.every(({ id }) => id !== framework)) {
+        this.awaited.delete(framework);
+        return { kind: "cancelled" };
+      }
     }
     this.awaited.delete(framework);
     if (update !== undefined) return { kind: "finished", update };

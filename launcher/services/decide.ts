@@ -67,9 +67,29 @@ export function planService(service: Service, tasks: readonly Task[], at: Circum
     awaited = awaitedReplicas(stages);
     plan.isUpdated = service.hasPrevious && areAllDone(stages);
   }
-  for (const replica of replicas)
-    planReplica({ ...replica, awaited: awaited.get(replica.wanted.replica) }, at, plan);
+  for (const { wanted, definition, earlier, live, hasEnded } of replicas)
+    planReplica(
+      { wanted, definition, earlier, live, hasEnded, awaited: awaited.get(wanted.replica) },
+      at,
+      plan,
+    );
+  if (at.leads)
+    for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
   return plan;
+}
+
+/** Tasks of replicas that a deploy has removed. Its command ends them, unless no leader knew them then, or another host led. */
+function surplusOf({ wanted, installed }: Service, tasks: readonly Task[]): Task[] {
+  const last = wanted[wanted.length - 1];
+  if (last === undefined) return [];
+  return tasks.filter(
+    ({ isLive, number, generation, replica }) =>
+      isLive &&
+      number > last.number &&
+      generation < last.declaredAt &&
+      // A deploy that adds a replica writes its definition first.
+      installed.every((one) => one.replica !== replica),
+  );
 }
 
 function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {

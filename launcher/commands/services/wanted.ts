@@ -64,7 +64,11 @@ export async function installWanted(
 function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
   if (service.isPaused) return () => false;
   if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
-  const healthy = view.tasks.filter(({ isHealthy, isFill }) => isHealthy && !isFill);
+  // The tasks of an agent that does not answer may well serve, as while its process restarts.
+  const silent = new Set(view.agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
+  const healthy = view.tasks.filter(
+    ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill,
+  );
   const serving = new Set(healthy.map(({ replica, hash }) => `${replica} ${hash}`));
   const previous = leads(context, view) ? [] : readPrevious(context, service.name);
   const spare = new Set(previous.map(({ task_id }) => task_id?.value));
