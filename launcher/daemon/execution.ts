@@ -72,13 +72,18 @@ export class Execution {
     if (frameworks.some(({ id, service }) => id === this.framework && service !== undefined)) {
       this.knownAt = clock.elapsed();
     } else if (this.knownAt === undefined) {
-      if (!this.isDecided && !this.request.isStillWanted()) this.giveUp("cancelled");
+      if (!this.isDecided && !this.request.isStillWanted()) this.giveUpUnlessSubmitted("cancelled");
     } else if (leader !== undefined && clock.elapsed() - this.knownAt >= periods.UNLISTED_SEC)
       this.process.kill();
   }
 
   private limit(seconds: number, kind: "no-master" | "no-offer"): () => void {
-    return this.host.clock.after(seconds, () => this.giveUp(kind));
+    return this.host.clock.after(seconds, () => this.giveUpUnlessSubmitted(kind));
+  }
+
+  /** After a pause of the launcher, its timers come before the unread output. The task may have run by then, and a job would run again. */
+  private giveUpUnlessSubmitted(kind: "no-master" | "no-offer" | "cancelled"): void {
+    this.host.clock.after(UPDATE_END_SEC, () => this.isDecided || this.giveUp(kind));
   }
 
   private giveUp(kind: "no-master" | "no-offer" | "cancelled"): void {

@@ -44,6 +44,18 @@ describe("the framework of a task", () => {
     expect(host.tornDown).toEqual(["M-0"]);
   });
 
+  it("stays if its task was reported lost, and its agent is back by now", async () => {
+    await host.start();
+    const status = { task_id: { value: WEB }, state: "TASK_LOST", source: "SOURCE_MASTER" };
+    host.streams.get("M-0")?.to.event({ type: "UPDATE", update: { status } });
+    await host.pass(10);
+    expect(host.tornDown).toEqual([]);
+
+    host.update("M-0", "TASK_LOST", { uuid: undefined });
+    await host.pass(1);
+    expect(host.tornDown).toEqual(["M-0"]);
+  });
+
   it.each([
     ["a label", { labels: [{ key: MOVING_LABEL, value: "yes" }] }],
     ["the name of earlier releases", { name: MOVING_NAME }],

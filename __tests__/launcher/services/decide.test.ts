@@ -84,6 +84,8 @@ describe("the wanted definition of a replica", () => {
     ["it runs under a later id", [["mine", "serves", NEW]], {}, "go", []],
     ["it has just ended", [["mine", "ended"]], {}, "wait its last task has just ended", []],
     ["another replica has just ended", [["mine", "ended", id("mine", 2)]], {}, "start", []],
+    ["a replica runs that a deploy has removed", [["mine", "serves"], ["old", "serves", id("old", 2)]], {}, "go", ["F1"]],
+    ["a replica runs that a missed deploy has added", [["mine", "serves"], ["mine", "serves", id("new", 2)]], {}, "go", []],
     ["it runs twice", [["mine", "serves"], ["mine", "serves"]], {}, "go", ["F1"]],
     ["it runs twice, once under a later id", [["mine", "serves"], ["mine", "serves", NEW]], {}, "go", ["F0"]],
     ["it runs twice, once healthy", [["mine", "starts"], ["mine", "up"]], {}, "go", ["F0"]],

@@ -258,6 +258,16 @@ describe("an update", () => {
     ["has only just started", () => master.runs({ ...old, since: master.clock.now() }), true, false, []],
     ["is unhealthy", () => master.runs({ ...old, healthy: false }), false, false, ["F-1"]],
     ["is still starting", () => master.runs({ ...old, state: "TASK_STARTING" }), false, false, ["F-1"]],
+    [
+      "is on an agent that does not answer",
+      () =>
+        void (master.state = masterState([frameworkJson("F-1", taskJson(OLD, old))], {
+          slaves: [agentJson(1, { active: false })],
+        })),
+      true,
+      false,
+      [],
+    ],
     ["does not run", () => master.runs(), false, false, []],
     ["was stopped by hand", () => (master.runs(), master.put("web.paused", "")), false, false, []],
     ["may run on an agent that the leader lacks", () => (master.runs(), master.lackAgent()), true, true, []],

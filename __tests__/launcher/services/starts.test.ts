@@ -17,6 +17,16 @@ beforeEach(() => {
 });
 
 describe("a start", () => {
+  it("is not given up while its output is unread, as after a pause of the launcher", async () => {
+    host.onExecute = (execute) => {
+      subscribes(execute);
+      host.clock.after(host.periods.OFFER_SEC, () => execute.print("Submitted task 'web' to agent 'A-1'"));
+    };
+    await host.start(15);
+
+    expect(host.executes).toMatchObject([{ isRunning: true }]);
+  });
+
   it("gives mesos-execute the leader's address and files, and nothing secret in its arguments", async () => {
     host.files.put(`${host.paths.secrets}/launcher-secret`, "s3cret");
     host.files.put(`${host.paths.secrets}/tls.env`, "LIBPROCESS_SSL_ENABLED=true\n");
@@ -336,6 +346,14 @@ describe("a task with a volume", () => {
     host.leadBy({ slaves: [agentJson(1, { resources: { cpus: 2, mem: 2048, "volume-db": 1 } })] });
     executors = [];
     host.mesos.agentState = async () => ({ id: "A-1", frameworks: [{ id: "F", executors }] });
+  });
+
+  it("is filled again at once if a command has torn down the task that fills it", async () => {
+    await host.start(5);
+    await host.mesos.tearDown("10.0.0.1:5050", host.last);
+    await host.pass(6);
+
+    expect(host.started.filter((task) => task === FILL)).toHaveLength(2);
   });
 
   it("waits until its agent says that nothing uses the volume, then fills it, and then starts", async () => {

@@ -127,6 +127,11 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
     scene.world.note("FAULT", `the process of ${agent.id} restarts`);
     agent.restart(scene.world.random.period(1, 20));
   },
+  runOtherTasks(scene) {
+    const agent = someAgent(scene);
+    scene.world.note("FAULT", `so many other tasks end on ${agent.id} that it forgets ours`);
+    agent.forget(Infinity);
+  },
   jumpClock(scene) {
     const { random } = scene.world;
     const { machine } = random.chance(0.6) ? someMaster(scene) : someAgent(scene);

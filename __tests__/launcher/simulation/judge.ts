@@ -1,5 +1,6 @@
 import { labelOf } from "../../../launcher/model/definition";
 import { isLive } from "../../../launcher/model/mesos-json";
+import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
 import type { Listed, Task, Witness } from "./mesos/task";
@@ -40,8 +41,10 @@ export class Judge implements Witness {
     this.services.delete(name);
   }
 
-  public launched(task: Task): void {
+  public launched(task: Task, lackingSec: number): void {
     this.tasks.push(task);
+    // Launchers wait only so long for the agents of a new leader, as when that was frozen before they were back.
+    if (lackingSec >= DEFAULT_PERIODS.SETTLE_SEC) this.expectsCalm = false;
     if (this.expectsCalm && this.services.has(task.id.service))
       this.world.fail(`needless start: ${task} is launched, though only launchers and masters have failed`);
   }
@@ -156,9 +159,8 @@ export class Judge implements Witness {
   }
 }
 
-function leftOver({ elected, machines, agents }: Cluster): string | undefined {
-  if (!elected?.isAlive || agents.some((agent) => !elected.agents.has(agent)))
-    return "Mesos has not recovered";
+function leftOver({ elected, machines, agents, isWhole }: Cluster): string | undefined {
+  if (elected === undefined || !isWhole) return "Mesos has not recovered";
   for (const { id, listed, stream } of elected.frameworks.values()) {
     if (listed === undefined || !isLive(listed.state) || !listed.task.hasProcesses)
       return `${id} is left without a running task`;

@@ -82,9 +82,11 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
 }
 
 /** Declares a good version of each service again, which is often the one that was deployed last. */
-function lastDeploy({ world, operator, workload }: Scene, judge: Judge): Promise<unknown> {
-  const deploys = workload.services.map(({ name, version }) => {
+function lastDeploy({ world, cluster, operator, workload }: Scene, judge: Judge): Promise<unknown> {
+  const deploys = workload.services.map(async ({ name, version }) => {
     const spec = judge.services.get(name);
+    // A removal waits only so long for agents. No launcher looks after a task of an unknown service that one brings back later.
+    while (spec === undefined && !cluster.isWhole) await world.sleep(1);
     if (spec === undefined) return insist(world, () => operator.remove(name));
     const good = spec.version.startsWith("good") ? spec.version : world.random.pick([version, "good-99999"]);
     return insist(world, () => operator.install({ ...spec, version: good }));

@@ -92,8 +92,12 @@ export class Agent {
   public complete(executor: Executor): void {
     if (!this.executors.delete(executor.task.framework)) return;
     this.completed.push(executor);
-    for (const { task } of this.completed.splice(0, this.completed.length - REMEMBERED))
-      task.isUntraceable = true;
+    this.forget(this.completed.length - REMEMBERED);
+  }
+
+  /** Drops the oldest of the tasks that have ended. */
+  public forget(count: number): void {
+    for (const { task } of this.completed.splice(0, count)) task.isUntraceable = true;
   }
 
   private register(master: Master): void {

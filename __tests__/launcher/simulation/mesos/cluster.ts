@@ -39,6 +39,12 @@ export class Cluster {
     world.after(0, () => this.tick());
   }
 
+  /** Whether a master leads, and all agents have registered with it. */
+  public get isWhole(): boolean {
+    const { elected, agents } = this;
+    return elected?.isAlive === true && agents.every((agent) => elected.agents.has(agent));
+  }
+
   public addAgent(resources: Agent["resources"]): void {
     const number = ++this.agentCount;
     const machine = new Machine(this.world, `agent-${number}`, `10.0.1.${number}`);

@@ -109,7 +109,7 @@ export class Master {
     if (!this.hasRoom(task.agent, task.info))
       return this.notify(task, this.statusOf(task, "TASK_LOST", "REASON_INVALID_OFFERS"));
     this.note(`launches ${task}`);
-    this.cluster.witness.launched(task);
+    this.cluster.witness.launched(task, this.awaited.size > 0 ? this.machine.now() - this.electedAt : 0);
     framework.listed = { task, state: "TASK_STAGING", statuses: [], list: "tasks", changedAt: this.time };
     const { info } = framework;
     this.toAgent(task.agent, () => task.agent.launch(task, info));

@@ -69,7 +69,8 @@ export function withStatus(statuses: readonly StatusV1[], status: StatusV1): Sta
 
 /** Gets the events by which the launcher is judged. */
 export interface Witness {
-  launched(task: Task): void;
+  /** @param lackingSec for how long the master has been waiting for agents, or 0 */
+  launched(task: Task, lackingSec: number): void;
   /** Called before its first process starts. */
   begins(task: Task): void;
   serves(task: Task): void;
