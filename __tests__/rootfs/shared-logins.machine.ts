@@ -10,8 +10,8 @@ import { eventually, Sandbox, shipped } from "./sandbox";
 
 const SCRIPT = shipped("mesos/ssh/local-scripts/bin/start-service");
 
-/** Runs the script for each name at once, as Terraform does; `+` waits for those before it. Prints its process id. */
-const TERRAFORM = `echo $$; failed=0; pids=()
+/** Runs the script for each name at once, as Terraform does; `+` waits for those before it. */
+const TERRAFORM = `failed=0; pids=()
 finish() { for pid in "\${pids[@]}"; do wait "$pid" || failed=1; done; pids=(); }
 for name; do
   if [[ $name == + ]]; then finish; continue; fi
@@ -26,6 +26,8 @@ describe("the steps of a deploy, with the real ssh", () => {
   let [logins, maxSessions] = [0, 0];
   let onCommand: (command: string, connection: Connection) => void;
   const open = new Set<Connection>();
+  const folders: string[] = [];
+  const isTidy = () => !folders.some((folder) => existsSync(folder));
 
   function serve(connection: Connection): void {
     let sessions = 0;
@@ -71,7 +73,9 @@ describe("the steps of a deploy, with the real ssh", () => {
     await listen(0);
   });
 
-  afterEach(() => {
+  afterEach(async () => {
+    // the sandbox would kill the process that removes the folder
+    await eventually(isTidy);
     for (const connection of open) connection.end();
     server.close();
     sandbox.remove();
@@ -82,7 +86,7 @@ describe("the steps of a deploy, with the real ssh", () => {
   const installed = (list: string[]) => list.map((name) => sandbox.read(`there/${name}.installed`));
 
   function deploy(steps: string[]) {
-    return sandbox.run(sandbox.path("terraform"), steps, {
+    const { pid, ended } = sandbox.start(sandbox.path("terraform"), steps, {
       ...{
         SSH_HOSTS: "127.0.0.1/i-1",
         SSH_USER: "ubuntu",
@@ -91,18 +95,18 @@ describe("the steps of a deploy, with the real ssh", () => {
       },
       ...{ SSH_TIMEOUT_SEC: "60", LAUNCHER_ROOT: sandbox.path("there") },
     });
+    folders.push(`/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${pid}`);
+    return ended;
   }
 
   it("share one login among eight, and leave neither a connection nor a file", async () => {
-    const { code, stdout, stderr } = await deploy(names(12));
+    const { code, stderr } = await deploy(names(12));
 
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(installed(names(12))).toEqual(names(12).map((name) => `of ${name}`));
     // two steps that come at the very same moment may both log in
     expect(logins).toBeLessThanOrEqual(4);
-    await eventually(
-      () => open.size === 0 && !existsSync(`/tmp/cdktf-mesos-ssh-${process.getuid?.()}-${stdout.trim()}`),
-    );
+    await eventually(() => open.size === 0 && isTidy());
   });
 
   it("keep the connection for later ones", async () => {
