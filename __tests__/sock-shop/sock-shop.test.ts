@@ -106,7 +106,7 @@ describe("SockShop", () => {
     const [definition] = definitions(all[name]);
 
     expectGolden(`tasks/${name}.json`, `${JSON.stringify(definition, undefined, 2)}\n`);
-    expect(readTemplate(definitionsOf(all[name]).split("\n")[0])).toBe(JSON.stringify(definition));
+    expect(readTemplate(definitionsOf(all[name]).split("\n")[0] ?? "")).toBe(JSON.stringify(definition));
   });
 
   it("declares all but the front end in the same way when it has routes", () => {

@@ -12,7 +12,7 @@ let master: Master;
 beforeEach(() => void (master = new Master()));
 
 const list = async () => (await master.command("list-images", [])).stdout.split("\n").slice(0, -1);
-const setImage = (name: string, version: number, generation = SECOND) =>
+const setImage = (name: string, version: number, generation: string = SECOND) =>
   master.command("set-image", [name, imageOf(version), generation]);
 
 async function deploy(version: number, serves = true): Promise<void> {
