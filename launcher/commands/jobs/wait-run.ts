@@ -29,8 +29,8 @@ export const WAIT_RUN: Command = {
 class Wait {
   private readonly output: TaskOutput;
   private lastLine = "";
-  /** The last try whose end was reported. */
-  private reported?: string;
+  /** The tries whose end was reported. */
+  private readonly reported = new Set<string>();
   /** The last known reason why the run has not begun, and when it last could still begin. */
   private reason = "see, on the leading master: sudo journalctl -u mesos-launcher";
   private hopefulAt: number;
@@ -45,12 +45,14 @@ class Wait {
 
   /** Reports what is new, and fails if the run has no chance left. */
   public async hasSucceeded(job: Job, plan: Plan): Promise<boolean> {
-    const run = lastTrySince(job.runs, this.time);
+    const tries = triesSince(job.runs, this.time);
+    const [run] = tries;
     if (run === undefined) {
       this.explain(job, plan);
       return false;
     }
-    if (run.task.id !== this.reported) await this.show(run);
+    // A quick try can begin and end between two looks.
+    for (const one of tries.reverse()) if (!this.reported.has(one.task.id)) await this.show(one, one !== run);
     if (run.ended === 0) return false;
     if (run.state === "TASK_FINISHED") return true;
     if (plan.due?.task.generation !== run.task.generation) throw new Failure(`${job.name} has failed`);
@@ -59,11 +61,11 @@ class Wait {
     return false;
   }
 
-  private async show(run: Run): Promise<void> {
+  private async show(run: Run, isSuperseded: boolean): Promise<void> {
     await this.output.print(sandboxOf(run));
-    if (run.ended !== 0) {
+    if (run.ended !== 0 || isSuperseded) {
       this.output.flush();
-      this.reported = run.task.id;
+      this.reported.add(run.task.id);
     }
     this.say(describeRun(run));
   }
@@ -92,8 +94,8 @@ class Wait {
   }
 }
 
-/** The last try of the first run since a time. */
-function lastTrySince(runs: readonly Run[], time: number): Run | undefined {
+/** The tries of the first run since a time, the latest first. */
+function triesSince(runs: readonly Run[], time: number): Run[] {
   const first = runs.filter(({ task }) => task.generation >= time).pop();
-  return runs.find(({ task }) => task.generation === first?.task.generation);
+  return runs.filter(({ task }) => task.generation === first?.task.generation);
 }
