@@ -56,6 +56,18 @@ function spell(
   });
 }
 
+function rebootMaster(scene: Scene): Promise<void> {
+  const master = someMaster(scene);
+  return spell(scene, master, `${master.machine.name} has no power`, 120, () => {
+    master.machine.switchOff();
+    return () => master.boot();
+  });
+}
+
+export async function askRun({ world, workload: { jobs }, operator }: Scene): Promise<void> {
+  if (jobs.length > 0) await operator.askRun(world.random.pick(jobs).name);
+}
+
 /** Faults that must not end any task that runs. */
 export const HARMLESS: Readonly<Record<string, Fault>> = {
   killLauncher(scene) {
@@ -81,13 +93,7 @@ export const HARMLESS: Readonly<Record<string, Fault>> = {
     scene.world.note("FAULT", `the master ${elected.id} is killed`);
     elected.process.kill();
   },
-  rebootMaster(scene) {
-    const master = someMaster(scene);
-    return spell(scene, master, `${master.machine.name} has no power`, 120, () => {
-      master.machine.switchOff();
-      return () => master.boot();
-    });
-  },
+  rebootMaster,
   freezeMaster(scene) {
     const master = someMaster(scene);
     return spell(scene, master, `${master.machine.name} is frozen`, 120, () => {
@@ -95,8 +101,14 @@ export const HARMLESS: Readonly<Record<string, Fault>> = {
       return () => master.machine.thaw();
     });
   },
-  askRun: ({ world, workload: { jobs }, operator }) =>
-    jobs.length > 0 ? operator.askRun(world.random.pick(jobs).name) : undefined,
+  /** Before the other masters have seen the run, so that only its agent knows of it. */
+  async rebootMasterAtRun(scene) {
+    const { world } = scene;
+    await Promise.all([
+      askRun(scene),
+      world.sleep(world.random.between(0.5, 3)).then(() => rebootMaster(scene)),
+    ]);
+  },
 };
 
 export const HARMFUL: Readonly<Record<string, Fault>> = {

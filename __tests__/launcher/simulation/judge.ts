@@ -104,7 +104,9 @@ export class Judge implements Witness {
         other.id.service === service &&
         (!other.isUntraceable || other.launcher === task.launcher),
     );
-    const tries = earlier.filter((other) => other.id.generation === generation);
+    // If all updates of such a try were lost too, it looks like one that never reached its agent, and rightly gets another.
+    const counts = (other: Task): boolean => !other.isUntraceable || other.wasReported || other.id.id === id;
+    const tries = earlier.filter((other) => other.id.generation === generation && counts(other));
     const isTooMany = tries.length >= (this.jobs.get(service)?.tries ?? 1);
     const repeated = tries.find((other) => isTooMany || other.id.id === id);
     const running = earlier.find((other) => other.hasProcesses);

@@ -1,4 +1,4 @@
-import { deploy, type Fault, HARMFUL, HARMLESS, type Scene } from "./faults";
+import { askRun, deploy, type Fault, HARMFUL, HARMLESS, type Scene } from "./faults";
 import { Judge } from "./judge";
 import { LauncherMachine, type Outcome } from "./launcher-machine";
 import { Cluster } from "./mesos/cluster";
@@ -65,7 +65,7 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
   const { random } = world;
   const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
-  const work = [HARMLESS.askRun as Fault, ...(isCalm ? [] : [deploy, deploy])];
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {

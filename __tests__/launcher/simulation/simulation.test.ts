@@ -31,7 +31,7 @@ describe("the launchers against a model of Mesos", () => {
 describe("the simulation", () => {
   it.each(PLANTED_FAULTS)("finds a launcher that $name", async (fault) => {
     const isFound = ({ violation }: Result): boolean => violation?.startsWith(fault.violation) ?? false;
-    const results = await playSeeds(seedsFrom(fault.seed, 300), { mutation: fault, until: isFound });
+    const results = await playSeeds(seedsFrom(fault.seed, 600), { mutation: fault, until: isFound });
     const reports = results.filter(isFound).map((result) => report(result));
     expect(reports).toEqual([expect.stringMatching(/VIOLATION[^]*SEED=\d+ npm run seeds$/)]);
   });

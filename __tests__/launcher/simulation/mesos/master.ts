@@ -123,6 +123,7 @@ export class Master {
       if (listed.statuses.at(-1) !== status) listed.changedAt = this.time;
       listed.statuses = withStatus(listed.statuses, status);
     }
+    if (this.frameworks.get(task.framework)?.stream !== undefined) task.wasReported = true;
     this.notify(task, status);
   }
 

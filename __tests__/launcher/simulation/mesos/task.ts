@@ -23,6 +23,8 @@ export class Task {
   public serves = false;
   /** Whether a launcher has subscribed to its framework. */
   public wasHeld = false;
+  /** Whether a master has passed on one of its updates. */
+  public wasReported = false;
   /** Whether its agent has forgotten it, or Mesos has given that agent up. Nobody can then find out what it did. */
   public isUntraceable = false;
 
