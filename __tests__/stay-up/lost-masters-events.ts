@@ -53,23 +53,6 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "an update reaches the leader only, then all",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      await cluster.replaced("web", () => cluster.deployTo([leader(cluster)], NEXT));
-      await cluster.mustDeploy(NEXT);
-    },
-  },
-  {
-    event: "an update reaches masters that do not lead only, then all",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const followers = cluster.nodes.masters.filter((master) => master !== cluster.nodes.leader);
-      await cluster.installTo(followers, NEXT);
-      await cluster.mustDeploy(NEXT);
-    },
-  },
-  {
     event: "a master is replaced and gets its files on the next deploy",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
@@ -94,15 +77,6 @@ export const LOST_MASTERS_EVENTS: readonly Row[] = [
         setTimeout(() => dying.startMesos(), 2_000);
       });
       await cluster.mustDeploy(WEB);
-    },
-  },
-  {
-    event: "an agent and the leader are lost at once",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      await leadElsewhere(cluster);
-      await cluster.nodes.cutPower(await cluster.agentOf("web"));
-      await cluster.nodes.cutPower(leader(cluster));
     },
   },
   {

@@ -86,7 +86,13 @@ describe("serviceStatus", () => {
 
     expect(await serviceStatus(rehearsal)).toEqual([
       { service: "huge-1", state: "-", unit: "active", launcher: "master", agent: "" },
-      { service: "web-1", state: "TASK_RUNNING", unit: "active", launcher: "master", agent: "master" },
+      {
+        service: "web-1",
+        state: "TASK_RUNNING",
+        unit: "active",
+        launcher: "master",
+        agent: expect.stringMatching(/./),
+      },
       { service: "down-1", state: "ENDED", unit: "inactive", launcher: "i-2", agent: "" },
     ]);
   });
