@@ -2,8 +2,7 @@ import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Makes sure that every script of the library is executable in the installed package, because machines run them, and that the launcher
- * is built.
+ * Makes sure that every script of the library is executable in the installed package, because machines run them.
  *
  * @param source folder of the library's sources
  * @param installed the same folder of the installed package
@@ -13,6 +12,10 @@ export function checkScripts(source: string, installed: string): void {
   const scripts = filesBelow(source).filter((path) => /(?:^|\/)bin\/[^/]+$/.test(path));
   if (scripts.length === 0) throw new Error(`${JSON.stringify(source)} holds no scripts in a directory bin`);
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
+}
+
+/** Makes sure that the folder `lib` of an installed package has the launcher's bundle, which only a build creates. */
+export function checkLauncher(installed: string): void {
   accessSync(join(installed, "mesos/launcher/launcher.js"));
 }
 

@@ -82,22 +82,35 @@ export function installOnLaunchers(
   { secrets, routes, json }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
-  const { ssh, hosts } = launcher;
   const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
-  const files = Object.entries({ secrets, routes, json: byScript ? undefined : json }).flatMap(
-    ([extension, content]) =>
-      content === undefined ? [] : [{ content, destination: `${UPLOADS}/${name}.${extension}` }],
+  const uploads = uploadToLaunchers(scope, launcher, name, {
+    secrets,
+    routes,
+    json: byScript ? undefined : json,
+  });
+  const run = withLaunchers(scope, launcher, script, args);
+  // An empty value overrides one that the user's own environment may have.
+  const own = { DEFINITIONS: byScript ? json : "", SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}` };
+  return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
+}
+
+/**
+ * Checks the host keys, and has Terraform upload files to every launcher.
+ *
+ * @param uploads the texts to upload, by the extension of their file
+ */
+export function uploadToLaunchers(
+  scope: Construct,
+  { ssh, hosts }: Launcher,
+  name: string,
+  uploads: Readonly<Record<string, string | undefined>>,
+): (FileProvisioner | LocalExecProvisioner)[] {
+  const files = Object.entries(uploads).flatMap(([extension, content]) =>
+    content === undefined ? [] : [{ content, destination: `${UPLOADS}/${name}.${extension}` }],
   );
   const upload = (machine: MesosHost): FileProvisioner[] =>
     files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
-  const run = withLaunchers(scope, launcher, script, args);
-  // An empty value overrides one that the user's own environment may have.
-  const own = { DEFINITIONS: byScript ? json : "", SSH_TIMEOUT_SEC: `${ssh.connectTimeoutSec}` };
-  return [
-    checkHostKeys(scope, ssh, hosts),
-    ...hosts.flatMap(upload),
-    { ...run, environment: { ...run.environment, ...own } },
-  ];
+  return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
 }
 
 /** Runs one of our scripts that log in to the launchers, where Terraform runs. */

@@ -23,18 +23,21 @@ export interface TaskInfo {
   readonly discovery: object;
 }
 
+/** A resource that is an amount. */
 export interface Scalar {
   readonly name: string;
   readonly type: "SCALAR";
   readonly scalar: { readonly value: number };
 }
 
+/** A resource that consists of numbers, such as ports. */
 export interface Ranges {
   readonly name: string;
   readonly type: "RANGES";
   readonly ranges: { readonly range: readonly { readonly begin: number; readonly end: number }[] };
 }
 
+/** How a container is started. */
 export interface CommandInfo {
   readonly shell: boolean;
   readonly value?: string;
@@ -56,27 +59,31 @@ export type Secret =
   | { readonly type: "VALUE"; readonly value: { readonly data: string } }
   | { readonly type: "REFERENCE"; readonly reference: { readonly name: string; readonly key?: string } };
 
+/** The image, network and volumes of a container. */
 export interface ContainerInfo {
   readonly type: "MESOS";
   readonly hostname?: string;
   readonly mesos?: { readonly image: Image };
   readonly network_infos?: readonly { readonly name: string }[];
-  readonly volumes?: readonly Volume[];
+  readonly volumes?: readonly Mount[];
 }
 
+/** An image in a registry. */
 export interface Image {
   readonly type: "DOCKER";
   readonly cached?: boolean;
   readonly docker: { readonly name: string };
 }
 
-export interface Volume {
+/** A folder of the agent, or an image, at a path in the container. */
+export interface Mount {
   readonly container_path: string;
   readonly mode: "RO" | "RW";
   readonly host_path?: string;
   readonly image?: Image;
 }
 
+/** A label of a task or a framework. */
 export interface Label {
   readonly key: string;
   readonly value: string;

@@ -3,11 +3,11 @@ import { GROUP_NEEDED, groupResource } from "../task-properties/group-name";
 import {
   type CommandInfo,
   LABELS,
+  type Mount,
   type Ranges,
   type Scalar,
   type TaskInfo,
   USER_VARIABLE,
-  type Volume,
 } from "./definition-format";
 import { spreadNeeded } from "./spread";
 import { secretReference } from "../task-properties/stored-secret";
@@ -81,7 +81,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
   };
 }
 
-function volumeInfo({ volume, path, readOnly }: TaskVolume): Volume {
+function volumeInfo({ volume, path, readOnly }: TaskVolume): Mount {
   return { container_path: path, host_path: `${volume._place.folder}/data`, mode: readOnly ? "RO" : "RW" };
 }
 
