@@ -1,3 +1,4 @@
+import { isLive } from "../model/mesos-json";
 import type { View } from "../model/view";
 import type { Host, RunningProcess } from "../system/ports";
 import { continuesUpdate, isNoise, parseUpdate, SUBMITTED, SUBSCRIBED, UPDATE } from "./execute-output";
@@ -5,6 +6,9 @@ import type { LaunchRequest, LaunchResult, Update } from "./part";
 
 /** The lines of an update come at once, and nothing marks their end. */
 const UPDATE_END_SEC = 0.01;
+
+/** The last update has the reason of a failure, which must not be cut off on a busy machine. The process exits right after it. */
+const LAST_UPDATE_END_SEC = 1;
 
 export interface ExecutionListener {
   /** Called once: it no longer looks for an offer. */
@@ -104,7 +108,8 @@ export class Execution {
     this.flush();
     if (UPDATE.test(line)) {
       const lines = (this.update = [line]);
-      this.host.clock.after(UPDATE_END_SEC, () => this.update === lines && this.flush());
+      const seconds = isLive(parseUpdate(lines).state) ? UPDATE_END_SEC : LAST_UPDATE_END_SEC;
+      this.host.clock.after(seconds, () => this.update === lines && this.flush());
     } else if (!isNoise(line)) {
       this.lastLine = line;
       this.request.line?.(line);

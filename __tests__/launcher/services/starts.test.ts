@@ -235,6 +235,16 @@ describe("a task that ends", () => {
     expect(host.started).toEqual([WEB, WEB]);
   });
 
+  it("keeps its reason if mesos-execute prints that a moment later", async () => {
+    host.onExecute = ({ print, framework }) => {
+      print(`Subscribed with ID ${framework}`, `Received status update TASK_FAILED for task '${WEB}'`);
+      host.clock.after(0.2, () => print("  reason: REASON_CONTAINER_LAUNCH_FAILED"));
+    };
+    await host.start(2);
+
+    expect(host.record(WEB).history.at(-1)).toBe("    reason: REASON_CONTAINER_LAUNCH_FAILED");
+  });
+
   it("cannot start if its image is for another processor", async () => {
     await host.start();
     host.update("M-0", "TASK_FAILED", { message: "curl: the image is for arm64, not for amd64'" });
