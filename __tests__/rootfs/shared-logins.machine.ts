@@ -131,6 +131,17 @@ describe("the steps of a deploy, with the real ssh", () => {
     expect(logins).toBe(2);
   });
 
+  it("do not install twice if it breaks during the wait, which would undo a good update", async () => {
+    sandbox.write("there/bin/wait-service", '#!/bin/sh\ntouch "$HOME/waits"; sleep 2\n', 0o755);
+    onCommand = (command, connection) => {
+      if (logins > 1 || !command.includes("install-service")) return;
+      void eventually(() => existsSync(sandbox.path("there/waits"))).then(() => connection.end());
+    };
+
+    expect(await deploy(["a"])).toMatchObject({ code: 0 });
+    expect(logins).toBe(2);
+  });
+
   it("check the host key again in the next deploy", async () => {
     expect(await deploy(["a"])).toMatchObject({ code: 0 });
     const same = port();

@@ -23,10 +23,12 @@ export function startsFolder({ paths }: Pick<Host, "paths">): string {
   return `${paths.run}/starts`;
 }
 
-/** The variables with which Mesos' programs use TLS. A deploy can turn it on or off while the launcher runs. */
+/** The variables with which Mesos' programs use TLS, in the format of systemd. A deploy can turn it on or off while the launcher runs. */
 function tlsSettings({ files, paths }: Host): Record<string, string> {
-  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(/^(\w+)=(.*)$/gm);
-  return Object.fromEntries([...lines].map(([, name = "", value = ""]) => [name, value]));
+  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(
+    /^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm,
+  );
+  return Object.fromEntries([...lines].map(([, name = "", , value = ""]) => [name, value]));
 }
 
 /** One process of `mesos-execute`, from its start until the launcher takes its framework over. */

@@ -22,10 +22,14 @@ export interface TaskRecord {
   readonly refusal?: string;
   /** Whether Mesos has refused the definition, so that there are no more tries. */
   readonly isGivenUp: boolean;
-  /** Whether this master has started the task, and has yet to look which services must restart after it. */
-  readonly owesRestarts?: boolean;
-  /** The frameworks of the tasks that are still to restart. */
-  readonly followers?: readonly string[];
+  /** What is left to do for the services that restart after this task, if this master has started it. */
+  readonly restarts?: Restarts;
+}
+
+/** First the task must run, then replicas that wait for room may start, and then the frameworks of its followers are ended. */
+export interface Restarts {
+  readonly stage: "starting" | "waiting" | "ending";
+  readonly followers: readonly string[];
 }
 
 export const NEW_RECORD: TaskRecord = {

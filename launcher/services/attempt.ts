@@ -100,7 +100,7 @@ export class Attempt {
   private async launch(definition: string): Promise<Outcome> {
     const result: LaunchResult = await this.launcher.launch(this.request(definition));
     if (result.kind !== "submitted") return this.miss(result);
-    if (this.task.restarts.length > 0) this.recorder.set({ owesRestarts: true });
+    if (this.task.restarts.length > 0) this.recorder.set({ restarts: { stage: "starting", followers: [] } });
     return result;
   }
 

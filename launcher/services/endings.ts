@@ -1,6 +1,7 @@
 import type { Launcher } from "../daemon/part";
+import { leads as isLeader } from "../model/declared";
 import type { Task } from "../model/view";
-import { secondsUntilLeft } from "../routes/leaving";
+import { returnToRoutes, secondsUntilLeft } from "../routes/leaving";
 import type { Ending } from "./decide";
 
 /** Ends tasks once the routers have left them. */
@@ -32,7 +33,7 @@ export class Endings {
     const { host, view, leads } = this.launcher;
     if (!leads) {
       // Another host decides now, or it is unknown for a moment who does.
-      if (view.leader !== undefined && view.leader.address !== host.address) this.doomed.clear();
+      if (this.doomed.size > 0 && view.leader !== undefined && !isLeader(host, view)) this.pardon();
       return Infinity;
     }
     this.doomStuck(tasks);
@@ -48,13 +49,22 @@ export class Endings {
     return endings.reduce((least, ending) => Math.min(least, this.endIfLeft(ending)), Infinity);
   }
 
-  private endIfLeft({ task, why }: Ending): number {
+  /** Ends a task if the routers have left it, or returns the seconds until they have. */
+  public endIfLeft({ task, why }: Ending): number {
     const { host, view } = this.launcher;
     const seconds = secondsUntilLeft(host, view, task);
     if (seconds > 0) return seconds;
-    this.doom(task.framework, why);
+    if (this.launcher.leads) this.doom(task.framework, why);
     this.launcher.end(task, why);
     return Infinity;
+  }
+
+  /** The next leader may let these tasks run, so the routers must use them again. */
+  private pardon(): void {
+    const { host, view } = this.launcher;
+    const tasks = view.tasks.filter(({ framework }) => this.doomed.has(framework));
+    if (tasks.length > 0) returnToRoutes(host, tasks);
+    this.doomed.clear();
   }
 
   /** An agent gives up a start after `PULL_SEC`, but may not get that far if its disk is full. */

@@ -1,7 +1,7 @@
 /** Restarts the services that prepare another one only at their own start, each time that other one has started. */
 import type { Installed } from "../model/declared";
 import type { Periods } from "../model/periods";
-import type { TaskRecord } from "../model/record";
+import type { Restarts } from "../model/record";
 import type { Task } from "../model/view";
 
 export interface RestartFacts {
@@ -12,19 +12,29 @@ export interface RestartFacts {
   readonly periods: Periods;
 }
 
-/** The frameworks to end now, and what the record must remember. */
-export function planRestarts(
-  definition: Installed,
-  record: TaskRecord,
+/** What is left to do. Followers stay in it until they have ended, which takes a while with routes. */
+export function nextRestarts(
+  { replica, hash, restarts: services }: Installed,
+  restarts: Restarts,
   { tasks, lacksRoom, now, periods }: RestartFacts,
-): { readonly end: readonly string[] } & Pick<TaskRecord, "owesRestarts" | "followers"> {
-  const { replica, hash, restarts } = definition;
-  const own = tasks.find((task) => task.replica === replica && task.hash === hash && !task.isFill);
-  if (own?.state !== "TASK_RUNNING")
-    return { end: [], owesRestarts: record.owesRestarts, followers: record.followers };
+): Restarts | undefined {
+  // During a move, it is the successor that must be prepared.
+  const own = tasks.find(
+    (task) =>
+      task.replica === replica &&
+      task.hash === hash &&
+      task.state === "TASK_RUNNING" &&
+      !task.isFill &&
+      !task.isMoving,
+  );
+  const { stage } = restarts;
+  if (stage !== "ending" && own === undefined) return restarts;
   // One that is not healthy yet is still starting, or waits for the task that has started.
-  const healthy = tasks.filter((task) => task.isHealthy && restarts.includes(task.service));
-  const followers = record.owesRestarts ? healthy.map((task) => task.framework) : (record.followers ?? []);
-  const waits = lacksRoom && now - own.startedAt < periods.RESTART_SEC;
-  return { end: waits ? [] : followers, owesRestarts: undefined, followers: waits ? followers : undefined };
+  const isFollower = (task: Task): boolean =>
+    stage === "starting"
+      ? task.isHealthy && services.includes(task.service)
+      : restarts.followers.includes(task.framework);
+  const followers = tasks.filter(isFollower).map((task) => task.framework);
+  const waits = stage !== "ending" && lacksRoom && now - (own?.startedAt ?? 0) < periods.RESTART_SEC;
+  return followers.length === 0 ? undefined : { stage: waits ? "waiting" : "ending", followers };
 }

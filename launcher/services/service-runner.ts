@@ -6,7 +6,7 @@ import { groupBy, isSettled, type Task } from "../model/view";
 import { type Plan, planService } from "./decide";
 import { Endings } from "./endings";
 import { isFixed, type Lacking, precedenceOf } from "./precedence";
-import { planRestarts } from "./restarts";
+import { nextRestarts } from "./restarts";
 import { retire } from "./retirement";
 import { Slot } from "./slot";
 
@@ -97,7 +97,7 @@ export class ServiceRunner implements Part {
     }
     const lacking = leads ? this.lacking(tasks) : [];
     const startSec = this.startTasks(plans, lacking);
-    if (leads) this.restartFollowers(tasks, lacking);
+    const restartSec = at.isSettled ? this.restartFollowers(tasks) : Infinity;
     const endSec = this.endings.step(
       tasks,
       plans.flatMap(({ endings }) => endings),
@@ -106,7 +106,7 @@ export class ServiceRunner implements Part {
     const isChanging = plans.some((plan) => plan.isChanging);
     const isAwaited = [...this.starts.values()].some(({ submitted }) => submitted !== undefined);
     return {
-      stepSec: Math.min(startSec, endSec, isChanging ? periods.UPDATE_TICK_SEC : Infinity),
+      stepSec: Math.min(startSec, restartSec, endSec, isChanging ? periods.UPDATE_TICK_SEC : Infinity),
       viewSec: isAwaited ? periods.UPDATE_TICK_SEC : isChanging ? CHANGING_VIEW_SEC : undefined,
     };
   }
@@ -179,21 +179,22 @@ export class ServiceRunner implements Part {
     }
   }
 
-  private restartFollowers(tasks: readonly Task[], lacking: readonly Lacking[]): void {
+  /** The host that has started a task restarts its followers, even if it no longer leads: no other one knows of that. */
+  private restartFollowers(tasks: readonly Task[]): number {
     const { clock, periods } = this.launcher.host;
-    const facts = {
-      tasks,
-      lacksRoom: lacking.some((one) => !isFixed(one.definition)),
-      now: clock.now(),
-      periods,
-    };
+    let least = Infinity;
     for (const { definition, recorder } of this.slots.values()) {
-      const { owesRestarts, followers } = recorder.record;
-      if (!owesRestarts && followers === undefined) continue;
-      const { end, ...left } = planRestarts(definition, recorder.record, facts);
-      if (left.owesRestarts !== owesRestarts || left.followers !== followers) recorder.set(left);
-      for (const framework of end) this.endings.doom(framework, `it restarts after ${definition.replica}`);
+      const before = recorder.record.restarts;
+      if (before === undefined) continue;
+      const lacksRoom = this.lacking(tasks).some((one) => !isFixed(one.definition));
+      const restarts = nextRestarts(definition, before, { tasks, lacksRoom, now: clock.now(), periods });
+      if (JSON.stringify(restarts) !== JSON.stringify(before)) recorder.set({ restarts });
+      if (restarts?.stage !== "ending") continue;
+      const why = `it restarts after ${definition.replica}`;
+      for (const task of tasks.filter(({ framework }) => restarts.followers.includes(framework)))
+        least = Math.min(least, this.endings.endIfLeft({ task, why }));
     }
+    return least;
   }
 
   private retire(service: Service, plan: Plan): void {

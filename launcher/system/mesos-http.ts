@@ -1,5 +1,6 @@
 /** Requests to masters and agents, with the passwords and the certificate of this machine. */
 import * as http from "http";
+import { parseCurlSettings } from "./curl-settings";
 import type { Host } from "./ports";
 
 const CONNECT_MS = 2000;
@@ -25,19 +26,17 @@ export function sendToMesos(
   request: HttpRequest,
 ): http.ClientRequest {
   const { endpoint, path, body } = request;
-  const settings = files.read(`${paths.secrets}/curl`) ?? "";
-  const setting = (name: string): string | undefined =>
-    new RegExp(`^${name} = "(.*)"$`, "m").exec(settings)?.[1];
+  const settings = parseCurlSettings(files.read(`${paths.secrets}/curl`));
   const secret = request.as === "launcher" ? files.read(`${paths.secrets}/launcher-secret`) : undefined;
-  const [authority, own] = ["cacert", "cert"].map(setting).map((file) => file && files.read(file));
-  const isSecure = setting("proto-default") === "https";
+  const [ca, cert, key] = ["cacert", "cert", "key"].map((name) => files.read(settings.get(name) ?? ""));
+  const isSecure = settings.get("proto-default") === "https";
   const type = typeof body === "string" ? "application/x-www-form-urlencoded" : "application/json";
   const options = {
     method: body === undefined ? "GET" : "POST",
-    auth: secret === undefined ? setting("user") : `launcher:${secret.trim()}`,
+    auth: secret === undefined ? settings.get("user") : `launcher:${secret.trim()}`,
     headers: { ...(body && { "Content-Type": type, Accept: "application/json" }), ...request.headers },
     agent: false,
-    ...(isSecure && { ca: authority, cert: own, key: own }),
+    ...(isSecure && { ca, cert, key: key ?? cert, rejectUnauthorized: !settings.has("insecure") }),
   };
   // TLS costs each command time and memory, so it is loaded only when needed.
   // eslint-disable-next-line @typescript-eslint/no-require-imports

@@ -31,6 +31,7 @@ describe("install-launcher on a new master", () => {
     );
     expect(master.calls).toEqual([
       "systemctl --quiet --no-reload enable mesos-launcher.service",
+      "systemctl list-units --plain --no-legend --state=failed mesos-*",
       "systemctl restart mesos-launcher.service",
       `/usr/bin/node ${ROOT}/launcher.js ping`,
       `${ROOT}/bin/amend-services ${UPLOAD}/etc/amendments`,

@@ -1,5 +1,7 @@
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { parsePeriods } from "../../../launcher/model/periods";
+import { parseCurlSettings } from "../../../launcher/system/curl-settings";
 import { type Execute, RunningLauncher } from "../daemon/running-launcher";
 import { agentJson, definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
 
@@ -29,7 +31,7 @@ describe("a start", () => {
 
   it("gives mesos-execute the leader's address and files, and nothing secret in its arguments", async () => {
     host.files.put(`${host.paths.secrets}/launcher-secret`, "s3cret");
-    host.files.put(`${host.paths.secrets}/tls.env`, "LIBPROCESS_SSL_ENABLED=true\n");
+    host.files.put(`${host.paths.secrets}/tls.env`, 'LIBPROCESS_SSL_ENABLED="true"\r\n');
     await host.start();
 
     expect(host.executes[0]?.args).toEqual([
@@ -298,6 +300,60 @@ it("restarts the healthy tasks of services that follow a task, once no replica w
   expect([host.started, host.tornDown]).toEqual([[DB, id("large-1"), WEB], ["F"]]);
 });
 
+describe("a follower", () => {
+  const ROUTES = { [LABELS.routes]: "5 80" };
+  const ELSEWHERE = { id: "N", leader: "master@10.0.0.2:5050" };
+  beforeEach(() => {
+    host.install(definitionOf(DB, { [LABELS.restarts]: "web" }));
+    host.add(frameworkJson("F", taskJson(WEB, { labels: ROUTES })));
+  });
+
+  it.each<[string, () => void, () => void]>([
+    ["another master leads by then", () => undefined, () => host.leadBy(ELSEWHERE)],
+    [
+      "it succeeds a task that moves",
+      () => host.add(frameworkJson("D", taskJson(DB), { labels: [{ key: MOVING_LABEL }] })),
+      () => undefined,
+    ],
+  ])("restarts only when the new task runs, also if %s", async (_, before, meanwhile) => {
+    before();
+    host.onExecute = (execute) => host.submit(execute, "TASK_STAGING");
+    await host.start(2);
+    meanwhile();
+    await host.pass(10);
+    expect(host.tornDown).toEqual([]);
+
+    host.update("M-0", "TASK_RUNNING");
+    await host.pass(4);
+    expect(host.tornDown).toEqual(["F"]);
+  });
+
+  it("still restarts if the leader changes while the routers leave it", async () => {
+    host.files.put(`${host.paths.routes}/lag`, "4\n");
+    host.files.put(`${host.paths.routes}/public/leaving`, "\n");
+    await host.start(3);
+    host.leadBy(ELSEWHERE);
+    expect(host.tornDown).toEqual([]);
+
+    await host.pass(10);
+    expect(host.tornDown).toEqual(["F"]);
+  });
+});
+
+it("gives a task back to the routers if the leader changes before it has ended", async () => {
+  const leaving = `${host.paths.routes}/public/leaving`;
+  host.files.put(`${host.paths.routes}/lag`, "4\n");
+  host.files.put(leaving, "\n");
+  for (const framework of ["F", "G"])
+    host.add(frameworkJson(framework, taskJson(WEB, { labels: { [LABELS.routes]: "30 80" } })));
+  await host.start(3);
+  expect(host.files.read(leaving)).toMatch(/^G /m);
+
+  host.leadBy({ id: "N", leader: "master@10.0.0.2:5050" });
+  await host.pass(60);
+  expect([host.files.read(leaving)?.trim(), host.tornDown]).toEqual(["", []]);
+});
+
 it("retires an earlier definition and the previous version, but not while a deploy changes the service", async () => {
   const [earlier, lock] = ["web-1-20261201000000", `${host.paths.run}/web.service.lock`];
   host.install(definitionOf(earlier, { [LABELS.definition]: "h0" }), false);
@@ -332,6 +388,19 @@ describe("a task with secrets that AWS keeps", () => {
 
     expect(host.executes[0]?.definition.name).toBe("s3cret");
     expect([...host.files.texts.values(), ...host.logged].join()).not.toContain("s3cret");
+  });
+
+  it("fetches them while no other task does", async () => {
+    host.install({ ...definition, name: "db", task_id: { value: DB } });
+    const began: number[] = [];
+    host.processes.run = async () => {
+      began.push(Math.round(host.clock.elapsed()));
+      await host.clock.sleep(2);
+      return { code: 1, stdout: "", stderr: "no value" };
+    };
+    await host.start(5);
+
+    expect(began).toEqual([0, 2]);
   });
 
   it("fails a deploy only after a minute without them, as a new right takes some time", async () => {
@@ -426,4 +495,14 @@ it("reads etc/periods as a shell did", () => {
     "# TICK_SEC=9\r\nexport VIEW_SEC='1'\r\nSTABLE_SEC=0.5 OFFER_SEC=\"2\" # GAP_SEC=9\nAGENTS_SEC=1\n";
 
   expect(parsePeriods(text)).toEqual({ ...parsePeriods(), VIEW_SEC: 1, STABLE_SEC: 0.5, OFFER_SEC: 2 });
+});
+
+it("reads the settings of curl in all forms that it allows", () => {
+  const text =
+    '# user = no\r\nuser="operator:a \\"b\\""\r\nproto-default = https\r\n  --cacert /ca\ncert: /c\n-k\n';
+
+  expect(Object.fromEntries(parseCurlSettings(text))).toEqual({
+    ...{ user: 'operator:a "b"', "proto-default": "https" },
+    ...{ cacert: "/ca", cert: "/c", insecure: "" },
+  });
 });

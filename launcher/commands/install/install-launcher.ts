@@ -1,7 +1,7 @@
 import type { Host } from "../../system/ports";
 import { type Command, type Context, Failure } from "../command";
 import { runInstalled, systemctl } from "./programs";
-import { delayFirstChecks, endOldLauncher, hasOldLauncher, notePaused } from "./takeover";
+import { clearFailedUnits, delayFirstChecks, endOldLauncher, hasOldLauncher, notePaused } from "./takeover";
 import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
 
 const LOCK_SEC = 300;
@@ -54,6 +54,7 @@ async function install(context: Context, installation: Installation): Promise<vo
   await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
   if (isTakeover) await endOldLauncher(context);
   else if (needsReload) await systemctl(context, "daemon-reload");
+  await clearFailedUnits(context);
   installCommands(context, installation);
   delayFirstChecks(context);
   await restart(context, node);

@@ -53,13 +53,16 @@ export async function endOldLauncher(host: Host): Promise<void> {
   } finally {
     release?.();
   }
-  // Killed units count as failed. The first release also left a failed one after each update.
-  const failed = await oldUnits(host, "failed");
-  if (failed.length > 0) await systemctl(host, "reset-failed", ...failed);
   // The folder of a task may hold its secrets.
   for (const name of files.list(paths.run))
     if (parseTaskId(name) !== undefined || /^view$|\.launched$/.test(name))
       files.remove(`${paths.run}/${name}`);
+}
+
+/** Killed units count as failed. The first release also left a failed one after each update, which outlasts its destroy. */
+export async function clearFailedUnits(host: Host): Promise<void> {
+  const failed = await oldUnits(host, "failed");
+  if (failed.length > 0) await systemctl(host, "reset-failed", ...failed);
 }
 
 async function oldUnits(host: Host, states: string): Promise<string[]> {

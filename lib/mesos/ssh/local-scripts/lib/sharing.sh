@@ -11,6 +11,8 @@ SHARING_STEPS=8
 # How long a connection without sessions stays open, in seconds.
 SHARING_IDLE_SEC=15
 
+SHARING_NOT_BEGUN='the command has not begun'
+
 # The folder, which is empty where nothing is shared, and the number of the connection that this step uses on each machine.
 sharing_folder='' sharing_group=0
 
@@ -79,7 +81,7 @@ sharing_await() { # SOCKET
 }
 
 # Notes that an ssh has ended, and leaves in its messages what it would have said of a connection of its own.
-sharing_end() { # SOCKET STATUS SAID
+sharing_end() { # SOCKET STATUS SAID GREETING
   local text
   if read -r text 2>/dev/null <"$1.opener" && [[ $text == "$$" ]]; then echo nobody 2>/dev/null >"$1.opener" || true; fi
   if [[ -s $3 ]] && grep -Eq '^(unix_listener|muxserver_listen)' "$3"; then
@@ -90,5 +92,6 @@ sharing_end() { # SOCKET STATUS SAID
     text=$(grep -Ev '^(mux_client_|ControlSocket |Control socket connect)' "$3") || true
     printf '%s' "${text:+$text$'\n'}" >"$3"
   fi
-  if [[ $2 == "$SSH_COULD_NOT_CONNECT" && ! -s $3 ]]; then echo "Connection closed" >"$3"; fi
+  # On these words, ssh_again tries again. A command that has begun must not run twice.
+  if [[ $2 == "$SSH_COULD_NOT_CONNECT" && ! -s $3 ]] && grep -qsF "$SHARING_NOT_BEGUN" "$4"; then echo "Connection closed" >"$3"; fi
 }

@@ -43,9 +43,14 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   if [[ -n ${SSH_BASTION:-} ]]; then
     options+=(-o "ProxyCommand=$(ssh_proxy_command)")
   fi
-  if [[ -n ${shared:-} ]]; then options+=(-S "$shared" -o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC"); fi
+  if [[ -n ${shared:-} ]]; then
+    options+=(-S "$shared" -o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC")
+    # The first line of the command replaces this text.
+    local greeting=$shared.$$
+    echo "$SHARING_NOT_BEGUN" 2>/dev/null >"$greeting" || greeting=/dev/null
+  fi
   login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
-  if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$status" "$said"; fi
+  if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$status" "$said" "$greeting"; fi
   if ((status == LOGIN_SHELL_RAN_NOTHING)); then
     echo "$name at $host let $login_user log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
   fi
