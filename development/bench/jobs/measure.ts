@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
 import { LEADER } from "../large-cluster";
-import { processorSec } from "../scripted-machine";
+import { processorSec } from "../measured-process";
 import { BusyCluster } from "./busy-cluster";
 import { type JobFigures, JOBS, MINUTES } from "./jobs";
 

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "../median";
-import { processorSec } from "../scripted-machine";
+import { processorSec } from "../measured-process";
 import type { BenchMesos } from "./bench-mesos";
 import type { RestFigures, SpeedFigures, Trial } from "./launcher-report";
 import { LauncherMachine, STEADY_SEC } from "./launchers";

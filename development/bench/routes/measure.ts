@@ -7,7 +7,7 @@ import { hostOf, largeStates, LEADER, routeLines, SIZE } from "../large-cluster"
 import { getShared, PollingAgents } from "./polling-agents";
 import type { AgentFigures, MasterFigures } from "./routes-report";
 import { RoutedMachine } from "./routed-machine";
-import { AS_SERVICE, processorSec } from "../scripted-machine";
+import { AS_SERVICE, processorSec } from "../measured-process";
 
 // Prints the figures of the routes as JSON. routes.ts runs it in namespaces of its own: measure.ts FOLDER [MESOS_MASTER]
 const [folder = "", mesosMaster] = process.argv.slice(2);

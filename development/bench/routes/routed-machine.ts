@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
-import { AS_SERVICE } from "../scripted-machine";
+import { AS_SERVICE } from "../measured-process";
 
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
 const [LAUNCHER, ROUTER] = ["opt/cdktf-mesos/launcher", "opt/cdktf-mesos/router"];
