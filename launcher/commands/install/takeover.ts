@@ -67,7 +67,8 @@ export async function clearFailedUnits(host: Host): Promise<void> {
 
 async function oldUnits(host: Host, states: string): Promise<string[]> {
   const lines = await systemctl(host, "list-units", "--plain", "--no-legend", `--state=${states}`, "mesos-*");
-  return lines.split(/\s+/).filter(isOldUnit);
+  // The description of a unit whose file is gone is its name.
+  return [...new Set(lines.split(/\s+/).filter(isOldUnit))];
 }
 
 /**
