@@ -6,7 +6,7 @@
  */
 import type { Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
-import type { View } from "../../model/view";
+import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
 import { definitionFile, previousFile } from "./service-files";
@@ -18,6 +18,12 @@ export function keepPrevious(host: Host, service: Service, view: View): void {
   const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);
   const mayServe = view.leader?.lacking !== 0 || [...stages.values()].includes("done");
   if (!(service.hasPrevious ? areAllDone(stages) : mayServe)) return;
+  // This master has missed a deploy and given up a replica. To return to what it has left would remove that replica.
+  const isGivenUp = (task: Task): boolean =>
+    !stages.has(task.replica) &&
+    isSteady(task, host.clock.now(), stableSec) &&
+    service.wanted.every(({ declaredAt }) => task.generation > declaredAt);
+  if (view.tasks.some(isGivenUp)) return;
   const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
   if (!lines.includes("")) host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
 }

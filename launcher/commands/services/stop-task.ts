@@ -28,16 +28,15 @@ export function logStopped(context: Context, tasks: readonly string[]): void {
   for (const task of tasks) context.printError(`stop-task: ${task} is stopped\n`);
 }
 
-/** @param isAlsoMeant selects further tasks of the service to end */
+/** @param selects says whether to end a task of the service, given whether it runs one of these definitions */
 export async function stopTasks(
   context: Context,
   service: Service,
   tasks: readonly string[],
-  isAlsoMeant: (task: Task) => boolean = () => false,
+  selects: (task: Task, isRun: boolean) => boolean = (_, isRun) => isRun,
 ): Promise<void> {
   const isRun = runsOf(service, tasks);
-  const isMeant = (task: Task): boolean =>
-    task.service === service.name && (isRun(task) || isAlsoMeant(task));
+  const isMeant = (task: Task): boolean => task.service === service.name && selects(task, isRun(task));
   // While the definitions are still here: this takes long, and the next try must find them if it is interrupted.
   const view = await context.launcher.view(context.periods.VIEW_SEC, service.name);
   if (leads(context, view)) await leaveRoutes(context, isMeant);

@@ -55,8 +55,11 @@ export async function installWanted(
   const stopped = others.filter((one) => !wanted.has(one.replica) || !stays(one)).map(({ id }) => id);
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
+  // A task that has become healthy since that view stays until the update comes to it.
+  const ends = (task: Task, isRun: boolean): boolean =>
+    isSurplus(task) || (isRun && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus))
-    await stopTasks(context, readService(context, before.name), stopped, isSurplus);
+    await stopTasks(context, readService(context, before.name), stopped, ends);
   return stopped;
 }
 
