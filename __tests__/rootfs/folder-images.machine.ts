@@ -114,7 +114,10 @@ describe("an image from a folder", () => {
     expect(await launcher(master, "install-service", "web", upload, `2026010${version}000000`)).toMatchObject(
       { code: 0 },
     );
-    fs.rmSync(master.path("launcher/tasks/web.previous"), { force: true });
+    // The launcher's process does this when the update is complete.
+    const isLeft = (name: string) => name !== "web-1.wanted" && !name.includes(`2026010${version}`);
+    for (const name of fs.readdirSync(master.path("launcher/tasks")).filter(isLeft))
+      fs.rmSync(master.path("launcher/tasks", name));
   }
 
   it("says why it cannot be built or uploaded, and leaves no half image", async () => {
