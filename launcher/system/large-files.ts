@@ -24,9 +24,9 @@ export interface LargeFiles {
 }
 
 function save(source: Readable, path: string): Promise<Error | undefined> {
-  return new Promise((done) =>
-    pipeline(source, fs.createWriteStream(path, { mode: 0o600 }), (error) => done(error ?? undefined)),
-  );
+  // The stream would create the file later, perhaps after a failure has been cleaned up.
+  const sink = fs.createWriteStream(path, { fd: fs.openSync(path, "w", 0o600) });
+  return new Promise((done) => pipeline(source, sink, (error) => done(error ?? undefined)));
 }
 
 /** @param input returns standard input, which Node opens only when it is used */
