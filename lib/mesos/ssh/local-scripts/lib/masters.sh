@@ -78,7 +78,7 @@ upload_to() { # MACHINE NAME
   local status tries=0 told=$scratch/upload.${1#*/} last='' SSH_REFUSED_SEC=0 until=$((SECONDS + SSH_TIMEOUT_SEC))
   while :; do
     status=0
-    ask_machine "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir .cdktf-mesos; exec cat >.cdktf-mesos/$2.json" 2>"$told" || status=$?
+    ask_machine "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; exec cat >.cdktf-mesos/$2.json" 2>"$told" || status=$?
     if [[ -s $told && $(<"$told") != "$last" ]]; then last=$(<"$told") && echo "$last" >&2; fi
     if ! was_lost "$status" || ((SECONDS >= until)); then return "$status"; fi
     kill -0 "${TERRAFORM_PID:-$PPID}" || return 1 # Terraform was killed
