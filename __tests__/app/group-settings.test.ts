@@ -1,7 +1,6 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
 import { MesosStack, readGroups, readSettings, SockShopStack, StateLocation } from "../../lib/app";
-import { definitionsOf } from "../support/connecting";
 import { testApp } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 
@@ -33,7 +32,7 @@ describe("context.agentGroups", () => {
     const [router] = Object.entries(
       configurationOf(shop).resource.null_resource as Record<string, Block>,
     ).flatMap(([id, block]) => (id.includes("EdgeRouter") ? [block] : []));
-    expect(definitionsOf(router).split("\n")).toHaveLength(6);
+    expect(router.provisioner[1].file.content.split("\n")).toHaveLength(6);
   });
 
   it("names the group that a cluster refuses", () => {

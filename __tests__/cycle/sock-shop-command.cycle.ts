@@ -389,7 +389,6 @@ describe("the command sock-shop", () => {
   it.each([
     "status",
     "logs",
-    "events",
     "start",
     "stop",
     "restart",

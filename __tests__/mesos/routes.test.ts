@@ -12,7 +12,6 @@ import {
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
-import { definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 
@@ -48,11 +47,9 @@ function partsOf(stack: TerraformStack, prefix: string): Record<string, Block> {
 /** The files that a resource uploads, by their extension or name. */
 function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
-  const json = definitionsOf({ provisioner });
-  return Object.fromEntries([
-    ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\.)?/, ""), content]),
-    ...(json === "" ? [] : [["json", json]]),
-  ]);
+  return Object.fromEntries(
+    files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\.)?/, ""), content]),
+  );
 }
 
 /** The resource of a task on an existing cluster, its uploads, and what Mesos gets. */

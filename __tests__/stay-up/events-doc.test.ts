@@ -20,19 +20,13 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   "an agent's process is restarted": ["agent restarted"],
   "an agent is taken away or replaced by a deploy": ["agent taken away"],
   "there is too little room, and then enough": ["too little room and then enough"],
-  "the leading master reboots": ["leader rebooted"],
-  "the launcher is killed": [
-    "launcher killed, and a task crashes meanwhile",
-    "launcher killed while a task starts",
-    "launcher killed during an update that starts first",
-    "launcher killed during an update that stops first",
-    "launcher killed during a drain",
-  ],
+  "a launcher reboots": ["launcher rebooted"],
+  "`mesos-execute` is killed": ["mesos-execute killed"],
   "the leading master fails": ["master failover"],
   "all masters are restarted": [
     "all masters restarted",
     "all masters without power at once",
-    "all masters without power at once, and what happens to their tasks afterwards",
+    "all masters without power at once, and what happens to tasks without a mesos-execute",
   ],
   "a framework is ended by hand (`/teardown`)": ["teardown by hand"],
   "it is stopped by hand (`sock-shop stop`), and started": [
@@ -84,7 +78,7 @@ describe("docs/services.md", () => {
       events.filter((event) =>
         event.endsWith("comes back with an old definition, after an update it missed"),
       ),
-    ).toHaveLength(2);
+    ).toHaveLength(4);
     expect(events).toContain("a master is replaced and gets its files on the next deploy");
   });
 });

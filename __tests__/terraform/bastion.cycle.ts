@@ -32,9 +32,7 @@ describeTerraform("hosts behind a bastion", () => {
   it("get the launcher", async () => {
     expect(await stack().apply()).toMatchObject({ code: 0 });
 
-    expect((await launcher()).split("\n")).toEqual(
-      expect.arrayContaining(["bin", "etc", "launcher.js", "tasks"]),
-    );
+    expect(await launcher()).toBe("bin\netc\nlib\ntasks\n");
     copyFileSync(stateFile(), saved());
   });
 

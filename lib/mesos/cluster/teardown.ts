@@ -102,7 +102,6 @@ export class Teardown extends Construct {
       own,
       triggersReplace,
       command: `on-masters ${command}`,
-      sharesLogins: true,
       dependsOn: this.reach,
     });
   }

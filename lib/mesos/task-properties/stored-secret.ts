@@ -70,9 +70,6 @@ export function validateStoredSecret(
 }
 
 /** Reference that the definition contains instead of the value, in Mesos' format. The launchers resolve it. */
-export function secretReference({ service, id, field }: StoredSecret): {
-  type: "REFERENCE";
-  reference: { name: string; key?: string };
-} {
+export function secretReference({ service, id, field }: StoredSecret): object {
   return { type: "REFERENCE", reference: { name: `${service}:${id}`, key: field } };
 }

@@ -169,7 +169,6 @@ function frameworkJson({ offers }: ClusterState, framework: Framework): JsonObje
       resources: amountsJson(resources),
     })),
     executors: [],
-    labels: info.labels?.map((label) => ({ ...label })),
     offer_constraints: {},
   };
 }
