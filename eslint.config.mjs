@@ -78,6 +78,70 @@ const layers = (root) =>
     };
   });
 
+/** The launcher runs in simulated time in tests, so only `system`, and the files that wire that in, may reach the real machine. */
+const throughHost = "use the Host that is passed in; only launcher/system reaches the machine";
+
+/** The lowest folders of the launcher, and the folders from which each may import more than types. */
+const LAUNCHER_BASE = { model: ["model"], system: ["model", "system"] };
+
+const launcherImports = (...patterns) => ({
+  "@typescript-eslint/no-restricted-imports": [
+    "error",
+    {
+      patterns: [
+        {
+          regex: "^(?:\\.\\./)+(?:lib/(?!mesos/task-definitions/definition-format$)|tools/|development/)",
+          message: "the launcher shares only definition-format with the library",
+        },
+        { regex: "^node:", message: "Node 12 has no such prefix" },
+        ...patterns,
+      ],
+    },
+  ],
+});
+
+const machineImports = [
+  { regex: "^(?!\\.|(?:crypto|path|zlib)$)", message: throughHost },
+  { regex: "/system/", allowTypeImports: true, message: throughHost },
+];
+
+const launcher = [
+  {
+    files: ["launcher/**/*.ts"],
+    rules: launcherImports(),
+  },
+  {
+    files: ["launcher/**/*.ts"],
+    ignores: ["launcher/system/**", "launcher/main.ts", "launcher/commands/*/index.ts"],
+    rules: {
+      ...launcherImports(...machineImports),
+      "no-restricted-globals": [
+        "error",
+        ...["console", "performance", "process", "require", "setImmediate", "setInterval", "setTimeout"].map(
+          (name) => ({ name, message: throughHost }),
+        ),
+      ],
+      "no-restricted-properties": [
+        "error",
+        { object: "Date", property: "now", message: throughHost },
+        { object: "Math", property: "random", message: throughHost },
+      ],
+      "no-restricted-syntax": [
+        "error",
+        { selector: "NewExpression[callee.name='Date'][arguments.length=0]", message: throughHost },
+      ],
+    },
+  },
+  ...Object.entries(LAUNCHER_BASE).map(([folder, allowed]) => ({
+    files: [`launcher/${folder}/*.ts`],
+    rules: launcherImports(...(folder === "system" ? [] : machineImports), {
+      regex: `^\\.\\./(?!\\.\\./|(?:${allowed.join("|")})/)`,
+      allowTypeImports: true,
+      message: `launcher/${folder} may import only from ${allowed.join(" and ")}`,
+    }),
+  })),
+];
+
 export default tseslint.config(
   { ignores: generated },
   ...tseslint.configs.strict,
@@ -88,6 +152,7 @@ export default tseslint.config(
     },
   },
   ...Object.keys(LAYERS).flatMap(layers),
+  ...launcher,
   {
     files: ["lib/**/*.ts"],
     rules: {
@@ -108,7 +173,7 @@ export default tseslint.config(
     rules: { "max-lines-per-function": "off" },
   },
   {
-    files: ["*.js", "tools/**/*.js", "development/**/*.js", "__tests__/**/*.js"],
+    files: ["*.js", "launcher/*.js", "tools/**/*.js", "development/**/*.js", "__tests__/**/*.js"],
     languageOptions: { sourceType: "commonjs" },
     rules: { "@typescript-eslint/no-require-imports": "off" },
   },

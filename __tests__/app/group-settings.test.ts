@@ -1,6 +1,7 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
 import { MesosStack, readGroups, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { definitionsOf } from "../support/connecting";
 import { testApp } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 
@@ -32,7 +33,7 @@ describe("context.agentGroups", () => {
     const [router] = Object.entries(
       configurationOf(shop).resource.null_resource as Record<string, Block>,
     ).flatMap(([id, block]) => (id.includes("EdgeRouter") ? [block] : []));
-    expect(router.provisioner[1].file.content.split("\n")).toHaveLength(6);
+    expect(definitionsOf(router).split("\n")).toHaveLength(6);
   });
 
   it("names the group that a cluster refuses", () => {

@@ -15,7 +15,7 @@ import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";
 import { allResources, type Block, configurationOf, resourcesOf } from "../support/template";
 import { testApp } from "../support/stacks";
-import { connectingById, connectionOf } from "../support/connecting";
+import { connectingById, connectionOf, definitionsOf } from "../support/connecting";
 
 const { mesos, sockShop } = appStacks();
 const [mesosJson, sockShopJson] = [configurationOf(mesos), configurationOf(sockShop)];
@@ -542,11 +542,11 @@ describe("the stack sock-shop", () => {
 
   it("has the edge router on every agent there is, before version 4", () => {
     const { sockShop: four } = appStacks({ CDKTF_MESOS_AGENT_COUNT: "4", CDKTF_MESOS_DEFAULTS_VERSION: "3" });
-    const [router] = resourcesOf(four, NullResource).filter(({ provisioner }) =>
-      provisioner[1].file?.destination.endsWith("/edge-router.json"),
+    const [router] = resourcesOf(four, NullResource).filter((resource) =>
+      definitionsOf(resource).startsWith('{"name":"edge-router"'),
     );
 
-    expect(router.provisioner[1].file.content.split("\n")).toHaveLength(4);
+    expect(definitionsOf(router).split("\n")).toHaveLength(4);
   });
 
   it("has the route of version 4 with shopRoutes, and the stack mesos has routers only then", () => {

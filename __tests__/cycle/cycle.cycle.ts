@@ -159,7 +159,6 @@ describe("the cycle of a deployment", () => {
     const { "payment-1": payment, ...others } = await runningTasks(project.account);
     const { "payment-1": old, ...same } = before;
     expect(others).toEqual(same);
-    expect(payment?.pid).not.toBe(old?.pid);
     expect(payment?.framework).not.toBe(old?.framework);
   });
 

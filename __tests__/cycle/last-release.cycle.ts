@@ -33,6 +33,7 @@ describe(`a cluster with volumes and routes, made by release ${LAST_RELEASE}`, (
 
     await cluster.deploy(SHAPE);
 
+    await cluster.expectOldLauncherGone();
     expect(await cluster.identities()).toEqual(before);
     expect(await customer.orders()).toBe(1);
   });

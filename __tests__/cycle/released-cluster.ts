@@ -53,6 +53,21 @@ export class ReleasedCluster {
     expect(this.project.account.machines()).toEqual([]);
   }
 
+  /** Expects that the masters soon run no script of the earlier launcher, and no `mesos-execute` that it has left. */
+  public async expectOldLauncherGone(): Promise<void> {
+    const { account } = this.project;
+    const script = `for _ in {1..60}; do
+        left=$(cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | grep -E '^(/opt/.*/bin/run-(task|job)|--task=file:)') || exit 0
+        sleep 1
+      done
+      echo "$left"`;
+    for (const { id } of account.machines().filter(({ name }) => name.includes("master")))
+      expect(await account.machine(id)?.run(["/bin/bash"], { input: script })).toMatchObject({
+        code: 0,
+        stdout: "",
+      });
+  }
+
   public async identities(): Promise<Identities> {
     const { account } = this.project;
     const secrets = account.machines().map(async ({ id, name }) => {

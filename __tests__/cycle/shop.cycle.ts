@@ -81,10 +81,10 @@ async function loadTest(seconds = 5): Promise<Ended> {
 /** As the docs show it. */
 const LOAD_TEST = "load-test http://203.0.113.8 --duration 5";
 
-/** Stops a task, or starts it again. */
-async function systemctl(verb: "stop" | "start", copy: string): Promise<void> {
+/** Stops a service, or starts it again, and does not wait until it runs. */
+async function control(verb: "pause" | "resume", service: string): Promise<void> {
   const master = project.account.machines().find(({ name }) => name.includes("master"));
-  const script = `systemctl ${verb} "mesos-task@$(basename -s .json /opt/cdktf-mesos/launcher/tasks/${copy}-2*.json)"`;
+  const script = `/opt/cdktf-mesos/launcher/bin/${verb}-service ${service}`;
   const result = await project.account.machine(master?.id ?? "")?.run(["/bin/bash", "-c", script]);
   expect(result).toMatchObject({ code: 0 });
 }
@@ -120,9 +120,9 @@ describe("the shop of a rehearsal", () => {
   });
 
   it("is sick without catalogue-db, and tells where", async () => {
-    await systemctl("stop", "catalogue-db-1");
+    await control("pause", "catalogue-db");
     const [health, load] = [await sockShop("health", "--timeout", "0"), await loadTest()];
-    await systemctl("start", "catalogue-db-1");
+    await control("resume", "catalogue-db");
 
     expect(health).toMatchObject({ code: 1 });
     expect(told(health)).toEqual(
@@ -149,9 +149,9 @@ describe("the shop of a rehearsal", () => {
     const run = (rate: string, duration: string) =>
       sockShop("load-test", "--on-cluster", "--rate", rate, "--duration", duration);
     const well = await run("10", "4");
-    await systemctl("stop", "payment-1");
+    await control("pause", "payment");
     const sick = await run("9", "2");
-    await systemctl("start", "payment-1");
+    await control("resume", "payment");
     const absent = await sockShop("load-test", "--on-cluster", "--image", "weaveworksdemos/absent:1");
 
     // the first of its socks are too expensive
@@ -194,8 +194,8 @@ describe("the shop of a rehearsal", () => {
     const user = () =>
       project.account.placements().find(({ task }) => /^user-\d+-\d+$/.test(task))?.framework;
     const before = user();
-    await systemctl("stop", "user-db-1");
-    await systemctl("start", "user-db-1");
+    await control("pause", "user-db");
+    await control("resume", "user-db");
 
     expect(await eventually(() => ![undefined, before].includes(user()), 60_000)).toBe(true);
     expect(await sockShop("health")).toMatchObject({ code: 0 });

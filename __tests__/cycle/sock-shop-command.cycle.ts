@@ -389,6 +389,7 @@ describe("the command sock-shop", () => {
   it.each([
     "status",
     "logs",
+    "events",
     "start",
     "stop",
     "restart",

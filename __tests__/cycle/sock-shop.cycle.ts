@@ -75,12 +75,10 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
       project.account.placements().map(({ task, framework }) => [task.replace(/-\d{14}$/, ""), framework]),
     );
 
-  /** Whether units of a service are enabled, and run, on each master. */
-  async function unitsOf(service: string): Promise<string[]> {
+  /** Whether each master has noted that a service is stopped. */
+  async function statesOf(service: string): Promise<string[]> {
     const script =
-      "for file in /opt/cdktf-mesos/launcher/tasks/$0-*.json; do " +
-      'unit=mesos-task@$(basename "$file" .json).service; ' +
-      'echo $(systemctl is-enabled "$unit") $(systemctl show --property=ActiveState --value "$unit"); done';
+      "if [[ -e /opt/cdktf-mesos/launcher/tasks/$0.paused ]]; then echo paused; else echo active; fi";
     const runs = machinesOf("master").map(({ id }) =>
       project.account.machine(id)?.run(["/bin/bash", "-c", script, service]),
     );
@@ -162,7 +160,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     expect(stopped.code).toBe(0);
     expect(old).toBeDefined();
     expect(frameworks()).toEqual(others);
-    expect(await unitsOf("payment")).toEqual(Array(3).fill("disabled inactive"));
+    expect(await statesOf("payment")).toEqual(Array(3).fill("paused"));
     await watching.soon(() => /^payment-1 +stopped/m.test(watching.said.all));
     expect((await sockShop("status")).code).toBe(1);
     inDocs("stop", "stop payment", stopped.all);
@@ -171,7 +169,7 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
 
     expect(code).toBe(0);
     expect(frameworks()["payment-1"]).toBeDefined();
-    expect(await unitsOf("payment")).toEqual(Array(3).fill("enabled active"));
+    expect(await statesOf("payment")).toEqual(Array(3).fill("active"));
     await watching.soon(() => /^14 of 14 are well\n$/m.test(watching.said.all.split("\n\n").at(-1) ?? ""));
     await watching.interrupt();
     inDocs("start", "start payment", all);

@@ -57,6 +57,7 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
 
     await cluster.deploy(SHAPE);
 
+    await cluster.expectOldLauncherGone();
     expect(await cluster.identities()).toEqual(before);
     // what a later release corrects applies to the next start
     expect(await healthCheck("carts")).toMatchObject({ timeout_seconds: 15, grace_period_seconds: 600 });

@@ -486,6 +486,10 @@ export const TEXTS: Places<string> = {
     like: ["arn:aws:iam::123456789012:role/seven"],
     put: (stack, masterRoleArn) => stored(stack, TaskSecret.fromParameter("a"), masterRoleArn),
   },
+  "MesosClusterAttributes.masterType": {
+    like: ["c5.large"],
+    put: (stack, masterType) => void importedCluster(stack, { masterType }),
+  },
   "MesosClusterAttributes.masterUrl": {
     like: ["zk://there:2181/x"],
     put: (stack, masterUrl) => void importedCluster(stack, { masterUrl }),

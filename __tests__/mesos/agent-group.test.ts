@@ -4,6 +4,7 @@ import type { AgentGroupProps } from "../../lib/mesos/agent-group";
 import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { userDataFiles } from "../../tools/rehearsal/user-data";
+import { definitionsOf } from "../support/connecting";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 
@@ -90,7 +91,7 @@ describe("a group of agents", () => {
     task({ agentGroup: "Big" });
     const [web]: Block[] = resourcesOfTask(stack);
 
-    expect(JSON.parse(web?.provisioner[1].file.content).resources.at(-1)).toEqual({
+    expect(JSON.parse(definitionsOf(web)).resources.at(-1)).toEqual({
       name: "group-Big",
       type: "SCALAR",
       scalar: { value: 0.001 },
@@ -102,7 +103,7 @@ describe("a group of agents", () => {
     new SockShop(stack, "SockShop", { cluster });
     const [router]: Block[] = resourcesOfTask(stack, "EdgeRouter");
 
-    expect(router?.provisioner[1].file.content.split("\n")).toHaveLength(4);
+    expect(definitionsOf(router).split("\n")).toHaveLength(4);
   });
 
   it("is refused once there are tasks", () => {

@@ -1,7 +1,7 @@
 import type { TerraformStack } from "cdktf";
 import { DefaultsVersion, HostCluster, type IMesosCluster, MesosTask, type MesosTaskProps } from "../../lib";
 import type { LauncherOptions } from "../../lib/mesos/launcher";
-import { connectingById } from "../support/connecting";
+import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import type { Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -32,8 +32,7 @@ function given(cluster: ClusterOf, options?: LauncherOptions, props: Partial<Mes
     image: "nginx:1.27",
     ...props,
   });
-  const steps: Block[] = connectingById(stack).Web_3C8945DB.provisioner;
-  const info = JSON.parse(readTemplate(steps.find(({ file }) => file !== undefined).file.content));
+  const info = JSON.parse(readTemplate(definitionsOf(connectingById(stack).Web_3C8945DB)));
   const { scalar } = info.resources.find(({ name }: Block) => name === "mem");
   return [scalar.value, info.kill_policy];
 }

@@ -1,9 +1,9 @@
-import { join } from "node:path";
-
 import { type TerraformStack, TerraformVariable } from "cdktf";
 
+import { NODE_JS_DOWNLOADS } from "../../lib/machine/artifacts";
 import { directoryHash } from "../../lib/machine/script-directory";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
+import { launcherFolder } from "../../lib/mesos/launcher-folder";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import { sha256 } from "../../lib/private/hash";
 import { connectingById, connectionTo } from "../support/connecting";
@@ -11,7 +11,11 @@ import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
-const FILES = directoryHash(join(__dirname, "../../lib/mesos/launcher"));
+const FILES = directoryHash(launcherFolder());
+const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
+const DOWNLOADS =
+  `x86_64 ${NODE_JS_DOWNLOADS.x86_64?.sha256} ${NODE}-x64.tar.gz ` +
+  `aarch64 ${NODE_JS_DOWNLOADS.aarch64?.sha256} ${NODE}-arm64.tar.gz`;
 
 function uploads(attributes: Partial<MesosClusterAttributes> = {}): Block[] {
   const stack = testStack();
@@ -70,7 +74,9 @@ describe("Launcher", () => {
           {
             "remote-exec": {
               connection: connectionTo(number),
-              inline: ["sudo bash .cdktf-mesos/launcher/bin/install-launcher /opt/cdktf-mesos/launcher 2"],
+              inline: [
+                `sudo bash .cdktf-mesos/launcher/bin/install-launcher /opt/cdktf-mesos/launcher 2 ${DOWNLOADS}`,
+              ],
             },
           },
         ],
@@ -87,8 +93,18 @@ describe("Launcher", () => {
 
     expect(upload.triggers.root).toBe("/srv/cdktf_mesos-1.0/launcher");
     expect(upload.provisioner.at(-1)["remote-exec"].inline).toEqual([
-      "sudo bash .cdktf-mesos/launcher/bin/install-launcher /srv/cdktf_mesos-1.0/launcher 2",
+      `sudo bash .cdktf-mesos/launcher/bin/install-launcher /srv/cdktf_mesos-1.0/launcher 2 ${DOWNLOADS}`,
     ]);
+  });
+
+  it("downloads Node from the cluster's mirror", () => {
+    const stack = testStack();
+    const cluster = testCluster(stack, { artifactMirror: "https://mirror.example/files/" });
+    new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx" });
+
+    expect(JSON.stringify(configurationOf(stack))).toContain(
+      DOWNLOADS.replaceAll("https://", "https://mirror.example/files/"),
+    );
   });
 
   it("writes the master's URL as it was given", () => {

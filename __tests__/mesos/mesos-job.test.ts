@@ -1,6 +1,7 @@
 import { Testing } from "cdktf";
 
 import { MesosJob, type MesosJobProps, MesosTask, type MesosTaskProps } from "../../lib";
+import { definitionsOf } from "../support/connecting";
 import { importedCluster, testStack } from "../support/stacks";
 import type { Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -22,7 +23,7 @@ describe("MesosJob", () => {
   it("gives the launchers its schedule, and the agent its time limit", () => {
     const { Job, Job_Run } = declare({ ...NIGHTLY, tries: 2, timeLimitSec: 90 });
 
-    expect(JSON.parse(readTemplate(Job.provisioner[1].file.content))).toMatchObject({
+    expect(JSON.parse(readTemplate(definitionsOf(Job)))).toMatchObject({
       task_id: { value: "migrate" },
       labels: { labels: [{ key: "cdktf-mesos:job", value: "2 90 600 Europe/Berlin 03:00" }] },
       max_completion_time: { nanoseconds: 90e9 },
@@ -56,7 +57,7 @@ describe("MesosJob", () => {
   ])("gives the launchers %j of cron as %j", (schedule, event) => {
     const { Job } = declare({ schedule, timeZone: "UTC" });
 
-    expect(JSON.parse(readTemplate(Job.provisioner[1].file.content)).labels.labels[0].value).toBe(
+    expect(JSON.parse(readTemplate(definitionsOf(Job))).labels.labels[0].value).toBe(
       `1 3600 600 UTC ${event}`,
     );
   });

@@ -6,7 +6,7 @@ import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
 import { sha256 } from "../../lib/private/hash";
-import { connectingById, connectionTo } from "../support/connecting";
+import { connectingById, connectionTo, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -20,12 +20,8 @@ function reconcile(props: TaskProps = {}, attributes: Partial<MesosClusterAttrib
   return connectingById(stack).Web_3C8945DB;
 }
 
-function definition(resource: Block): string {
-  return resource.provisioner[0].file.content;
-}
-
 function info(props: TaskProps): Block {
-  return JSON.parse(readTemplate(definition(reconcile(props))));
+  return JSON.parse(readTemplate(definitionsOf(reconcile(props))));
 }
 
 function refusal(props: TaskProps): unknown {
@@ -51,10 +47,9 @@ function startCommand(resource: Block): string {
 describe("MesosTask", () => {
   it("brings its definition to every launcher, and then has all of them start it", () => {
     const resource = reconcile();
-    const file = { content: expect.any(String), destination: ".cdktf-mesos/web.json" };
     expect(resource).toEqual({
       triggers: {
-        definition: sha256(definition(resource)),
+        definition: sha256(definitionsOf(resource)),
         master_1: "i-1",
         master_2: "i-2",
         repair: "",
@@ -67,11 +62,11 @@ describe("MesosTask", () => {
         expect.stringContaining("null_resource.Cluster_Launcher_Master2_"),
       ],
       provisioner: [
-        { file: { ...file, connection: connectionTo(1) } },
-        { file: { ...file, connection: connectionTo(2) } },
         {
           "local-exec": {
-            command: expect.stringMatching(/\/bin\/start-service" web \$\{self\.triggers\.generation\} 600$/),
+            command: expect.stringMatching(
+              /^TERRAFORM_PID=\$PPID bash .*\/bin\/start-service" web \$\{self\.triggers\.generation\} 600$/,
+            ),
             environment: {
               SSH_HOSTS: "198.51.100.1/i-1 198.51.100.2/i-2",
               SSH_USER: "admin",
@@ -80,12 +75,26 @@ describe("MesosTask", () => {
               SSH_BASTION: "",
               SSH_BASTION_PORT: "22",
               LAUNCHER_ROOT: "/opt/cdktf-mesos/launcher",
+              SSH_TIMEOUT_SEC: "900",
+              DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
             },
           },
         },
       ],
     });
-    expect(resource.provisioner[1].file.content).toBe(definition(resource));
+  });
+
+  it.each([
+    ["a Terraform value, which may be sensitive", () => ({ environment: { A: token() } })],
+    ["too much text for the environment", () => ({ replicas: 3, environment: { A: "a".repeat(30_000) } })],
+  ])("has Terraform upload definitions with %s", (_, props) => {
+    const [first, second, start] = reconcile(props()).provisioner;
+    const file = { content: expect.stringMatching(/^\{"name":"web",/), destination: ".cdktf-mesos/web.json" };
+
+    expect([first, second]).toEqual(
+      [1, 2].map((number) => ({ file: { ...file, connection: connectionTo(number) } })),
+    );
+    expect(start["local-exec"].environment.DEFINITIONS).toBe("");
   });
 
   it("is brought to every master of a cluster of ours", () => {
@@ -94,10 +103,10 @@ describe("MesosTask", () => {
     new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx" });
     const { provisioner, triggers } = connectingById(stack).Web_3C8945DB;
 
-    expect(provisioner.slice(0, -1).map((one: Block) => one.file.connection.host)).toEqual(
+    expect(provisioner.at(-1)["local-exec"].environment.SSH_HOSTS.split(" ")).toEqual(
       [1, 2, 3].map((number) =>
         expect.stringMatching(
-          new RegExp(`^\\$\\{aws_eip\\.Cluster_Masters_Master${number}_Address_.*\\.public_ip\\}$`),
+          new RegExp(`^\\$\\{aws_eip\\.Cluster_Masters_Master${number}_Address_.*\\.public_ip\\}/`),
         ),
       ),
     );
@@ -157,7 +166,7 @@ describe("MesosTask", () => {
 
   it("has a definition for each copy, one a line, which differ in their ids", () => {
     const resource = reconcile({ replicas: 3 });
-    const copies = definition(resource)
+    const copies = definitionsOf(resource)
       .split("\n")
       .map((line) => JSON.parse(readTemplate(line)));
 
@@ -169,7 +178,7 @@ describe("MesosTask", () => {
     expect(copies.map((copy) => ({ ...copy, task_id: "" }))).toEqual(
       copies.map(() => ({ ...copies[0], task_id: "" })),
     );
-    expect(resource.triggers).toMatchObject({ definition: sha256(definition(resource)) });
+    expect(resource.triggers).toMatchObject({ definition: sha256(definitionsOf(resource)) });
   });
 
   it("starts after the tasks it says, declared before or after it", () => {
@@ -516,9 +525,10 @@ describe("MesosTask with secrets", () => {
     ).toEqual(
       ["198.51.100.1", "198.51.100.2"].flatMap((host) => [
         [host, ".cdktf-mesos/web.secrets", '{"PASSWORD":"${sensitive(base64encode(var.password))}"}'],
-        [host, ".cdktf-mesos/web.json", expect.stringContaining('{"name":"PASSWORD","type":"SECRET"}')],
       ]),
     );
+    expect(definitionsOf(secret())).toContain('{"name":"PASSWORD","type":"SECRET"}');
+    expect(JSON.stringify(secret().provisioner.at(-1))).not.toContain("var.password");
   });
 
   it("has no trigger of them, but one of their version", () => {
@@ -527,7 +537,7 @@ describe("MesosTask with secrets", () => {
     expect(JSON.stringify(triggers())).not.toContain("password");
     expect(Object.keys(triggers())).toEqual(Object.keys(reconcile().triggers));
     expect(triggers("2").definition).not.toBe(triggers("1").definition);
-    expect(secret({ secretsVersion: "7" }).provisioner[1].file.content).toContain(
+    expect(definitionsOf(secret({ secretsVersion: "7" }))).toContain(
       '{"key":"cdktf-mesos:secrets","value":"7"}',
     );
   });

@@ -12,6 +12,7 @@ import {
   type RouterOptions,
   type TaskRoute,
 } from "../../lib";
+import { definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 
@@ -47,9 +48,11 @@ function partsOf(stack: TerraformStack, prefix: string): Record<string, Block> {
 /** The files that a resource uploads, by their extension or name. */
 function uploadsOf({ provisioner }: Block): Record<string, string> {
   const files = (provisioner as Block[]).flatMap(({ file }) => (file?.content === undefined ? [] : [file]));
-  return Object.fromEntries(
-    files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\.)?/, ""), content]),
-  );
+  const json = definitionsOf({ provisioner });
+  return Object.fromEntries([
+    ...files.map(({ destination, content }) => [destination.replace(/^.*\/(?:web\.)?/, ""), content]),
+    ...(json === "" ? [] : [["json", json]]),
+  ]);
 }
 
 /** The resource of a task on an existing cluster, its uploads, and what Mesos gets. */

@@ -4,7 +4,7 @@ import { TerraformVariable } from "cdktf";
 
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
-import { connectingById } from "../support/connecting";
+import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -28,11 +28,8 @@ describe("MesosTask with secrets that AWS keeps", () => {
     });
     const files = resource.provisioner.flatMap(({ file }: Block) => file ?? []);
 
-    expect(files.map(({ destination }: Block) => destination)).toEqual([
-      ".cdktf-mesos/web.json",
-      ".cdktf-mesos/web.json",
-    ]);
-    expect(JSON.parse(readTemplate(files[0].content)).command.environment.variables).toEqual([
+    expect(files).toEqual([]);
+    expect(JSON.parse(readTemplate(definitionsOf(resource))).command.environment.variables).toEqual([
       {
         name: "A",
         type: "SECRET",

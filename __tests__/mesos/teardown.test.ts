@@ -10,7 +10,7 @@ import { type Block, configurationOf } from "../support/template";
 
 const SCRIPTS = directoryHash(join(__dirname, "../../lib/mesos/ssh/local-scripts"));
 
-const COMMAND = `bash "\${path.module}/assets/MesosLocalScripts/${SCRIPTS}/bin/on-masters"`;
+const COMMAND = `TERRAFORM_PID=$PPID bash "\${path.module}/assets/MesosLocalScripts/${SCRIPTS}/bin/on-masters"`;
 
 function teardown(attributes: Partial<MesosClusterAttributes>, ...taskNames: string[]): Block {
   const stack = testStack();

@@ -3,12 +3,12 @@ import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { HostCluster, TaskSecret, Volume, VolumeBackup, type VolumeBackupProps } from "../../lib";
 import type { TaskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp } from "../support/stacks";
 
 interface Resource {
   readonly depends_on: string[];
   readonly triggers: Record<string, string>;
-  readonly provisioner: { readonly file?: { readonly content?: string } }[];
 }
 
 function declared() {
@@ -40,8 +40,7 @@ describe("VolumeBackup", () => {
     expect(backUp("c", "two").jobName).toBe("backup-c");
 
     const { c: job, "Mesos_Volumes_Host-two_Offer": offer } = resources();
-    const text = job?.provisioner.find(({ file }) => file?.content?.includes("task_id"))?.file?.content;
-    const { container, command, resources: needed } = JSON.parse(text ?? "") as TaskInfo;
+    const { container, command, resources: needed } = JSON.parse(definitionsOf(job ?? {})) as TaskInfo;
 
     expect(container).toEqual({ type: "MESOS" });
     expect(command.arguments?.slice(1)).toEqual([

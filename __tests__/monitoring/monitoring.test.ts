@@ -12,6 +12,7 @@ import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { watchedTasks } from "../../lib/monitoring/watched-tasks";
 import { reachability, reachText } from "../../tools/inspect/reach";
 import { Sandbox } from "../rootfs/sandbox";
+import { definitionsOf } from "../support/connecting";
 import { importedCluster, testApp, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
@@ -35,9 +36,9 @@ function tasksOf(
   new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx:1.27", ports: [81] });
   const tasks = [{ taskName: "web", copies: 1, metricsPort: 81 }];
   new Monitoring(stack, "Monitoring", { cluster, tasks, ...props });
-  const files = Object.values(resourcesById(stack, NullResource)).flatMap(({ provisioner = [] }) =>
-    provisioner.flatMap(({ file }: Block) => (file?.destination.endsWith(".json") ? [file.content] : [])),
-  );
+  const files = Object.values(resourcesById(stack, NullResource))
+    .map(definitionsOf)
+    .filter((text) => text !== "");
   const infos = files.flatMap((content: string) =>
     content.split("\n").map((line) => JSON.parse(readTemplate(line))),
   );
@@ -129,9 +130,8 @@ describe("Monitoring", () => {
     const tasks = tasksOf({ alerts: { slack: SECRET } }, { agentCount: 3 });
     const apart = (name: string) => tasks[name]?.map(({ resources }) => resources.at(-1).name);
 
-    // for each of the two masters
-    expect(apart("monitoring-alerts")).toEqual(Array(4).fill("spread"));
-    expect(apart("monitoring-standby")).toEqual(Array(4).fill("spread"));
+    expect(apart("monitoring-alerts")).toEqual(["spread", "spread"]);
+    expect(apart("monitoring-standby")).toEqual(["spread", "spread"]);
     expect(tasks["monitoring-standby"]?.[0].command.value).toBe(tasks.monitoring?.[0].command.value);
     expect(Object.keys(tasksOf({ alerts: { slack: SECRET } }, { agentCount: 1 }))).not.toContain(
       "monitoring-standby",

@@ -1,9 +1,10 @@
 import { execFileSync } from "node:child_process";
+import { randomInt } from "node:crypto";
 import * as fs from "node:fs";
-import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 
+import { builtFolder } from "../../launcher/bundle";
 import { spreadNeeded } from "../../lib/mesos/task-definitions/spread";
 import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulated-mesos/http/assets";
@@ -11,34 +12,46 @@ import { NodeSandbox } from "./node-sandbox";
 import { type Run, Sandbox, shipped } from "./sandbox";
 
 const CURL = execFileSync("which", ["curl"], { encoding: "utf8" }).trim();
-const HOSTS = ["10.0.0.4", "10.0.0.20"];
+/** The port of masters is fixed, so each run takes addresses of its own on loopback. */
+const NETWORK = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
+const HOSTS = [`${NETWORK}.4`, `${NETWORK}.20`];
+const COMMANDS = ["install-service", "keep-images", "list-images", "set-image"];
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
 
-/** The computer that deploys with the real buildah, two masters and an agent. One server on loopback stands for the masters' port 5050. */
+/** The computer that deploys with the real buildah, two masters and an agent. Servers on loopback stand for Mesos on the masters. */
 describe("an image from a folder", () => {
   const computer = new Sandbox();
   const agent = new NodeSandbox("agent");
   const masters = HOSTS.map(() => new Sandbox()) as [Sandbox, Sandbox];
-  let server: Server;
+  const servers = HOSTS.map(() => createServer(answer));
+  let cutsBlobs = false;
+
+  function answer({ url = "", headers }: IncomingMessage, response: ServerResponse): void {
+    const master = masters[HOSTS.indexOf(headers.host?.split(":")[0] ?? "")];
+    const known = { flags: { webui_dir: master?.path(WEBUI_DIR) }, slaves: [{ id: "A" }] };
+    const { status, body } = ["/flags", "/state"].includes(url)
+      ? { status: 200, body: JSON.stringify(known) }
+      : assetAnswer(url, (file) => master?.path(file) ?? "");
+    if (cutsBlobs && status === 200 && url.includes("/blobs/"))
+      response.writeHead(200, { "Content-Length": 1000 }).write("half", () => response.destroy());
+    else response.writeHead(status).end(body);
+  }
 
   beforeAll(async () => {
-    server = createServer(({ url = "", headers }, response) => {
-      const master = masters[HOSTS.indexOf(headers.host?.split(":")[0] ?? "")];
-      const { status, body } = ["/flags", "/state"].includes(url)
-        ? { status: 200, body: JSON.stringify({ flags: { webui_dir: master?.path(WEBUI_DIR) } }) }
-        : assetAnswer(url, (file) => master?.path(file) ?? "");
-      response.writeHead(status).end(body);
-    });
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    const curl = `exec ${CURL} --connect-to ::127.0.0.1:${(server.address() as AddressInfo).port} "$@"`;
+    for (const [index, server] of servers.entries())
+      await new Promise<void>((resolve) => server.listen(5050, HOSTS[index], resolve));
+    const curl = `exec ${CURL} --connect-to ::${HOSTS[0]}:5050 "$@"`;
     masters.forEach((master, index) => {
-      master.launcher();
+      const bundle = master.write(
+        "launcher/launcher.js",
+        fs.readFileSync(join(builtFolder(), "launcher.js"), "utf8"),
+      );
+      const start = `CDKTF_MESOS_SYSTEM_FOLDER=${master.directory} exec ${process.execPath} ${bundle}`;
+      for (const name of COMMANDS)
+        master.write(`launcher/bin/${name}`, `#!/bin/sh\n${start} ${name} "$@"\n`, 0o755);
       master.write("launcher/etc/master", `zk://${HOSTS.join(":2181,")}:2181/mesos`);
-      master.write("facts.env", `NODE_ADDRESS="${HOSTS[index]}"`);
+      master.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${HOSTS[index]}"`);
       fs.mkdirSync(master.path("launcher/tasks"));
-      master.templateOfUnits();
-      master.command("curl", curl);
-      master.command("systemctl", "");
       master.command("sudo", 'exec "$@"');
     });
     agent.settings({ MASTERS: ["10.0.0.36", ...HOSTS].join(" ") });
@@ -62,7 +75,7 @@ describe("an image from a folder", () => {
   });
 
   afterAll(() => {
-    server.close();
+    for (const server of servers) server.close();
     for (const sandbox of [computer, agent, ...masters]) sandbox.remove();
   });
 
@@ -101,7 +114,10 @@ describe("an image from a folder", () => {
     expect(await launcher(master, "install-service", "web", upload, `2026010${version}000000`)).toMatchObject(
       { code: 0 },
     );
-    fs.rmSync(master.path("launcher/tasks/web.previous"), { force: true });
+    // The launcher's process does this when the update is complete.
+    const isLeft = (name: string) => name !== "web-1.wanted" && !name.includes(`2026010${version}`);
+    for (const name of fs.readdirSync(master.path("launcher/tasks")).filter(isLeft))
+      fs.rmSync(master.path("launcher/tasks", name));
   }
 
   it("says why it cannot be built or uploaded, and leaves no half image", async () => {
@@ -152,6 +168,11 @@ describe("an image from a folder", () => {
   });
 
   it("gives a new master all versions without a build, and keeps three before the one that runs", async () => {
+    cutsBlobs = true;
+    expect(await deploy(2, { builder: "none" })).toMatchObject(failed("no other master gives the image"));
+    expect(fs.readdirSync(masters[0].path("launcher/images"), { recursive: true })).toHaveLength(2);
+    cutsBlobs = false;
+
     expect(await deploy(2, { builder: "none" })).toMatchObject(passed("nothing is built"));
     expect(kept(masters[0])).toEqual([1, 2]);
 

@@ -81,6 +81,7 @@ describe("forget-identity", () => {
     const units = ["cdktf-mesos.target", "weave", "mesos-reboots", "zookeeper", "mesos-master"];
     expect(sandbox.calls("systemctl")).toEqual([
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
+      ["disable", "--quiet", "--now", "mesos-launcher.service"],
       ["stop", ...units, "*@mesos-tasks.*"],
       ["disable", "--quiet", ...units],
     ]);

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 
 import { NodeSandbox } from "./node-sandbox";
+import { shipped } from "./sandbox";
 
 const NOTES = "var/lib/cdktf-mesos/artifacts";
 const FINGERPRINT = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
@@ -531,6 +532,20 @@ describe("install-node", () => {
       expect(await refusal()).toBe(
         "install-node: 'artifacts.zooKeeper' must name a way that works, got onImage (it is not there)",
       );
+    });
+  });
+
+  it.each([
+    ["without Node", "nodejs", []],
+    ["with Node", "", ["node"]],
+  ])("adds to the packages of a master %s: %j", async (_, extras, commands) => {
+    for (const command of commands) sandbox.command(command, "");
+    const role = shipped("machine/rootfs/master/opt/cdktf-mesos/lib/role.sh");
+    const script = sandbox.write("extras", `set -eu; source '${role}'; printf %s "\${ROLE_EXTRAS[@]}"`);
+
+    expect(await sandbox.run(script, [], { PATH: sandbox.path("bin") })).toMatchObject({
+      code: 0,
+      stdout: extras,
     });
   });
 

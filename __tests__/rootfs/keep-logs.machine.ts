@@ -9,8 +9,9 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 
+import { ownLines } from "../../launcher/commands/reports/sandbox";
 import { NodeSandbox } from "./node-sandbox";
-import { eventually, type Running, shipped } from "./sandbox";
+import { eventually, type Running } from "./sandbox";
 
 const SCRIPT = "opt/cdktf-mesos/bin/keep-logs";
 const SANDBOXES = "var/lib/mesos/agent/slaves";
@@ -139,9 +140,11 @@ describe("keep-logs", () => {
   });
 
   it("leaves out the same lines as the launcher", () => {
-    const pattern = /CHECK='(.*)'$/m;
-    const launcher = readFileSync(shipped("mesos/launcher/lib/sandbox.sh"), "utf8");
+    const pattern = new RegExp(/CHECK='(.*)'$/m.exec(sandbox.read(SCRIPT))?.[1] ?? "");
+    const lines = ["health_checker", "checker_process", "executor"].map((file) =>
+      CHECK.replace("health_checker", file),
+    );
 
-    expect(pattern.exec(sandbox.read(SCRIPT))?.[1]).toBe(pattern.exec(launcher)?.[1]);
+    expect(lines.filter((line) => !pattern.test(line))).toEqual(ownLines(lines));
   });
 });

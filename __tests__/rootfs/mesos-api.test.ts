@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { MESOS_MASTER_PORT } from "../../lib/mesos/node/ports";
 import { Sandbox, shipped } from "./sandbox";
 
-describe("the launcher's questions to Mesos", () => {
+describe("run-once's questions to Mesos", () => {
   let sandbox: Sandbox;
   let root: string;
 
@@ -47,15 +47,14 @@ describe("the launcher's questions to Mesos", () => {
     });
   });
 
-  it("are put to the last leader, then to this host, then to others until one answers, each with a limit", async () => {
+  it("are put to this host, then to others until one answers, each with a limit", async () => {
     sandbox.write("launcher/etc/master", "zk://10.0.0.20:2181,10.0.0.36:2181,10.0.0.52:2181/mesos");
-    sandbox.write("run/view", "view 1000 10.0.0.52 500 0\n");
     sandbox.command("curl", `[[ $* == *10.0.0.36* ]] && echo '{"answer":1}' || exit 28`);
 
     expect(await call("mesos_ask /state")).toMatchObject({ code: 0, stdout: '{"answer":1}\n' });
     const limits = ["--connect-timeout", "2", "--max-time", "5"];
     expect(sandbox.calls("curl")).toEqual(
-      ["10.0.0.52", "10.0.0.4", "10.0.0.20", "10.0.0.36"].map((host) => [
+      ["10.0.0.4", "10.0.0.20", "10.0.0.36"].map((host) => [
         "--fail",
         "--silent",
         ...["--noproxy", "*"],
@@ -84,25 +83,24 @@ describe("the launcher's questions to Mesos", () => {
     // of several the last one counts
     const last = "while (($# > 1)); do [[ $1 != --config ]] || file=$2; shift; done";
     sandbox.command("curl", `${last}; cat "$file"; echo " $1"`);
-    const end = "mesos_end_frameworks it F1 2>/dev/null; mesos_change /api/v1";
-    const asked = await call(`mesos_ask /state; ${end}; mesos_tasks`);
+    const end = "mesos_end_frameworks it F1 2>/dev/null";
+    const asked = await call(`mesos_ask /state; ${end}; mesos_ask /slaves`);
 
     expect(asked.stdout.replace(/ [^ /]*:5050/g, " ")).toBe(
       [
         'user = "operator:secret"\n /state\n',
         'user = "launcher:other"\n /teardown\n',
-        'user = "launcher:other"\n /api/v1\n',
-        'user = "operator:secret"\n /api/v1\n',
+        'user = "operator:secret"\n /slaves\n',
       ].join(""),
     );
     expect(sandbox.calls("curl").filter((args) => args.join().includes("other"))).toEqual([]);
-    expect(sandbox.calls("curl")[3]).toContain(config);
+    expect(sandbox.calls("curl")[2]).toContain(config);
   });
 
   it("are the operator's in changes too, where the launcher has no password of its own", async () => {
     const config = sandbox.write("secrets/curl", 'user = "operator:secret"\n');
     sandbox.command("curl", "echo {}");
-    await call("mesos_change /teardown");
+    await call("mesos_end_frameworks it F1");
 
     expect(sandbox.calls("curl")[0]).toEqual(expect.arrayContaining(["--config", config]));
   });

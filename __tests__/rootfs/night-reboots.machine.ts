@@ -1,4 +1,5 @@
 import { existsSync, rmSync, utimesSync } from "node:fs";
+import { MOVING_LABEL, MOVING_NAME } from "../../launcher/model/framework-info";
 import { NodeSandbox } from "./node-sandbox";
 
 const MASTERS = ["10.0.0.4", "10.0.0.20", "10.0.0.36"] as const;
@@ -33,12 +34,16 @@ describe("the first master", () => {
   }
 
   /** Sets the leader's state, with a task on the first agent if one is given. */
-  function runs(task?: object, framework = "mesos-execute instance"): void {
+  function runs(task?: object, framework: object = {}): void {
     const slaves = AGENTS.map((hostname) => ({ id: hostname, hostname, active: true }));
     const tasks = task === undefined ? [] : [{ state: "TASK_RUNNING", slave_id: AGENT, ...task }];
     write(
       "state",
-      JSON.stringify({ leader: `master@${FIRST}:5050`, slaves, frameworks: [{ name: framework, tasks }] }),
+      JSON.stringify({
+        leader: `master@${FIRST}:5050`,
+        slaves,
+        frameworks: [{ name: "mesos-execute instance", ...framework, tasks }],
+      }),
     );
   }
 
@@ -156,7 +161,8 @@ describe("the first master", () => {
     [`ZooKeeper on ${FIRST} did not serve`, () => write("fails/zookeeper_mode", "")],
     ["not healthy: web-1", () => write("copies", JSON.stringify(SICK))],
     ["the job backup was running", () => runs(JOB)],
-    ["web had no healthy successor", () => runs({ name: "web" }, "moving task without a mesos-execute")],
+    ["web had no healthy successor", () => runs({ name: "web" }, { labels: [{ key: MOVING_LABEL }] })],
+    ["old had no healthy successor", () => runs({ name: "old" }, { name: MOVING_NAME })],
   ])("reports that a reboot was postponed: %s", async (reason, happen) => {
     report([SECOND]);
     happen();
@@ -240,32 +246,5 @@ describe("an agent", () => {
     expect(await follow(`reboot ${AGENT} BOOT`, "[[ $1 != reboot ]]")).toContain(
       "start --no-block mesos-agent.service",
     );
-  });
-});
-
-describe("reuse-agent", () => {
-  it("reactivates an agent, and lets the routers use its copies and no others", async () => {
-    sandbox = new NodeSandbox("master");
-    const root = sandbox.launcher();
-    const append = (library: string, text: string) =>
-      sandbox.write(`launcher/lib/${library}.sh`, `${sandbox.read(`launcher/lib/${library}.sh`)}\n${text}\n`);
-    append("launcher", `LAUNCHER_ROUTES=${sandbox.path("routes")}`);
-    append(
-      "view",
-      'view_refresh() { :; }; mesos_agents_at() { echo A1; }; mesos_change_agent() { echo "$*"; }',
-    );
-    write("run/view", "view 1\nrouted web-1 F1 A1 2\nrouted web-2 F2 A2 2\n");
-    write("routes/public/leaving", "F1 100\nF2 100\n");
-
-    expect(await sandbox.run(`${root}/bin/reuse-agent`, [AGENT])).toMatchObject({
-      code: 0,
-      stdout: "REACTIVATE_AGENT A1\n",
-    });
-    expect(sandbox.read("routes/public/leaving")).toBe("F2 100\n\n");
-
-    // Mesos leaks a file descriptor each time it serves an empty file.
-    write("routes/public/leaving", "F1 100\n");
-    await sandbox.run(`${root}/bin/reuse-agent`, [AGENT]);
-    expect(sandbox.read("routes/public/leaving")).toBe("\n");
   });
 });

@@ -106,6 +106,24 @@ describe("on-masters", () => {
     expect(files.filter((file) => /\.|stop-task/.test(file)).sort()).toEqual(left);
   });
 
+  it("stops a service on all masters at once, and counts what each answers", async () => {
+    const arrived = sandbox.path("arrived");
+    sandbox.command(
+      "ssh",
+      `echo >>${arrived}; until (($(wc -l <${arrived}) == 3)); do :; done
+      case "$*" in *@10.0.0.4*) exit 255 ;; *@10.0.0.5*) ${BEGINS}; exit 1 ;; esac; ${BEGINS}`,
+    );
+    env.SSH_HOSTS += " 10.0.0.6/i-6";
+
+    expect(await sandbox.run(SCRIPT, ["stop-service", "web"], env)).toEqual({
+      code: 1,
+      stdout: "",
+      stderr:
+        "stop-service web: not reached: 10.0.0.4; what these hold is still there\n" +
+        "stop-service web: failed on 1 of 2 reached masters, see above\n",
+    });
+  });
+
   it("leaves no empty directory in the user's home", async () => {
     sshRunsHere();
     sandbox.write("home of the user there/.cdktf-mesos/launcher/etc/master", "");

@@ -6,7 +6,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -20,18 +19,6 @@ export interface Run {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
-}
-
-/** A task as `/state` shows it, and its framework. */
-export interface SeenTask {
-  readonly id: string;
-  readonly framework?: string;
-  readonly connected?: boolean;
-  readonly hash?: string;
-  readonly state?: string;
-  readonly slave_id?: string;
-  readonly health_check?: object;
-  readonly statuses?: object[];
 }
 
 /** A script that is running. */
@@ -82,14 +69,13 @@ export class Sandbox {
   }
 
   /**
-   * A copy of the launcher that keeps what it keeps below `/run` in the sandbox, as `/run` is root's, and looks for
+   * A copy of the launcher's scripts that keeps what they keep below `/run` in the sandbox, as `/run` is root's, and looks for
    * secrets there. No master of its answers.
    */
   launcher(): string {
     const root = this.path("launcher");
     cpSync(join(LIB, "mesos/launcher"), root, { recursive: true });
     this.write("launcher/etc/master", "zk://10.0.0.4:2181/mesos");
-    this.write("launcher/etc/launchers", "1\n");
     this.command("ip", "echo '192.0.2.1 via 10.0.0.1 dev ens5 src 10.0.0.4 uid 0 \\    cache'");
     this.command("curl", "exit 7");
     appendFileSync(
@@ -97,35 +83,6 @@ export class Sandbox {
       `\nLAUNCHER_RUN='${this.path("run")}'\nLAUNCHER_SECRETS='${this.path("secrets")}'\nLAUNCHER_FACTS='${this.path("facts.env")}'\n`,
     );
     return root;
-  }
-
-  /** Has the launcher look for the template of tasks' units in the sandbox, where it is. */
-  templateOfUnits(): void {
-    this.relocate("launcher/lib/units.sh", "/etc/systemd/system");
-    this.write("etc/systemd/system/mesos-task@.service", "");
-  }
-
-  /** Has the leading master answer `/state` with these tasks, each of a framework of its own. */
-  mesosRuns(...tasks: SeenTask[]): void {
-    const frameworks = tasks.map(({ framework = "F-1", connected = true, hash, ...task }) => ({
-      id: framework,
-      connected,
-      tasks: [
-        {
-          state: "TASK_RUNNING",
-          statuses: [{ state: "TASK_RUNNING", timestamp: 1_000 }],
-          labels: hash === undefined ? undefined : [{ key: "cdktf-mesos:definition", value: hash }],
-          ...task,
-        },
-      ],
-    }));
-    const state = { leader: "master@10.0.0.4:5050", elected_time: 1_000, recovered_slaves: [], frameworks };
-    this.write("state.json.new", JSON.stringify(state));
-    renameSync(this.path("state.json.new"), this.path("state.json"));
-    this.command(
-      "curl",
-      `case "$*" in */state) cat '${this.path("state.json")}' ;; */teardown) ;; *) exit 22 ;; esac`,
-    );
   }
 
   /** Has a script of the sandbox use a path below the sandbox instead of the machine's. */

@@ -82,6 +82,56 @@ describe("start-service", () => {
     });
   });
 
+  describe("with definitions to upload", () => {
+    const DEFINITIONS = '{"name":"web","a":"$HOME \\n \'"}\n{"name":"web"}';
+
+    /** An ssh that runs uploads in a home directory for each host, after a test of its arguments. */
+    function uploadsHere(before = ":"): void {
+      Object.assign(env, { DEFINITIONS, SSH_TIMEOUT_SEC: "600" });
+      sandbox.command(
+        "ssh",
+        `${before}; [[ $* == *"exec cat"* ]] || { ${BEGINS}; exit; }
+        mkdir -p "$HOME/\${*: -2:1}"; cd "$HOME/\${*: -2:1}"; exec sh -c "\${*: -1}"`,
+      );
+    }
+
+    it("sends them to every master as they are, before any installs them", async () => {
+      uploadsHere();
+
+      expect(await run()).toEqual({ code: 0, stdout: "", stderr: "" });
+      expect(HOSTS.map((host) => sandbox.read(`ubuntu@${host}/.cdktf-mesos/web.json`))).toEqual(
+        HOSTS.map(() => DEFINITIONS),
+      );
+      expect(asked().slice(3, 6)).toEqual(expect.arrayContaining(installs));
+    });
+
+    it("changes nothing if one master cannot be reached", async () => {
+      uploadsHere('[[ $* != *@10.0.0.5* ]] || { echo "No route to host" >>"$4"; exit 255; }');
+      env.SSH_TIMEOUT_SEC = "0";
+
+      expect(await run()).toEqual({
+        code: 1,
+        stdout: "",
+        stderr: "i-5 could not be reached at 10.0.0.5: No route to host\n",
+      });
+      expect(asked().join()).not.toContain("install-service");
+    });
+
+    it("waits for a master that is rebooting, and says so once", async () => {
+      const tries = sandbox.path("tries");
+      uploadsHere(
+        `[[ $* != *@10.0.0.5* ]] || { echo >>${tries}; (($(wc -l <${tries}) > 3)); } || { echo "Connection refused" >>"$4"; exit 255; }`,
+      );
+
+      expect(await run()).toEqual({
+        code: 0,
+        stdout: "",
+        stderr: "i-5 could not be reached at 10.0.0.5: Connection refused\n",
+      });
+      expect(sandbox.read("ubuntu@10.0.0.5/.cdktf-mesos/web.json")).toBe(DEFINITIONS);
+    });
+  });
+
   it("has the first one wait while none leads", async () => {
     installEnds({ "10.0.0.4": 3, "10.0.0.5": 3, "10.0.0.6": 3 });
 

@@ -162,11 +162,11 @@ const NOT_NEEDED = [
 ];
 
 describe("units", () => {
-  const launcher = readFileSync(shipped("mesos/launcher/systemd/mesos-task@.service"), "utf8");
+  const launcher = readFileSync(shipped("mesos/launcher/lib/mesos-launcher.service"), "utf8");
   const all: Record<string, string> = {
     ...unitsOf("master"),
     ...unitsOf("agent"),
-    "mesos-task@.service": launcher,
+    "mesos-launcher.service": launcher,
   };
   const services = Object.entries(all).filter(([name]) => name.endsWith(".service"));
   const bounded = [
@@ -176,9 +176,20 @@ describe("units", () => {
     "mesos-master.service",
     "mesos-notices.service",
     "mesos-reboots.service",
-    "mesos-task@.service",
+    "mesos-launcher.service",
     "zookeeper.service",
   ];
+
+  it("restart the launcher after every end, leave its children alone, and stop it after the master", () => {
+    const lines = [
+      "Restart=always",
+      "StartLimitIntervalSec=0",
+      "KillMode=process",
+      "Before=mesos-master.service",
+    ];
+
+    expect(launcher.split("\n")).toEqual(expect.arrayContaining(lines));
+  });
 
   it("give up the rights they do not need, but for those that make networks and containers", () => {
     const lines = ([, unit]: [string, string]) =>
@@ -196,7 +207,7 @@ describe("units", () => {
     ["mesos-master.service", "", "strict"],
     ["mesos-notices.service", "", "full"],
     ["mesos-reboots.service", "", "full"],
-    ["mesos-task@.service", "", "full"],
+    ["mesos-launcher.service", "", "full"],
     ["zookeeper.service", "", "strict"],
   ])("bound the capabilities of %s to [%s], and what it may write: %s", (name, capabilities, system) => {
     const unit = all[name]?.split("\n");

@@ -11,6 +11,7 @@ import { DefaultsVersion, NEWEST_DEFAULTS } from "../../lib/mesos/task-propertie
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
+import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
 import { importedCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
@@ -40,14 +41,14 @@ function services(props: ShopProps = {}, agents?: Partial<MesosClusterAttributes
   return Object.fromEntries(
     shop.serviceNames.map((name) => [
       name,
-      resources.find(({ provisioner }) => provisioner[1].file?.destination.endsWith(`/${name}.json`)),
+      resources.find((resource) => definitionsOf(resource).startsWith(`{"name":"${name}"`)),
     ]),
   );
 }
 
 /** The definitions of a service's copies. */
 function definitions(service: Block): Block[] {
-  return service.provisioner[1].file.content
+  return definitionsOf(service)
     .split("\n")
     .map((line: string) => JSON.parse(readTemplate(line)));
 }
@@ -105,9 +106,7 @@ describe("SockShop", () => {
     const [definition] = definitions(all[name]);
 
     expectGolden(`tasks/${name}.json`, `${JSON.stringify(definition, undefined, 2)}\n`);
-    expect(readTemplate(all[name].provisioner[1].file.content.split("\n")[0])).toBe(
-      JSON.stringify(definition),
-    );
+    expect(readTemplate(definitionsOf(all[name]).split("\n")[0] ?? "")).toBe(JSON.stringify(definition));
   });
 
   it("declares all but the front end in the same way when it has routes", () => {

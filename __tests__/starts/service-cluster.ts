@@ -6,8 +6,7 @@ import { installLauncher, LAUNCHER } from "../tools/rehearsal/shipped-launcher";
 /** About what it is between a real master and mesos-execute: long enough that starts overlap. */
 const MESSAGE_DELAY_SEC = 0.05;
 
-/** What follows the service's name in the id of its task. */
-const GENERATION = /-1-\d{14}$/;
+const GENERATION = "20260101000000";
 
 const AGENT_RESOURCES = "cpus:2;mem:6144;ports:[80-80,31000-32000]";
 
@@ -45,7 +44,7 @@ export class ServiceCluster {
   public get running(): string[] {
     const tasks = liveTasks(this.state ?? { frameworks: [] });
     return idsOf(tasks.filter(({ state }) => state === "TASK_RUNNING")).map((id) =>
-      id.replace(GENERATION, ""),
+      id.replace(`-1-${GENERATION}`, ""),
     );
   }
 
@@ -60,28 +59,27 @@ export class ServiceCluster {
     return this.copies;
   }
 
-  /** Writes the definition of each service, and starts their units side by side. */
+  /** Installs the services side by side. */
   public async start(services: readonly string[], cpus: number): Promise<void> {
-    for (const service of services) {
-      this.nodes.write(this.master, `${LAUNCHER}/tasks/${taskOf(service)}.json`, definition(service, cpus));
-    }
-    await this.bash(
-      `systemctl start ${services.map((service) => `mesos-task@${taskOf(service)}`).join(" ")}`,
-    );
+    const installs = services.map((service) => {
+      const file = this.upload(service, `${service}-1`, cpus);
+      return this.nodes.mustRun(
+        this.master,
+        `${LAUNCHER}/bin/install-service ${service} ${file} ${GENERATION}`,
+      );
+    });
+    await Promise.all(installs);
   }
 
-  /** Runs a task of a service once more, past the launcher, until it is ended. */
-  public async startByHand(service: string, end: Promise<unknown>): Promise<void> {
-    const task = `${LAUNCHER}/tasks/${taskOf(service)}.json`;
-    const byHand = this.bash(
-      `mesos-execute --master=file://${LAUNCHER}/etc/master --task=file://${task} & echo $! >/tmp/by-hand; wait $!`,
-    );
-    await Promise.all([end.then(() => this.bash("kill $(cat /tmp/by-hand)")), byHand.catch(() => undefined)]);
-  }
-
-  /** Runs a script on the master. */
-  public async bash(script: string): Promise<void> {
-    await this.nodes.mustRun(this.master, script);
+  /** Runs a task of each service past the launcher, side by side, until `end` settles. */
+  public async startByHand(services: readonly string[], cpus: number, end: Promise<unknown>): Promise<void> {
+    const { machine } = this.nodes.instance(this.master);
+    const executes = services.map((service) => {
+      const file = this.upload(service, `${service}-1-${GENERATION}`, cpus);
+      return machine.start(["mesos-execute", `--master=${this.master}:5050`, `--task=file://${file}`]);
+    });
+    await end;
+    await Promise.all(executes.map((execute) => execute.end(0)));
   }
 
   /** Takes the power away from all machines, and removes them. */
@@ -93,6 +91,12 @@ export class ServiceCluster {
     return this.nodes.masters[0] as string;
   }
 
+  private upload(service: string, id: string, cpus: number): string {
+    const file = `/home/ubuntu/.cdktf-mesos/${id}.json`;
+    this.nodes.write(this.master, file, definition(service, id, cpus));
+    return file;
+  }
+
   private look(state: ClusterState): void {
     this.state = state;
     const ids = idsOf(liveTasks(state));
@@ -100,11 +104,7 @@ export class ServiceCluster {
   }
 }
 
-function taskOf(service: string): string {
-  return `${service}-1-20260101000000`;
-}
-
-function definition(service: string, cpus: number): string {
+function definition(service: string, id: string, cpus: number): string {
   const resources = `cpus:${cpus};mem:32`;
   const info = taskFromFlags({
     name: service,
@@ -113,7 +113,7 @@ function definition(service: string, cpus: number): string {
     env: {},
     resources,
   });
-  return JSON.stringify({ ...info, task_id: { value: taskOf(service) } });
+  return JSON.stringify({ ...info, task_id: { value: id } });
 }
 
 function idsOf(tasks: readonly Task[]): string[] {

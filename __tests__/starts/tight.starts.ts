@@ -28,8 +28,8 @@ describe("what these starts are held against is real:", () => {
     try {
       await cluster.start(["service-0"], 0.4);
       await eventually(() => cluster.running.length === 1, 30_000);
-      const seen = eventually(() => cluster.running.length === 2, 30_000);
-      await cluster.startByHand("service-0", seen);
+      const seen = eventually(() => cluster.mostCopies === 2, 30_000);
+      await cluster.startByHand(["service-0"], 0.4, seen);
 
       expect(cluster.mostCopies).toBe(2);
     } finally {
@@ -42,10 +42,12 @@ describe("what these starts are held against is real:", () => {
 async function starvingWithoutTurns(seed: number): Promise<number> {
   const cluster = await ServiceCluster.boot(seed);
   try {
-    await cluster.bash("echo 'launcher_lock_offers() { :; }' >>/opt/cdktf-mesos/launcher/lib/launcher.sh");
-    await cluster.start(shuffledServices(seed), 0.4);
-    await eventually(() => cluster.running.length + cluster.starving === SERVICES.length, 30_000);
-    return cluster.starving;
+    const starving = eventually(
+      () => cluster.running.length + cluster.starving === SERVICES.length,
+      30_000,
+    ).then(() => cluster.starving);
+    await cluster.startByHand(shuffledServices(seed), 0.4, starving);
+    return await starving;
   } finally {
     await cluster.close();
   }

@@ -7,17 +7,17 @@ import {
 import { copyOf, definitionOf } from "./copy";
 import { definitions, hashOf, type Service } from "./service";
 
-/** A unit that is enabled on a master, with the hash of its definition there. */
-export interface Unit {
+/** A definition that is installed on a master. */
+export interface Installed {
   readonly master: string;
   readonly task: string;
-  /** Undefined where there is no such file. */
+  /** Undefined if the file is damaged. */
   readonly hash?: string;
 }
 
 /** All there is besides a cluster's state: what masters hold, and which of them have heard the last of each service. */
 export interface Held {
-  readonly units: readonly Unit[];
+  readonly installed: readonly Installed[];
   /** Other files below a master's tasks. */
   readonly files: readonly string[];
   /** Masters that run and took part in the last change of a service, by its name. */
@@ -39,17 +39,21 @@ export function differences(services: readonly Service[], state: ClusterState, h
     ...state.recovered.map(({ agent }) => `agent ${agent.id} is not back`),
     ...state.frameworks.flatMap((framework) => strange(framework, hashes)),
     ...[...hashes.keys()].flatMap((copy) => missing(copy, state)),
-    ...held.units.flatMap((unit) => wrongUnit(unit, hashes)),
-    ...services.flatMap((each) => missingUnits(each, held)),
+    ...held.installed.flatMap((one) => wrongDefinition(one, hashes)),
+    ...services.flatMap((each) => missingDefinitions(each, held)),
     ...held.files.filter((file) => !isOfCopy(file, hashes)).map((file) => `${file} is left`),
   ];
 }
 
 /** What of a framework should not be. */
-function strange({ id, process, tasks }: Framework, hashes: ReadonlyMap<string, string>): string[] {
-  // a task goes on without its mesos-execute
-  if (process === undefined && !tasks.some(isLive)) return [`framework ${id} has ended and is left`];
-  if (tasks.length === 0) return [`framework ${id} has no task`];
+function strange(
+  { id, info: { failoverSec }, process, tasks }: Framework,
+  hashes: ReadonlyMap<string, string>,
+): string[] {
+  if (!tasks.some(isLive)) return [`framework ${id} has no task that lives`];
+  const names = tasks.map(({ info }) => info.task_id.value).join();
+  if (!failoverSec) return [`${names} would end with its mesos-execute`];
+  if (process === undefined) return [`no launcher is subscribed for ${names}`];
   return tasks
     .filter((task) => hashes.get(copyOf(task)) !== definitionOf(task.info))
     .map(({ info }) => `${info.task_id.value} is not declared so`);
@@ -64,17 +68,17 @@ function missing(copy: string, { frameworks }: ClusterState): string[] {
   return [...sick, ...(tasks.length > 1 ? [`${copy} runs ${tasks.length} times`] : [])];
 }
 
-function wrongUnit({ master, task, hash }: Unit, hashes: ReadonlyMap<string, string>): string[] {
+function wrongDefinition({ master, task, hash }: Installed, hashes: ReadonlyMap<string, string>): string[] {
   const declared = hashes.get(task.replace(/-\d{14}$/, ""));
-  if (declared === undefined) return [`unit of ${task} is left on ${master}`];
-  return hash === declared ? [] : [`unit of ${task} on ${master} has another definition`];
+  if (declared === undefined) return [`definition of ${task} is left on ${master}`];
+  return hash === declared ? [] : [`${task} has another definition on ${master}`];
 }
 
-function missingUnits(declared: Service, { informed, units }: Held): string[] {
+function missingDefinitions(declared: Service, { informed, installed }: Held): string[] {
   return (informed.get(declared.name) ?? []).flatMap((master) =>
     [...definitions(declared).keys()].flatMap((copy) => {
-      const own = units.filter((unit) => unit.master === master && unit.task.startsWith(`${copy}-`));
-      return own.length === 1 ? [] : [`${master} has ${own.length} units of ${copy}`];
+      const own = installed.filter((one) => one.master === master && one.task.startsWith(`${copy}-`));
+      return own.length === 1 ? [] : [`${master} has ${own.length} definitions of ${copy}`];
     }),
   );
 }

@@ -20,13 +20,19 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
   "an agent's process is restarted": ["agent restarted"],
   "an agent is taken away or replaced by a deploy": ["agent taken away"],
   "there is too little room, and then enough": ["too little room and then enough"],
-  "a launcher reboots": ["launcher rebooted"],
-  "`mesos-execute` is killed": ["mesos-execute killed"],
+  "the leading master reboots": ["leader rebooted"],
+  "the launcher is killed": [
+    "launcher killed, and a task crashes meanwhile",
+    "launcher killed while a task starts",
+    "launcher killed during an update that starts first",
+    "launcher killed during an update that stops first",
+    "launcher killed during a drain",
+  ],
   "the leading master fails": ["master failover"],
   "all masters are restarted": [
     "all masters restarted",
     "all masters without power at once",
-    "all masters without power at once, and what happens to tasks without a mesos-execute",
+    "all masters without power at once, and what happens to their tasks afterwards",
   ],
   "a framework is ended by hand (`/teardown`)": ["teardown by hand"],
   "it is stopped by hand (`sock-shop stop`), and started": [
@@ -78,7 +84,7 @@ describe("docs/services.md", () => {
       events.filter((event) =>
         event.endsWith("comes back with an old definition, after an update it missed"),
       ),
-    ).toHaveLength(4);
+    ).toHaveLength(2);
     expect(events).toContain("a master is replaced and gets its files on the next deploy");
   });
 });

@@ -1,4 +1,7 @@
 import { eventually } from "../../tools/simulated-aws/account/eventually";
+import { copyOf } from "./copy";
+import { isWell } from "./declared-state";
+import { alive } from "./live-copies";
 import { type Service, service } from "./service";
 import type { Changes, StayUpCluster } from "./stay-up-cluster";
 
@@ -6,7 +9,7 @@ import type { Changes, StayUpCluster } from "./stay-up-cluster";
 export interface Row {
   readonly event: string;
   /**
-   * Whether several masters play a part of their own in it. The others are played on one, and in random sequences on three.
+   * Whether several masters play a part of their own in it. The others are played on one only.
    *
    * @default false
    */
@@ -20,7 +23,7 @@ const FAILING_SEC = 8;
 
 const WEB = service("web");
 
-/** Cuts the power of all masters, and has them boot. What they launched goes on without its mesos-execute. */
+/** Cuts the power of all masters, and has them boot. What they launched goes on. */
 async function loseAllMasters(cluster: StayUpCluster): Promise<void> {
   const { masters } = cluster.nodes;
   await Promise.all(masters.map((address) => cluster.nodes.cutPower(address)));
@@ -132,27 +135,75 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "launcher rebooted",
+    event: "leader rebooted",
     ofMasters: true,
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
-      // it leads, too
-      const launcher = await cluster.launcherOf("web");
+      const leader = cluster.nodes.leader as string;
       await cluster.kept("web", async () => {
-        await cluster.nodes.cutPower(launcher);
-        await cluster.nodes.powerOn(launcher);
+        await cluster.nodes.cutPower(leader);
+        await cluster.nodes.powerOn(leader);
         await cluster.converges();
       });
     },
   },
   {
-    event: "mesos-execute killed",
+    event: "launcher killed, and a task crashes meanwhile",
     ofMasters: true,
     play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const launcher = await cluster.launcherOf("web");
-      await cluster.replaced("web", async () => {
-        await cluster.nodes.mustRun(launcher, "pkill -KILL -f '[m]esos-execute --master'");
+      await Promise.all([WEB, service("crashed")].map((each) => cluster.mustDeploy(each)));
+      const executes = await cluster.nodes.bash(
+        cluster.nodes.leader as string,
+        "pgrep -af '[m]esos-execute --master'",
+      );
+      expect(executes.stdout).toBe("");
+
+      await cluster.replaced("crashed", (task) => cluster.killLauncher(() => cluster.end(task, 1)));
+      await cluster.converges();
+
+      expect(["web", "crashed"].map((name) => cluster.launchesOf(name))).toEqual([1, 2]);
+    },
+  },
+  {
+    event: "launcher killed while a task starts",
+    play: async (cluster) => {
+      const killed = new Promise((done) => cluster.onNextOffer(() => done(cluster.killLauncher())));
+      await Promise.all([cluster.mustDeploy(WEB), killed]);
+      await cluster.converges();
+
+      expect(cluster.launchesOf("web")).toBe(1);
+    },
+  },
+  ...[false, true].map((stopFirst): Row => ({
+    event: `launcher killed during an update that ${stopFirst ? "stops" : "starts"} first`,
+    ofMasters: !stopFirst,
+    play: async (cluster) => {
+      const web = { ...WEB, replicas: 3, stopFirst };
+      await cluster.mustDeploy(web);
+      await cluster.killingAtLaunches("web", () => cluster.mustDeploy({ ...web, version: "2" }));
+      await cluster.converges();
+
+      expect(cluster.launchesOf("web")).toBe(6);
+    },
+  })),
+  {
+    event: "launcher killed during a drain",
+    ofMasters: true,
+    play: async (cluster) => {
+      await cluster.mustDeploy({ ...WEB, replicas: 4 });
+      const agent = await cluster.agentOf("web");
+      const moving = cluster.tasksOf("web").filter(({ machine }) => machine === `i-${agent}`);
+      let fewest = Infinity;
+      cluster.watcher = (state) =>
+        (fewest = Math.min(fewest, new Set(alive(state).filter(isWell).map(copyOf)).size));
+
+      await cluster.killingAtLaunches("web", () => cluster.drain(agent));
+      await cluster.nodes.cutPower(agent);
+      await cluster.converges();
+
+      expect({ launches: cluster.launchesOf("web"), fewest }).toEqual({
+        launches: 4 + moving.length,
+        fewest: 4,
       });
     },
   },
@@ -193,7 +244,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "all masters without power at once, and what happens to tasks without a mesos-execute",
+    event: "all masters without power at once, and what happens to their tasks afterwards",
     ofMasters: true,
     play: async (cluster) => {
       const crashed = service("crashed", { replicas: 2 });

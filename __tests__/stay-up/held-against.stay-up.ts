@@ -14,18 +14,14 @@ describe("what services are held against is real:", () => {
   afterEach(() => cluster.close());
   const twice = /^web-1 lives as web-1-\d+ .* and web-1-\d+ /;
 
-  it("a second copy, started by hand, is seen", async () => {
+  it("a second copy, started by hand, is seen, and the launcher ends one of the two", async () => {
     await boot(1);
     const [master] = cluster.nodes.masters as [string];
 
-    const byHand = `mesos-execute --master=file://${LAUNCHER}/etc/master --task=file://$(ls ${LAUNCHER}/tasks/web-1-*.json)`;
-    const ended = cluster.nodes.bash(master, byHand);
-    await eventually(() => cluster.violations.length > 0, 60_000);
-    await cluster.nodes.mustRun(
-      master,
-      "pkill -f '[m]esos-execute .*--task=' && systemctl stop 'mesos-task@*'",
-    );
-    await ended;
+    const byHand = `mesos-execute --master=${master}:5050 --task=file://$(ls ${LAUNCHER}/tasks/web-1-*.json)`;
+    // It exits when the launcher has taken its framework over, or has ended it.
+    await cluster.nodes.bash(master, byHand);
+    await cluster.converges();
 
     expect(cluster.violations).toEqual([expect.stringMatching(twice)]);
   });
@@ -34,7 +30,7 @@ describe("what services are held against is real:", () => {
     await boot(3, { periods: { SETTLE_SEC: 0 }, reregisterSec: 60 });
 
     const { agent } = await cluster.task("web");
-    await cluster.nodes.cutPower(await cluster.launcherOf("web"));
+    await cluster.nodes.cutPower(cluster.nodes.leader as string);
     await eventually(() => cluster.nodes.leader !== undefined, 60_000);
     const { leader, recovered } = cluster.nodes.state;
     for (const { agent: other } of recovered.filter((each) => each.agent.id !== agent))
@@ -44,11 +40,11 @@ describe("what services are held against is real:", () => {
     expect(cluster.violations).toEqual([expect.stringMatching(twice)]);
   });
 
-  it("a unit that is left over is told of", async () => {
+  it("a definition that is left over is reported", async () => {
     await boot(1);
     const [master] = cluster.nodes.masters as [string];
-    await cluster.nodes.mustRun(master, "systemctl enable mesos-task@gone-1-20200101000000");
+    cluster.nodes.write(master, `${LAUNCHER}/tasks/gone-1-20200101000000.json`, "{}");
 
-    expect(cluster.differences()).toEqual([`unit of gone-1-20200101000000 is left on ${master}`]);
+    expect(cluster.differences()).toEqual([`definition of gone-1-20200101000000 is left on ${master}`]);
   });
 });

@@ -3,10 +3,9 @@ import * as path from "node:path";
 import type { NodeCluster } from "../tools/rehearsal/node-cluster";
 import { LAUNCHER } from "../tools/rehearsal/shipped-launcher";
 import { definitionOf } from "./copy";
-import type { Held, Unit } from "./declared-state";
+import type { Held, Installed } from "./declared-state";
 
 const TASKS = `${LAUNCHER}/tasks`;
-const ENABLED = "/etc/systemd/system/multi-user.target.wants";
 
 /** How much of a journal is shown of what went wrong. */
 const JOURNAL_LINES = 60;
@@ -22,7 +21,7 @@ export function heldOn(nodes: NodeCluster, informed: ReadonlyMap<string, readonl
     ([name, all]) => [name, all.filter((master) => masters.includes(master))] as const,
   );
   return {
-    units: masters.flatMap((master) => unitsOn(nodes, master)),
+    installed: masters.flatMap((master) => installedOn(nodes, master)),
     files: masters.flatMap((master) => otherFilesOn(nodes, master)),
     informed: new Map(told),
   };
@@ -39,17 +38,16 @@ function runningMasters({ masters, running }: NodeCluster): string[] {
   return masters.filter((master) => running.includes(master));
 }
 
-function unitsOn(nodes: NodeCluster, master: string): Unit[] {
-  return namesIn(nodes, master, ENABLED).map((unit) => {
-    const task = unit.replace(/^mesos-task@(.*)\.service$/, "$1");
-    return { master, task, hash: hashOn(nodes, master, task) };
-  });
+function installedOn(nodes: NodeCluster, master: string): Installed[] {
+  return namesIn(nodes, master, TASKS)
+    .filter((file) => file.endsWith(".json"))
+    .map((file) => path.basename(file, ".json"))
+    .map((task) => ({ master, task, hash: hashOn(nodes, master, task) }));
 }
 
 function otherFilesOn(nodes: NodeCluster, master: string): string[] {
-  const enabled = namesIn(nodes, master, ENABLED);
   return namesIn(nodes, master, TASKS)
-    .filter((file) => !enabled.includes(`mesos-task@${path.basename(file, ".json")}.service`))
+    .filter((file) => !file.endsWith(".json"))
     .map((file) => `${master}:${TASKS}/${file}`);
 }
 

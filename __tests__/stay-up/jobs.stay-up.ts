@@ -68,7 +68,10 @@ const idsOf = (name: string) =>
 
 async function until(what: string, test: () => boolean): Promise<void> {
   if (await eventually(test, WAIT_MS)) return;
-  const { stdout } = await cluster.nodes.bash(leader(), "journalctl --unit mesos-jobs.service --lines 40");
+  const { stdout } = await cluster.nodes.bash(
+    leader(),
+    "journalctl --unit mesos-launcher.service --lines 40",
+  );
   throw new Error(`${what} has not happened\n${stdout}`);
 }
 
@@ -130,12 +133,12 @@ describe("jobs of three masters", () => {
     expect(["good", "hangs", "huge"].map((name) => runsOf(name).length)).toEqual([1, 2, 0]);
   });
 
-  it("go on with one run through a restart of their unit and the loss of the leader, and report its end", async () => {
+  it("go on with one run through a restart of the launcher and the loss of the leader, and report its end", async () => {
     await install("long", { command: UNTIL_TOLD });
     const time = await ask("long");
     const run = await running("long");
 
-    await cluster.nodes.mustRun(leader(), "systemctl restart mesos-jobs.service");
+    await cluster.nodes.mustRun(leader(), "systemctl restart mesos-launcher.service");
     await loseLeader();
     await sleep(5_000);
     expect(await ask("long")).toBe(time);
@@ -148,6 +151,28 @@ describe("jobs of three masters", () => {
     await until("the end of its framework", () => cluster.nodes.state.frameworks.length === 0);
   });
 
+  it("neither lose nor repeat a run if the launcher is killed as it starts, while it runs, and as it ends", async () => {
+    await install("tough", { command: UNTIL_TOLD, tries: 3 });
+    const killed = new Promise((done) => cluster.onNextOffer(() => done(cluster.killLauncher())));
+    const time = await ask("tough");
+    await killed;
+    const run = await running("tough");
+
+    await cluster.killLauncher();
+    await cluster.killLauncher(async () => {
+      await cluster.end(run, 0);
+      await until("the end of the run", () => !runsOf("tough").some(isLive));
+    });
+
+    expect(await script(leader(), `wait-run tough ${time}`)).toMatchObject({
+      code: 0,
+      stdout: "tough-1 stdout | begun\n",
+    });
+    await until("the end of its framework", () => cluster.nodes.state.frameworks.length === 0);
+    expect(idsOf("tough")).toEqual([`tough-1-${time}`]);
+    expect(await stateOf("tough")).toMatchObject({ failed: false, last: { exitCode: 0 } });
+  });
+
   it("run once at their time if the leader is lost before it, and not again if all records are lost", async () => {
     const due = Date.now() + 12_000;
     await install("nightly", { command: "true", schedule: new Date(due).toISOString().slice(11, 19) });
@@ -158,11 +183,11 @@ describe("jobs of three masters", () => {
     for (const master of cluster.nodes.masters)
       await cluster.nodes.mustRun(
         master,
-        `systemctl stop mesos-jobs.service; rm -f ${LAUNCHER}/jobs/*.{runs,asked}`,
+        `systemctl stop mesos-launcher.service; rm -f ${LAUNCHER}/jobs/*.{runs,asked}`,
       );
     await loseLeader();
     for (const master of cluster.nodes.masters)
-      await cluster.nodes.mustRun(master, "systemctl start mesos-jobs.service");
+      await cluster.nodes.mustRun(master, "systemctl start mesos-launcher.service");
 
     // Once this has run, the new leader has had its chance.
     await install("later", { command: "true" });
@@ -182,7 +207,7 @@ describe("jobs of three masters", () => {
 
     await until("the end of the run", () => cluster.nodes.state.frameworks.length === 0);
     const left =
-      "ls -d /etc/systemd/system/mesos-jobs.service /usr/local/share/mesos/webui/assets/* /run/cdktf-mesos; pgrep -af '[r]un-job'";
+      "ls -d /etc/systemd/system/mesos-{jobs,launcher}.service /usr/local/share/mesos/webui/assets/* /run/cdktf-mesos; pgrep -af '[l]auncher.js'";
     expect((await cluster.nodes.bash(leader(), left)).stdout).toBe("");
   });
 });

@@ -16,6 +16,8 @@ import { heldOn, journals } from "./held";
 import { LiveCopies } from "./live-copies";
 import { definitions, END_PIPE, hashOf, type Service } from "./service";
 
+const MAIN_PID = "systemctl show --property=MainPID --value mesos-launcher.service";
+
 const SANDBOXES = "/var/lib/mesos/agent/frameworks";
 
 /** Short enough that what takes a real cluster minutes takes seconds here, and in the same order. */
@@ -24,7 +26,6 @@ const PERIODS = {
   TICK_SEC: 1,
   SETTLE_SEC: 6,
   ORPHAN_SEC: 2,
-  AGENTS_SEC: 1,
   UNLISTED_SEC: 3,
   MASTER_SEC: 6,
   OFFER_SEC: 2,
@@ -41,13 +42,15 @@ const PERIODS = {
   AGAIN_SEC: 2,
   PULL_SEC: 600,
 };
-const RESTART_DROP_IN = "/etc/systemd/system/mesos-task@.service.d/restart.conf";
 const FAIL_OVER = { electionSec: 1, reregisterSec: 2, reregisterTimeoutSec: 15 };
 
 /** How long a cluster may take to be as declared once nothing happens to it any more, and how long it then must stay so. */
 const CONVERGE_MS = 180_000;
 const STAY_MS = 1_500;
 const LOOK_MS = 100;
+
+/** Short enough that a kill often comes before the launcher has taken the new framework over. */
+const KILL_LOOK_MS = 5;
 
 /** How long a deploy that should succeed waits; long enough for a busy machine. */
 const DEPLOY_SEC = 120;
@@ -98,8 +101,8 @@ export class StayUpCluster {
   private readonly informed = new Map<string, readonly string[]>();
   /** All that was ever declared, by the hash of its first copy. */
   private readonly versions = new Map<string, Service>();
-  /** What could not be deployed yet; undefined where it could not be removed. */
-  private readonly failed = new Map<string, Service | undefined>();
+  /** The name of every task that was ever launched, by its framework. */
+  private readonly launched = new Map<string, string>();
   /** How many deploys of a service there are at this moment. */
   private readonly underWay = new Map<string, number>();
   private faults: Faults = {};
@@ -128,12 +131,11 @@ export class StayUpCluster {
 
   /** Installs the launcher on a master, with the periods of these tests. */
   public async install(address: string, launcher?: string): Promise<void> {
-    await installLauncher(this.nodes, address, launcher);
     const lines = Object.entries({ ...PERIODS, ...this.changes.periods }).map(
       ([name, seconds]) => `${name}=${seconds}\n`,
     );
     this.nodes.write(address, `${LAUNCHER}/etc/periods`, lines.join(""));
-    this.nodes.write(address, RESTART_DROP_IN, `[Service]\nRestartSec=${PERIODS.BACKOFF_SEC}\n`);
+    await installLauncher(this.nodes, address, launcher);
   }
 
   /** Newer than all before, as Terraform takes it from the clock. A roll-back takes the one in between. */
@@ -216,40 +218,6 @@ export class StayUpCluster {
     return { succeeded: true, output: "" };
   }
 
-  /** A deploy that may fail. Gives what was to be deployed. */
-  public async apply(declared: Service, timeoutSec = DEPLOY_SEC): Promise<Service> {
-    const { succeeded } = await this.deploy(declared, timeoutSec);
-    if (succeeded) this.failed.delete(declared.name);
-    else this.failed.set(declared.name, declared);
-    return declared;
-  }
-
-  /** A deploy that is cut off when one master has heard of it. */
-  public async cutOffDeploy(declared: Service): Promise<void> {
-    const { masters, running } = this.nodes;
-    const [first] = masters.filter((master) => running.includes(master));
-    if (first !== undefined) await this.installTo([first], declared);
-  }
-
-  /** A removal that may fail, or not reach every master. */
-  public async withdraw(name: string): Promise<void> {
-    const { masters, running } = this.nodes;
-    const all = masters.every((master) => running.includes(master));
-    const { succeeded } = await this.remove(name);
-    if (all && succeeded) this.failed.delete(name);
-    else this.failed.set(name, undefined);
-  }
-
-  /** Does once more what could not be done, as Terraform's next apply does. */
-  public async applyWhatFailed(): Promise<void> {
-    const again = [...this.failed].map(async ([name, declared]) => {
-      if (declared !== undefined) return this.mustDeploy(declared);
-      const { succeeded, output } = await this.remove(name);
-      if (!succeeded) throw new Error(`${name} could not be removed: ${output}`);
-    });
-    await Promise.all(again);
-  }
-
   /** A change that reaches some masters only. */
   public async deployTo(masters: readonly string[], declared: Service): Promise<void> {
     const { succeeded, output } = await this.change(declared, masters, DEPLOY_SEC);
@@ -309,18 +277,6 @@ export class StayUpCluster {
     await Promise.all(masters.map((master) => this.nodes.mustRun(master, `${LAUNCHER}/bin/${script}`)));
   }
 
-  /** Runs a script of the launcher on all masters that can be reached. Gives whether it succeeded on every one. */
-  public async byHand(script: string, name: string): Promise<boolean> {
-    const runs = this.nodes.masters.map((master) => this.run(master, `${LAUNCHER}/bin/${script} ${name}`));
-    return (await Promise.all(runs)).every(({ succeeded }) => succeeded);
-  }
-
-  /** Starts what was stopped by hand. A master that missed it does its part again after the next deploy. */
-  public async startByHand(declared: Service): Promise<void> {
-    const started = await this.byHand("resume-service", declared.name);
-    if (!started && this.declared.has(declared.name)) this.failed.set(declared.name, declared);
-  }
-
   /** Fails if a service that was stopped is started by anybody, during this or for a while after. */
   public async staysAway(name: string, act: () => Promise<void>): Promise<void> {
     let seen = this.tasksOf(name).length > 0;
@@ -375,6 +331,11 @@ export class StayUpCluster {
     return liveTasks(this.nodes.state).filter(({ info }) => info.name === name);
   }
 
+  /** How many tasks of a service have ever been launched. */
+  public launchesOf(name: string): number {
+    return [...this.launched.values()].filter((other) => other === name).length;
+  }
+
   /** The first copy of a service, once it runs. */
   public async task(name: string, other?: Task): Promise<Task> {
     const running = () =>
@@ -416,13 +377,36 @@ export class StayUpCluster {
     );
   }
 
-  /** Address of the master whose mesos-execute runs a service. */
-  public async launcherOf(name: string): Promise<string> {
-    for (const master of this.nodes.masters) {
-      const { code } = await this.nodes.bash(master, `pgrep -f '[m]esos-execute --master.*/${name}-1-'`);
-      if (code === 0) return master;
-    }
-    throw new Error(`no master launches ${name}\n${journals(this.nodes, [name])}`);
+  /**
+   * Kills the launcher of the leading master with SIGKILL, and waits until systemd has restarted it.
+   *
+   * @param unseen happens before, while the process is stopped, so that only the next one can learn of it
+   */
+  public async killLauncher(unseen?: () => Promise<void>): Promise<void> {
+    const leader = this.nodes.leader as string;
+    const pid = Number(await this.nodes.mustRun(leader, MAIN_PID));
+    expect(pid).toBeGreaterThan(1);
+    if (unseen !== undefined) await this.nodes.mustRun(leader, `kill -STOP ${pid}`).then(unseen);
+    await this.nodes.mustRun(
+      leader,
+      `kill -KILL ${pid}; while [[ $(${MAIN_PID}) =~ ^(0|${pid})$ ]]; do sleep 0.2; done`,
+    );
+  }
+
+  /** Kills the launcher each time that another task of a service is launched, until this ends. Fails if none is. */
+  public async killingAtLaunches(name: string, act: () => Promise<void>): Promise<void> {
+    const before = this.launchesOf(name);
+    let [seen, isOver] = [before, false];
+    const killing = async () => {
+      while (!isOver || this.launchesOf(name) > seen) {
+        await sleep(KILL_LOOK_MS);
+        if (this.launchesOf(name) === seen) continue;
+        seen = this.launchesOf(name);
+        await this.killLauncher();
+      }
+    };
+    await Promise.all([act().finally(() => (isOver = true)), killing()]);
+    expect(seen).toBeGreaterThan(before);
   }
 
   /** Does something once, between the next offer to a framework without a task and its answer. */
@@ -484,6 +468,7 @@ export class StayUpCluster {
 
   private look(state: ClusterState): void {
     this.copies.look(state);
+    for (const { framework, info } of liveTasks(state)) this.launched.set(framework, info.name);
     this.watcher?.(state);
     const { whenOffered } = this;
     const isFor = (framework: string) =>

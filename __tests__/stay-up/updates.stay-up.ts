@@ -131,10 +131,12 @@ describe.each([1, 3])("an update of three copies with %i masters", (masters) => 
 
   it("goes back from a later copy without taking a second one away", async () => {
     const next = versionOf("5").filter(({ name }) => name === "stops");
-    await installAll(next);
     const isUp = (task: Task) => isWell(task) && definitionOf(task.info) === hashesOf(next)[0];
-    await eventually(() => tasks().some(isUp), 120_000);
-    cluster.planFor("stops", "image-missing");
+    // The leader begins the update while the other masters are still being told of it.
+    const planned = eventually(() => tasks().some(isUp), 120_000).then(() =>
+      cluster.planFor("stops", "image-missing"),
+    );
+    await Promise.all([installAll(next), planned]);
     await reaches(next, 2);
     expect((await cluster.deploy(next[0] as Service, FAILING_SEC)).output).toMatch(
       /stops-3 waits for its turn.*stops: stops-2 is [^,]+ after/s,

@@ -46,3 +46,10 @@ export function connectionTo(number: number | string): Block {
     script_path: "./.cdktf-mesos-%RAND%.sh",
   };
 }
+
+/** The definitions that a resource installs, whether its script uploads them or Terraform does; empty if it has none. */
+export function definitionsOf({ provisioner = [] }: Block): string {
+  const own = provisioner.at(-1)?.["local-exec"]?.environment?.DEFINITIONS;
+  if (own !== "") return own ?? "";
+  return provisioner.find(({ file }: Block) => file?.destination.endsWith(".json")).file.content;
+}

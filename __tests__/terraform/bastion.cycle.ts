@@ -32,7 +32,9 @@ describeTerraform("hosts behind a bastion", () => {
   it("get the launcher", async () => {
     expect(await stack().apply()).toMatchObject({ code: 0 });
 
-    expect(await launcher()).toBe("bin\netc\nlib\ntasks\n");
+    expect((await launcher()).split("\n")).toEqual(
+      expect.arrayContaining(["bin", "etc", "launcher.js", "tasks"]),
+    );
     copyFileSync(stateFile(), saved());
   });
 

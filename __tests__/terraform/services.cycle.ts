@@ -68,8 +68,7 @@ describeTerraform("services", () => {
   /** Files of a service on every master. */
   const filesOf = (service: string) =>
     onMasters(
-      `ls -d /opt/cdktf-mesos/launcher/tasks/${service}-1* /run/cdktf-mesos/${service}-1-* ` +
-        `/etc/systemd/system/multi-user.target.wants/mesos-task@${service}-1-* 2>/dev/null || true`,
+      `ls -d /opt/cdktf-mesos/launcher/tasks/${service}-1* /run/cdktf-mesos/records/${service}-1-* 2>/dev/null || true`,
     );
 
   it("that do not come up fail the apply, each with what was seen of it; the others run", async () => {
@@ -90,7 +89,7 @@ describeTerraform("services", () => {
     );
     expect(output).toMatch(/last output of mesos-execute for broken-1-\d{14}:.*\n/);
     expect(output).toMatch(/  Submitted task 'broken' to agent '/);
-    expect(output).toContain("mesos-execute ended with exit code 0");
+    expect(output).toMatch(/quick failures in a row: \d+; the next try is in \d+s/);
     expect(output).toContain(
       "refused: Mesos refuses the definition (TASK_ERROR); correct the task and deploy again",
     );
@@ -117,10 +116,11 @@ describeTerraform("services", () => {
 
   it("are wanted by every master in the same generation, and launched by the one that leads", async () => {
     const wanted = await onMasters("cat /opt/cdktf-mesos/launcher/tasks/*.wanted");
-    const launching = await onMasters("pgrep -fc '[m]esos-execute --master' || true");
+    const launching = await onMasters(`grep -l '"decision":"go"' /run/cdktf-mesos/records/* | wc -l`);
 
     expect(new Set(wanted).size).toBe(1);
     expect(launching.map(Number).sort()).toEqual([0, 0, 4]);
+    expect((await onMasters("pgrep -fc '[m]esos-execute --master' || true")).map(Number)).toEqual([0, 0, 0]);
   });
 
   it("need nothing a second time", async () => {
@@ -266,7 +266,7 @@ describeTerraform("services", () => {
       expect(output).toContain(`stop-service web: not reached: ${NOWHERE}`);
       expect(await pids()).toEqual(["", "", "", ""]);
       const left =
-        "ls -d /opt/cdktf-mesos/launcher /run/cdktf-mesos* /etc/systemd/system/mesos-task@.service 2>/dev/null || true";
+        "ls -d /opt/cdktf-mesos/launcher /run/cdktf-mesos* /etc/systemd/system/mesos-{task@,jobs,launcher}.service 2>/dev/null || true";
       expect(await onMasters(left)).toEqual(["", ""]);
     });
   });

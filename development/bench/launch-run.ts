@@ -110,7 +110,7 @@ function declareTasks(directory: string, count: number): void {
   const code = readFileSync(file, "utf8");
   const [stackImport, shop] = [
     'import { SockShop } from "../sock-shop/sock-shop";',
-    /new SockShop\(this.*\)(?=;)/,
+    /new SockShop\(this.*?\)(?=;)/s,
   ];
   if (!code.includes(stackImport) || !shop.test(code)) throw new Error(`${file} must make a SockShop`);
   const tasks = `{ serviceNames: Array.from({ length: ${count} }, (_, index) => new MesosTask(this, "Task" + index, {
@@ -125,9 +125,9 @@ function declareTasks(directory: string, count: number): void {
 
 /** Changes how long the launcher watches a service that has started. */
 function waitFor(directory: string, seconds: number): void {
-  const file = join(directory, "lib/mesos/launcher/lib/periods.sh");
+  const file = join(directory, "launcher/model/periods.ts");
   const code = readFileSync(file, "utf8");
-  const changed = code.replace(/(STABLE_SEC|CHECKED_SEC):=\d+/g, `$1:=${seconds}`);
+  const changed = code.replace(/\b(STABLE_SEC|CHECKED_SEC): \d+/g, `$1: ${seconds}`);
   if (changed === code) throw new Error(`${file} must hold STABLE_SEC and CHECKED_SEC`);
   writeFileSync(file, changed);
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { DEFAULT_PERIODS } from "../../launcher/model/periods";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import type { Findings } from "./goal";
 import { launchTables, launchVerdicts } from "./launch-report";
@@ -34,7 +35,11 @@ export async function measureLaunch(): Promise<Findings> {
     few: many.few.name,
     many: many.many.name,
     waves: many.waves.name,
-    chain: { services: longestChain(SOCK_SHOP_SERVICES), startSec: START_SEC, stableSec: stableSeconds() },
+    chain: {
+      services: longestChain(SOCK_SHOP_SERVICES),
+      startSec: START_SEC,
+      stableSec: DEFAULT_PERIODS.CHECKED_SEC,
+    },
   };
   return { ...launchTables(results), verdicts: launchVerdicts(results) };
 }
@@ -70,11 +75,6 @@ function medianRun(runs: readonly LaunchRun[]): LaunchRun {
 /** Parallelism that the README recommends for a deploy. */
 export function recommendedParallelism(): number {
   return numberIn("README.md", /cdktf deploy .*--terraform-parallelism (\d+)/);
-}
-
-/** Seconds that a service must run until it counts as started. */
-function stableSeconds(): number {
-  return numberIn("lib/mesos/launcher/lib/periods.sh", /"\$\{CHECKED_SEC:=(\d+)\}"/);
 }
 
 function numberIn(file: string, pattern: RegExp): number {

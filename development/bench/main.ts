@@ -6,6 +6,7 @@ import { type Findings, verdictTable } from "./goal";
 import { measureBoot } from "./boot/boot";
 import { measureJobs } from "./jobs/jobs";
 import { measureLaunch } from "./launch";
+import { measureLauncher } from "./launcher/launcher";
 import { withResults } from "../results/results-page";
 import { measureRoutes } from "./routes/routes";
 import { measureSynth } from "./synth";
@@ -18,6 +19,7 @@ type Part = (mesosMaster?: string) => Promise<Findings>;
 const PARTS: Readonly<Record<string, Part>> = {
   synth: measureSynth,
   launch: measureLaunch,
+  launcher: measureLauncher,
   update: measureUpdate,
   boot: measureBoot,
   routes: measureRoutes,

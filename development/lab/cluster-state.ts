@@ -62,7 +62,7 @@ export function isServing({ state, statuses, health_check }: MesosTaskState): bo
   return state === "TASK_RUNNING" && (health_check === undefined || statuses.at(-1)?.healthy === true);
 }
 
-/** A task goes on without its mesos-execute. The leader then learns late, or never, how its later health checks end. */
+/** While nobody is connected for a task, as in earlier releases, the leader learns late or never how its health checks end. */
 function serves({ connected }: MesosState["frameworks"][number], task: MesosTaskState): boolean {
   return connected ? isServing(task) : task.state === "TASK_RUNNING";
 }

@@ -12,7 +12,9 @@ const RECOVERY_SEC = 150;
 const STATUS = "/opt/cdktf-mesos/bin/node-status";
 const CLUSTER_STATUS = "/opt/cdktf-mesos/bin/cluster-status";
 
-const FAILED_TASKS = ["list-units", "--plain", "--no-legend", "--state=failed", "mesos-task@*"];
+/** Earlier releases have a unit for each task. */
+const LAUNCHER_UNITS = ["mesos-launcher.service", "mesos-task@*"];
+const FAILED_UNITS = ["list-units", "--plain", "--no-legend", "--state=failed", ...LAUNCHER_UNITS];
 
 /** Requests a master's state. A master that does not lead answers with a redirect, which is not followed. */
 const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mesos/secrets/curl "$1:5050/state"`;
@@ -199,10 +201,11 @@ async function nodeWell(machine: LabMachine): Promise<void> {
   });
 }
 
-/** Checks that no unit of a task has failed. A task that was stopped or replaced must not leave a failed unit. */
+/** Checks that no unit of the launcher has failed. An upgrade must not leave a failed unit of a task. */
 async function noneFailed(master: LabMachine): Promise<void> {
-  const failed = await mustSucceed(master, "systemctl", ...FAILED_TASKS);
-  if (failed !== "") throw new Error(`no unit of a task may have failed on ${master.address}, got ${failed}`);
+  const failed = await mustSucceed(master, "systemctl", ...FAILED_UNITS);
+  if (failed !== "")
+    throw new Error(`no unit of the launcher may have failed on ${master.address}, got ${failed}`);
 }
 
 async function stateOf(master: LabMachine): Promise<{ master: LabMachine; state: MesosState } | undefined> {

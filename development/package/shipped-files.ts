@@ -14,6 +14,11 @@ export function checkScripts(source: string, installed: string): void {
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
 }
 
+/** Makes sure that the folder `lib` of an installed package has the launcher's bundle, which only a build creates. */
+export function checkLauncher(installed: string): void {
+  accessSync(join(installed, "mesos/launcher/launcher.js"));
+}
+
 /**
  * Makes sure that the installed package has every file of a folder, and that the same files are executable.
  *

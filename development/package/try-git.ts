@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commandsBelow } from "./documented";
 import { checkTypes, readmeProgram, readPage, REPOSITORY, runCommands, synthesize } from "./project";
-import { checkScripts } from "./shipped-files";
+import { checkLauncher, checkScripts } from "./shipped-files";
 
 /**
  * Installs the library from git, as from a repository on a server, and synthesizes the README's program, as an ES module here and
@@ -21,4 +21,5 @@ export function tryGit(project: string): void {
   checkTypes(project, { program });
   synthesize(project, program, "installed from git, an ES module");
   checkScripts(join(REPOSITORY, "lib"), join(project, "node_modules/cdktf-mesos/lib"));
+  checkLauncher(join(project, "node_modules/cdktf-mesos/lib"));
 }

@@ -2,7 +2,7 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { programs } from "./documented";
 import { checkTypes, readPage, REPOSITORY, synthesize } from "./project";
-import { checkScripts, checkWhole } from "./shipped-files";
+import { checkLauncher, checkScripts, checkWhole } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
 
 const TOOLS = join(REPOSITORY, "tools");
@@ -29,6 +29,7 @@ export function tryPacked(project: string): void {
 
 function checkInstalled(modules: string): void {
   checkScripts(join(REPOSITORY, "lib"), join(modules, "cdktf-mesos/lib"));
+  checkLauncher(join(modules, "cdktf-mesos/lib"));
   const installed = join(modules, "cdktf-mesos-tools");
   const folders = readdirSync(TOOLS, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name !== "node_modules")

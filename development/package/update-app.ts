@@ -8,7 +8,7 @@ const REPOSITORY = join(__dirname, "../..");
 export function updateApp(directory: string): void {
   const settings = join(directory, "cdktf.json");
   const { context } = readJson(settings);
-  for (const entry of APP) {
+  for (const entry of [...APP, "launcher"]) {
     rmSync(join(directory, entry), { recursive: true, force: true });
     cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
   }

@@ -52,7 +52,7 @@ export class SockShopStack extends TerraformStack {
       clusterName: settings.clusterName,
       ...facts,
       masters: withLogins(facts.masters, settings),
-      agentRoleArns: settings.onOwnHosts === true ? undefined : agentRoleArns,
+      ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
       agentCount: settings.agentCount + groupedAgents(groups),
       agentResources: sizeOfAll(settings, groups),

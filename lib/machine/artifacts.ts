@@ -1,4 +1,4 @@
-import type { AptRoute, ArtifactRoute } from "./artifact-route";
+import type { AptRoute, ArtifactRoute, DownloadRoute } from "./artifact-route";
 
 /** A component that machines download. */
 export interface Artifact {
@@ -28,7 +28,7 @@ export const MESOSPHERE_DNS_URL =
   "https://github.com/mesosphere/mesos-dns/releases/download/v0.6.0/mesos-dns-v0.6.0-linux-amd64";
 
 /**
- * Everything that machines download, with fixed versions. This is the only table of downloads in the library.
+ * Everything that machines download when they are set up, with fixed versions. Only this file has downloads in the library.
  *
  * @see https://github.com/m3scluster/clusterd for Mesos
  * @see https://github.com/AVENTER-UG/weave for Weave
@@ -59,6 +59,27 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
     routes: [{ kind: "image", image: "avhost/weave:3.0.2" }],
   },
   zooKeeper: { licence: "Apache-2.0", routes: [{ kind: "distribution", package: "zookeeper" }] },
+};
+
+const NODE_JS = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
+
+/**
+ * Node (MIT) for the launcher, by the output of `uname -m`. A master downloads it only if it has none and its distribution has no
+ * recent package. This comes with a deploy, so it takes no room in user-data.
+ *
+ * @see https://nodejs.org/dist/v22.22.0/SHASUMS256.txt
+ */
+export const NODE_JS_DOWNLOADS: Readonly<Record<string, DownloadRoute>> = {
+  x86_64: {
+    kind: "download",
+    url: `${NODE_JS}-x64.tar.gz`,
+    sha256: "c33c39ed9c80deddde77c960d00119918b9e352426fd604ba41638d6526a4744",
+  },
+  aarch64: {
+    kind: "download",
+    url: `${NODE_JS}-arm64.tar.gz`,
+    sha256: "25ba95dfb96871fa2ef977f11f95ea90818c8fa15c0f2110771db08d4ba423be",
+  },
 };
 
 /**

@@ -6,7 +6,7 @@ import { validateIdentifier } from "../private/identifier";
 import { validateOwnerName } from "../private/owner-name";
 import type { MachineSize } from "../machine/instance-type";
 import { validateWholeNumber } from "../private/whole-number";
-import { validateAgentResources } from "./cluster/agent-size";
+import { validateAgentResources, validateInstanceType } from "./cluster/agent-size";
 import { Launcher, type LauncherOptions } from "./launcher";
 import type { IMesosCluster } from "./mesos-cluster";
 import { otherKeyFiles, validateLogins } from "./ssh/host-logins";
@@ -43,6 +43,12 @@ export interface MesosClusterAttributes extends LauncherOptions {
    * @default - unknown: synth does not check whether tasks fit
    */
   readonly agentResources?: MachineSize;
+  /**
+   * Instance type of the masters. Synth warns of more tasks than it can hold.
+   *
+   * @default - unknown: synth warns only of more tasks than any master can hold
+   */
+  readonly masterType?: string;
   /**
    * ARN of the masters' IAM role: `masterRoleArn` of a `MesosCluster`. The role gets the right to read the secrets in
    * AWS that tasks use, so the stack needs the AWS provider.
@@ -81,7 +87,8 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     const { agentCount, agentResources } = attributes;
     if (agentCount !== undefined) validateWholeNumber(this, "agentCount", agentCount, [1, 1000]);
     validateAgentResources(this, agentResources);
-    const { masterRoleArn, agentRoleArns = [] } = attributes;
+    const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
+    if (masterType !== undefined) validateInstanceType(this, "masterType", masterType);
     if (masterRoleArn !== undefined) validateIdentifier(this, "masterRoleArn", masterRoleArn);
     if (!Token.isUnresolved(agentRoleArns)) {
       for (const roleArn of agentRoleArns) validateIdentifier(this, "agentRoleArns", roleArn);
@@ -101,6 +108,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       options: attributes,
       reach: [],
       agents: { count: agentCount, resources: agentResources },
+      masterType,
       masterRoleArn,
       agentRoleArns: () => agentRoleArns,
     });

@@ -1,11 +1,11 @@
-import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner } from "cdktf";
+import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { terraformLiteral } from "../private/terraform-literal";
 import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "./ssh/connection";
 import { checkHostKeys, sshEnvironment } from "./ssh/host-keys";
-import { localScript } from "./ssh/local-scripts";
+import { sharingScript } from "./ssh/local-scripts";
 import type { MesosHost } from "./ssh/mesos-host";
 import { SecretRights } from "./task-definitions/secret-rights";
 import { definitionHash, definitionText } from "./task-definitions/task-definition";
@@ -58,8 +58,44 @@ function secretRights(
   return [new SecretRights(scope, "SecretRights", { roleArn, secrets }).policy];
 }
 
+/** The texts that a launcher needs to install a service or a job, by the extension of their file. */
+export interface Uploads {
+  readonly secrets?: string;
+  readonly routes?: string;
+  /** The definitions. */
+  readonly json: string;
+}
+
+/** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
+const LARGEST_VARIABLE = 64 * 1024;
+
 /**
- * Uploads files to every launcher. That comes before any of them installs them: if one cannot be reached, nothing changes.
+ * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
+ *
+ * Each of Terraform's uploads is a login, so the script uploads the definitions itself, by its shared connections. Secrets and
+ * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one.
+ */
+export function installOnLaunchers(
+  scope: Construct,
+  launcher: Launcher,
+  name: string,
+  { secrets, routes, json }: Uploads,
+  [script, args]: readonly [script: string, args: string],
+): (FileProvisioner | LocalExecProvisioner)[] {
+  const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
+  const uploads = uploadToLaunchers(scope, launcher, name, {
+    secrets,
+    routes,
+    json: byScript ? undefined : json,
+  });
+  const run = withLaunchers(scope, launcher, script, args);
+  // An empty value overrides one that the user's own environment may have.
+  const own = { DEFINITIONS: byScript ? json : "", SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}` };
+  return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
+}
+
+/**
+ * Checks the host keys, and has Terraform upload files to every launcher.
  *
  * @param uploads the texts to upload, by the extension of their file
  */
@@ -72,10 +108,8 @@ export function uploadToLaunchers(
   const files = Object.entries(uploads).flatMap(([extension, content]) =>
     content === undefined ? [] : [{ content, destination: `${UPLOADS}/${name}.${extension}` }],
   );
-  const upload = (machine: MesosHost): FileProvisioner[] => {
-    const connection = sshConnection(ssh, machine);
-    return files.map((file) => ({ type: "file", connection, ...file }));
-  };
+  const upload = (machine: MesosHost): FileProvisioner[] =>
+    files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
   return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
 }
 
@@ -88,7 +122,7 @@ export function withLaunchers(
 ): LocalExecProvisioner {
   return {
     type: "local-exec",
-    command: `${localScript(scope, script)} ${args}`,
+    command: `${sharingScript(scope, script)} ${args}`,
     environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
   };
 }

@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
@@ -12,6 +11,8 @@ import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/c
 import { DeclaredTasks } from "./capacity/declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "./images/task-image";
+import { launcherFolder } from "./launcher-folder";
+import { nodeJsArguments } from "./node/node-artifacts";
 import type { OpenPort } from "./node/ports";
 import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
@@ -67,10 +68,14 @@ export interface LauncherProps {
   /** Address by which `mesos-execute --master` finds the leading master. */
   readonly masterUrl: string;
   readonly options: LauncherOptions;
+  /** Prefix for the URL from which a master may download Node. */
+  readonly mirror?: string;
   /** Resources without which the masters cannot be reached: created before the launcher, and destroyed after it. */
   readonly reach: ITerraformDependable[];
   /** The agents, which run the tasks. */
   readonly agents: AgentPool;
+  /** Instance type of the masters, if known. */
+  readonly masterType?: string;
   /** ARN of the masters' IAM role, if known. */
   readonly masterRoleArn?: string;
   /** Gives the ARNs of the IAM roles of all agents, or of those of a group, if they have any. */
@@ -83,9 +88,7 @@ export interface LauncherProps {
   readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
 }
 
-const DIRECTORY = join(__dirname, "launcher");
-
-/** Scripts and a systemd unit on each master that run `mesos-execute`, and the resource that stops their services. */
+/** The process on each master that starts tasks with `mesos-execute`, its commands, and the resource that stops their services. */
 export class Launcher extends Construct {
   public readonly ssh: ResolvedSshAccess;
   public readonly hosts: MesosHost[];
@@ -132,7 +135,7 @@ export class Launcher extends Construct {
     this.defaultsVersion = defaultsVersion;
     this.agents = props.agents;
     this.masterRoleArn = props.masterRoleArn;
-    this.tasks = new DeclaredTasks(scope, props.agents);
+    this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
     this.teardown = new Teardown(this, "Teardown", {
       hosts: props.hosts,
@@ -258,10 +261,11 @@ export class Launcher extends Construct {
   }
 
   private createFiles(): NullResource[] {
-    const asset = scriptDirectory(this, "Files", DIRECTORY);
+    const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
+    const upload = `${UPLOADS}/launcher`;
+    const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
     return this.hosts.map((machine, index) => {
-      const upload = `${UPLOADS}/launcher`;
       return new NullResource(this, `Master${index + 1}`, {
         triggers: {
           files: asset.assetHash,
@@ -295,7 +299,7 @@ export class Launcher extends Construct {
           },
           {
             type: "remote-exec",
-            inline: [`sudo bash ${upload}/bin/install-launcher ${this.root} ${this.hosts.length}`],
+            inline: [`sudo bash ${upload}/bin/install-launcher ${args}`],
           },
         ]),
       });

@@ -388,7 +388,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   private createLauncher(
     options: MesosClusterProps,
-    { ssh, agentCount, agentResources, rebootHours }: ClusterPlan,
+    { ssh, masterType, agentCount, agentResources, rebootHours }: ClusterPlan,
   ): Launcher {
     const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
@@ -397,6 +397,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ssh,
       masterUrl: this.masterUrl,
       options,
+      mirror: options.artifactMirror,
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
       reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
       routers: this._routers,
@@ -413,6 +414,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
         members: this.nodes.members,
         groups: this.groups,
       },
+      masterType,
       masterRoleArn: this.masterRoleArn,
       agentRoleArns: (group) => this.nodes.rolesOf(group),
     });

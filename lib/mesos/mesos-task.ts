@@ -3,13 +3,12 @@ import { Construct } from "constructs";
 import {
   definitionTriggers,
   generationTrigger,
+  installOnLaunchers,
   KEEP_GENERATION,
   launcherTriggers,
   needsOf,
   renderDefinitions,
   secretsText,
-  uploadToLaunchers,
-  withLaunchers,
 } from "./installation";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
 import { copyNames, taskInfo } from "./task-definitions/task-info";
@@ -21,7 +20,7 @@ import { type CompleteTask, taskSpec } from "./task-properties/task-spec";
 
 export type { MesosTaskProps } from "./task-properties/mesos-task-props";
 
-/** A container on Mesos, started by `mesos-execute` and kept running by systemd on the masters. */
+/** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
   /** Name of the task. */
   public readonly taskName: string;
@@ -45,6 +44,7 @@ export class MesosTask extends Construct {
     this._image = spec.image;
 
     const { taskName, startTimeoutSec } = spec;
+    const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
     const resource = new NullResource(this, "Resource", {
       triggers: {
         ...definitionTriggers(definitions, definitionTokens(infos[0])),
@@ -55,19 +55,10 @@ export class MesosTask extends Construct {
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
-      provisioners: [
-        ...uploadToLaunchers(this, launcher, taskName, {
-          secrets: secretsText({ ...spec.secrets, ...routeSecrets(spec) }),
-          routes,
-          json: definitions,
-        }),
-        withLaunchers(
-          this,
-          launcher,
-          "start-service",
-          `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
-        ),
-      ],
+      provisioners: installOnLaunchers(this, launcher, taskName, { secrets, routes, json: definitions }, [
+        "start-service",
+        `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
+      ]),
     });
     launcher.startOrder.add(taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { connect } from "../sock-shop/connect";
 import { openConsole } from "../sock-shop/console";
+import { events, type EventsOptions } from "../sock-shop/events/events";
 import { execCommand } from "../sock-shop/exec";
 import { ssh } from "../sock-shop/ssh";
 import { healthCommand } from "../sock-shop/health";
@@ -41,8 +42,9 @@ Exit codes:
 const JSON_HELP = `
 --json prints an array with these fields for each copy:
   task, service, image, restarts
-  unit             state of its systemd unit
-  state            last state that the unit saw
+  unit             active, inactive (stopped) or failed (Mesos refuses it)
+  state            last state that the launcher saw
+  launcher_down    true if the launcher does not run on the master that answers
   mesos            its tasks, each with framework, state, declared, healthy,
                    agent, reachable, address, and well if all is in order
   last_state, why  if it runs nowhere: how it ended, and the reason
@@ -60,6 +62,24 @@ With --jobs, it has these for each job:
 
 Times are in seconds since 1970.`;
 
+const EVENTS_HELP = `
+Each master keeps about the last 20,000 events. All masters that answer are
+asked. With a service or job, events of masters and agents are left out.
+
+--json prints a line for each event, with those of these fields that apply:
+  time             in seconds since 1970
+  kind             started, healthy, unhealthy, moving, ended, failed, waiting,
+                   leader, agent-lost or agent-back
+  service, task    the name of the service or job, and the id of the task
+  framework        differs for each start of a task
+  machine          address of the agent, or of the leading master
+  state, reason    how a task ended, and why it ended or waits
+${PLACE}
+
+Exit codes:
+  0  at least one master answered
+  2  the command failed: no cluster found, no answer, or a wrong argument`;
+
 const SSH_HELP = `${PLACE}
 
 Exit codes:
@@ -71,6 +91,7 @@ export function clusterCommands(): Command[] {
   return [
     statusCommand(),
     logsCommand(),
+    eventsCommand(),
     startCommand(),
     stopCommand(),
     restartCommand(),
@@ -115,7 +136,7 @@ function statusCommand(): Command {
 function logsCommand(): Command {
   return new Command("logs")
     .description(
-      "Print the last lines of a service's output, and of the logs of its units on the masters. " +
+      "Print the last lines of a service's output, and of what the launcher knows of its tasks. " +
         "With --since or --until, print all that its copies wrote in that time, also those that have ended.",
     )
     .argument("<service>", "or a job, for the output of its last run")
@@ -126,6 +147,19 @@ function logsCommand(): Command {
     .addOption(period("until", "end (default: now)"))
     .addHelpText("after", HELP)
     .action(async (service: string, options: LogsOptions) => logs(await cluster(), service, options));
+}
+
+function eventsCommand(): Command {
+  return new Command("events")
+    .description("Print what has started, ended, moved or failed, when and why.")
+    .argument("[service]", "or a job (default: all)")
+    .option("-f, --follow", "keep printing new events until Ctrl-C")
+    .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
+    .option("--json", "print JSON, for programs")
+    .addHelpText("after", EVENTS_HELP)
+    .action(async (service: string | undefined, options: EventsOptions) =>
+      events(await cluster(), service, options),
+    );
 }
 
 function startCommand(): Command {

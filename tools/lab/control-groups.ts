@@ -67,8 +67,14 @@ function isRemoved(group: string): boolean {
 
 /** A group and its subgroups, parents first; empty if there is no such group. */
 function groupsBelow(group: string): string[] {
-  if (!fs.existsSync(group)) return [];
-  const entries = fs.readdirSync(group, { withFileTypes: true });
+  let entries: fs.Dirent[];
+  try {
+    entries = fs.readdirSync(group, { withFileTypes: true });
+  } catch (error) {
+    // A machine that shuts down removes its groups at any moment.
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
   const below = entries
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => groupsBelow(path.join(group, name)));

@@ -1,4 +1,5 @@
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
 /** Documents that are published with the code of both packages. */
@@ -17,6 +18,9 @@ const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
 export function stageLibrary(repository: string, stage: string): void {
   stageDocuments(repository, stage);
   cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true });
+  const bundler = join(repository, "launcher/bundle.js");
+  // Earlier releases have no bundle.
+  if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
   writeFileSync(join(stage, "package.json"), publishedManifest(manifest));
   symlinkSync(join(repository, "node_modules"), join(stage, "node_modules"));

@@ -8,9 +8,10 @@ set -euo pipefail
 # Debian's PATH lacks these for users other than root, and chroot is in one of them
 PATH=$PATH:/usr/sbin:/sbin
 
+# Shows a path of the host in the machine, by default at the same place: bind_read_only PATH [PLACE]
 bind_read_only() {
-  mount --rbind "$1" "$root$1"
-  mount -o remount,bind,ro "$root$1"
+  mount --rbind "$1" "$root${2:-$1}"
+  mount -o remount,bind,ro "$root${2:-$1}"
 }
 
 mount_usr() {
@@ -22,6 +23,17 @@ mount_usr() {
     if [[ -d $root$directory && ! -L $root$directory ]]; then bind_read_only "$directory"; fi
   done
   if [[ -d $root/etc/alternatives ]]; then bind_read_only /etc/alternatives; fi
+}
+
+# Masters need Node, and that of the host may be outside /usr. Some builds find their libraries in ../lib.
+mount_node() {
+  local place=/usr/local/lib/host-node
+  if [[ $1 == /usr/bin/node ]]; then return; fi
+  mkdir -p "$root$place"/{bin,lib}
+  : >"$root$place/bin/node"
+  bind_read_only "$1" "$place/bin/node"
+  if [[ -d ${1%/*}/../lib ]]; then bind_read_only "${1%/*}/../lib" "$place/lib"; fi
+  ln --symbolic --force "$place/bin/node" "$root/usr/local/bin/node"
 }
 
 mount_devices() {
@@ -55,6 +67,7 @@ main() {
   hostname "$2"
   connect_network "$3"
   mount_usr
+  mount_node "$4"
   mount_devices
   mount_proc
   # shellcheck disable=SC2016 # expanded by the shell inside

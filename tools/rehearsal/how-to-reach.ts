@@ -18,9 +18,9 @@ export function howToReach(
     "On a master, for all services and for one:",
     "",
     "  sudo /opt/cdktf-mesos/launcher/bin/status",
-    "  sudo systemctl status mesos-task@NAME",
-    "  sudo journalctl -u mesos-task@NAME",
-    "  sudo cat /run/cdktf-mesos/NAME/history",
+    "  sudo systemctl status mesos-launcher",
+    "  sudo journalctl -u mesos-launcher | grep NAME",
+    "  sudo cat /run/cdktf-mesos/records/TASK.json",
     "",
   ];
 }

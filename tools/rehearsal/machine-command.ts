@@ -56,6 +56,8 @@ export class MachineCommand {
       return outcome;
     });
     this.drained.catch(() => undefined);
+    // it may be stopped and continued, or killed, from inside the machine
+    if (child.pid !== undefined) followPauses(child.pid, this.exited);
   }
 
   /** Process id in the machine, 0 before it has started and after its end. */
@@ -85,11 +87,6 @@ export class MachineCommand {
     const [own] = this.ended ? [] : childrenOf(this.child.pid ?? 0);
     if (own !== undefined) signalProcess(own, signal);
     await this.exited.catch(() => undefined);
-  }
-
-  /** Lets the command be stopped and continued from inside the machine. */
-  public followPauses(): void {
-    followPauses(this.child.pid ?? 0, this.exited);
   }
 
   /** Whether the command itself has ended. */

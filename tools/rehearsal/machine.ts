@@ -270,7 +270,7 @@ function holdMachine(
     name: machineName(name),
     unshare: mode.unshare,
     script: path.join(__dirname, "holder.sh"),
-    args: [root, name, address],
+    args: [root, name, address, process.execPath],
   });
 }
 

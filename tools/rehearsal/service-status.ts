@@ -1,15 +1,15 @@
 import { LAUNCHER_DIRECTORY } from "../project/launcher-directory";
 import type { Rehearsal } from "./index";
 
-/** State of one copy of a service, from the machine that launches it. */
+/** State of one replica of a service, from the machine that looks after it. */
 export interface ServiceStatus {
-  /** Name of the copy. */
+  /** Name of the replica. */
   readonly service: string;
-  /** The state `mesos-execute` reported last. */
+  /** The state of its task, or that of the last try if it has none. */
   readonly state: string;
-  /** The unit's state. */
+  /** `active`; `inactive` if it was stopped by hand or the launcher does not run; `failed` if Mesos has refused it. */
   readonly unit: string;
-  /** Name of the machine that launches it, or that would if its task ended: its `mesos-execute` may be gone with a master. */
+  /** Name of the machine whose launcher looks after it. */
   readonly launcher: string;
   /** Names of the machines it runs on, with a comma between them; empty while it runs nowhere. */
   readonly agent: string;
@@ -22,16 +22,14 @@ interface TaskStatus {
   readonly task: string;
   readonly state: string;
   readonly unit: string;
-  /** The unit's current action; begins with `standby` while the copy runs without this unit. */
-  readonly decision?: string;
+  /** The launcher's last decision; begins with `standby` if that of another master looks after the replica. */
+  readonly decision: string;
+  readonly launcher_down?: true;
   /** Where it runs according to Mesos, with one entry for each framework that runs it. */
-  readonly mesos: readonly { readonly agent: string; readonly state: string }[];
+  readonly mesos: readonly { readonly task: string; readonly agent: string; readonly state: string }[];
 }
 
-/** End of the action of every unit while a task runs whose master was lost. */
-const ALONE = " without a mesos-execute";
-
-/** The state of each copy, from the machine that launches it. */
+/** The state of each replica, from the machine that looks after it. */
 export async function serviceStatus(rehearsal: Rehearsal): Promise<ServiceStatus[]> {
   const all = [...rehearsal.machines(), ...rehearsal.existingMachines()];
   const machines = all.map(({ id, name }) => ({ name, machine: rehearsal.machine(id) }));
@@ -40,22 +38,21 @@ export async function serviceStatus(rehearsal: Rehearsal): Promise<ServiceStatus
     machines.map(async ({ name, machine }) => {
       const asked = await machine?.run(["/bin/bash", "-c", STATUS]);
       const tasks = JSON.parse(asked?.stdout || "[]") as TaskStatus[];
-      return tasks.map(({ task, state, unit, mesos, decision = "" }) => ({
-        alone: decision.endsWith(ALONE),
-        standby: decision.startsWith("standby"),
-        status: {
-          service: task.replace(/-\d{14}$/, ""),
-          state: (decision.endsWith(ALONE) ? "" : state) || mesos[0]?.state || "-",
-          unit,
+      return tasks
+        .filter(({ decision }) => !decision.startsWith("standby"))
+        .map((status) => ({
+          service: status.task.replace(/-\d{14}$/, ""),
+          state: stateOf(status),
+          unit: status.launcher_down ? "inactive" : status.unit,
           launcher: name,
-          agent: mesos.map(({ agent }) => names.get(agent) ?? agent).join(", "),
-        },
-      }));
+          agent: status.mesos.map(({ agent }) => names.get(agent) ?? agent).join(", "),
+        }));
     }),
   );
-  const copies = perMachine.flat();
-  const launched = copies.filter(({ standby }) => !standby);
-  const alone = new Map(copies.filter((copy) => copy.alone).map((copy) => [copy.status.service, copy]));
-  for (const { status } of launched) alone.delete(status.service);
-  return [...launched, ...alone.values()].map(({ status }) => status);
+  return perMachine.flat();
+}
+
+/** Mesos comes first: a launcher has no record of what happened to a task while another master led. */
+function stateOf({ task, state, mesos }: TaskStatus): string {
+  return (mesos.find((one) => one.task === task) ?? mesos[0])?.state ?? (state || "-");
 }

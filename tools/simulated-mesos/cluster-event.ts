@@ -1,4 +1,4 @@
-import type { FrameworkInfo } from "./cluster-state";
+import type { FrameworkInfo, Status } from "./cluster-state";
 import type { Resources } from "./resources";
 import type { StatusUpdate } from "./status-update";
 import type { TaskInfo } from "./task-info";
@@ -68,8 +68,17 @@ export type ClusterEvent =
        */
       readonly madeAt?: number;
     }
-  /** An agent repeats an update on a task that nobody has acknowledged, after this time. */
-  | { readonly kind: "repeat"; readonly framework: string; readonly task: string; readonly afterSec: number }
+  | { readonly kind: "acknowledge"; readonly framework: string; readonly task: string; readonly uuid: string }
+  /** An agent repeats an update that nobody has acknowledged. */
+  | {
+      readonly kind: "repeat";
+      readonly framework: string;
+      readonly task: string;
+      /** How many updates of the task the agent had sent when it began to wait. */
+      readonly sends: number;
+      /** How long it has waited. */
+      readonly afterSec: number;
+    }
   | { readonly kind: "disconnect"; readonly process: number }
   | { readonly kind: "teardown"; readonly framework: string }
   | { readonly kind: "allocate" };
@@ -84,11 +93,20 @@ export interface SeenOffer {
   readonly resources: Resources;
 }
 
-/** A message from the leader to a mesos-execute. */
+/** A message from the leader to the process of a framework. */
 export type Message =
   | { readonly kind: "subscribed"; readonly framework: string }
   | { readonly kind: "offers"; readonly offers: readonly SeenOffer[] }
-  | { readonly kind: "update"; readonly task: string; readonly update: StatusUpdate }
+  | {
+      readonly kind: "update";
+      readonly task: string;
+      readonly agent?: string;
+      /** Id of the task's container. */
+      readonly container?: string;
+      readonly update: Status;
+      /** Present if the update must be acknowledged. */
+      readonly uuid?: string;
+    }
   | { readonly kind: "error"; readonly text: string }
   /** The leader closed the connection properly, or died. */
   | { readonly kind: "closed"; readonly orderly: boolean };

@@ -95,8 +95,18 @@ export interface Task {
   readonly statuses: readonly Status[];
   /** The last status from its executor or agent, without those that the master has added since. */
   readonly reported?: Status;
-  /** The state that only its agent knows, while an earlier update waits for a mesos-execute to acknowledge it. */
-  readonly unheard?: Pick<Task, "state" | "statuses" | "reported">;
+  /** Absent until its agent has an update to send. */
+  readonly stream?: UpdateStream;
+}
+
+/** What an agent keeps of a task's updates. */
+export interface UpdateStream {
+  /** The updates that the framework has not acknowledged, the oldest first. Only that one has been sent. */
+  readonly waiting: readonly Status[];
+  /** How many updates it has sent, including repeated ones. */
+  readonly sends: number;
+  /** The task after all of them. */
+  readonly latest: Pick<Task, "state" | "statuses" | "reported">;
 }
 
 /** Data that a process sends about itself when it subscribes. */
@@ -113,6 +123,12 @@ export interface FrameworkInfo {
    * @default 0
    */
   readonly failoverSec?: number;
+  /**
+   * Its labels.
+   *
+   * @default - none
+   */
+  readonly labels?: readonly { readonly key: string; readonly value?: string }[];
   readonly user: string;
   readonly role: string;
   /** Name with which it has logged in, if it has. */
@@ -125,7 +141,7 @@ export interface FrameworkInfo {
   readonly refusal?: string;
 }
 
-/** A framework: here always one mesos-execute. */
+/** A framework: a mesos-execute, or the launcher that has subscribed in its place. */
 export interface Framework {
   readonly id: string;
   readonly info: FrameworkInfo;
@@ -140,7 +156,7 @@ export interface Framework {
   readonly registeredAt: number;
   readonly reregisteredAt?: number;
   readonly unregisteredAt: number;
-  /** Tasks that have not ended, and those whose end has not been reported to a process yet. */
+  /** Tasks that have not ended, and those whose end it has not acknowledged yet. */
   readonly tasks: readonly Task[];
   readonly unreachable: readonly Task[];
   readonly completed: readonly Task[];
@@ -228,7 +244,7 @@ export function knownAgents({
   return [...agents, ...recovered.map(({ agent }) => agent)];
 }
 
-/** Tasks on an agent, including ended ones whose end has not been reported to their framework yet. */
+/** Tasks on an agent, including ended ones whose end their framework has not acknowledged yet. */
 export function tasksOn({ frameworks }: Pick<ClusterState, "frameworks">, agent: string): readonly Task[] {
   return frameworks.flatMap(({ tasks }) => tasks.filter((task) => task.agent === agent));
 }

@@ -10,8 +10,9 @@ import {
   type Task,
   tasksOn,
 } from "./cluster-state";
-import { hearOut, remove, replaceFramework, Step, tell } from "./framework";
-import { knownToAgent } from "./unheard";
+import { remove } from "./framework";
+import { replaceFramework, type Step, still, tell, then } from "./step";
+import { knownToAgent, resume } from "./update-stream";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 
@@ -121,7 +122,8 @@ export function takeOver(
     (step, framework) => then(step, (now) => learn(now, framework, agent, at, rules)),
     still(state),
   );
-  return then(known, (now) => ({ state: now, effects: agent.draining ? killsOn(now, agent) : [] }));
+  const resumed = then(known, (now) => resume(now, agent.id));
+  return then(resumed, (now) => ({ state: now, effects: agent.draining ? killsOn(now, agent) : [] }));
 }
 
 /** The actions that kill every task on an agent. */
@@ -177,12 +179,11 @@ function learn(state: ClusterState, from: Framework, agent: Agent, at: number, r
   if (known) {
     const ids = from.tasks.map(({ info }) => info.task_id.value);
     const others = (tasks: readonly Task[]) => tasks.filter(({ info }) => !ids.includes(info.task_id.value));
-    const { framework, effects } = hearOut({
-      ...known,
-      tasks: [...others(known.tasks), ...from.tasks],
-      unreachable: others(known.unreachable),
-    });
-    return { state: replaceFramework(state, framework), effects };
+    // the agent may have missed the acknowledgement of an end
+    const isSettled = (task: Task) =>
+      !isLive(task) && known.completed.some(({ container }) => container === task.container);
+    const tasks = [...others(known.tasks), ...from.tasks.filter((task) => !isSettled(task))];
+    return still(replaceFramework(state, { ...known, tasks, unreachable: others(known.unreachable) }));
   }
   const learned = { ...state, frameworks: [...state.frameworks, from] };
   return rules.habits.keepsOrphans ? still(learned) : remove(learned, from, at, rules);
@@ -205,13 +206,4 @@ function replaceRecovered(state: ClusterState, recovered: RecoveredAgent): Clust
 /** Marks an agent as registered, and as registered again if it already has an id from an earlier leader. */
 function registered(agent: Agent, at: number): Agent {
   return { ...agent, registeredAt: at, reregisteredAt: agent.id === NO_ID ? undefined : at };
-}
-
-function still(state: ClusterState): Step {
-  return { state, effects: [] };
-}
-
-function then(step: Step, next: (state: ClusterState) => Step): Step {
-  const { state, effects } = next(step.state);
-  return { state, effects: [...step.effects, ...effects] };
 }

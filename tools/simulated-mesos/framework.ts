@@ -5,22 +5,17 @@ import {
   Framework,
   FrameworkInfo,
   isConnected,
-  isTerminal,
+  isLive,
   Leader,
   Task,
 } from "./cluster-state";
 import { MESSAGES } from "./messages";
 import { contains, resourcesOf } from "./resources";
 import { StatusUpdate, taskError } from "./status-update";
-import { buried, isUnacknowledged, offerGone, updated } from "./task-life";
+import { replaceFramework, type Step, still, tell, tellUpdate, then, withdraw } from "./step";
+import { buried, givenUp, offerGone, updated } from "./task-life";
 import { validationProblem } from "./task-validation";
-import { knownToAgent, repeatLater, updatedUnheard } from "./unheard";
-
-/** A new state, and the actions that the change requires. */
-export interface Step {
-  readonly state: ClusterState;
-  readonly effects: readonly ClusterEffect[];
-}
+import { resume } from "./update-stream";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 
@@ -32,14 +27,14 @@ export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: Cl
   const { leader } = state;
   if (leader === undefined || event.at < state.silentUntil) return { state, effects: [] };
   const { process, framework: id, info, suppressed = false, at } = event;
-  const isRemoved = state.removed.some((framework) => framework.id === id);
-  if (isRemoved && rules.habits.refusesRemovedFrameworks) {
-    return { state, effects: [tell(process, { kind: "error", text: MESSAGES.frameworkRemoved })] };
-  }
   const known = state.frameworks.find((framework) => framework.id === id);
-  const { framework, effects } = known
-    ? hearOut(reconnected(updatedBy(known, info), process, at))
-    : { framework: newFramework(state, leader, { ...event, info }), effects: [] };
+  const refuse = (text: string): Step => ({ state, effects: [tell(process, { kind: "error", text })] });
+  if (rules.habits.refusesRemovedFrameworks && state.removed.some((framework) => framework.id === id))
+    return refuse(MESSAGES.frameworkRemoved);
+  if (known && known.info.principal !== info.principal) return refuse(MESSAGES.otherPrincipal);
+  const framework = known
+    ? reconnected(updatedBy(known, info), process, at)
+    : newFramework(state, leader, event);
   const after = known
     ? replaceFramework(
         withdraw(state, (offer) => offer.framework === id),
@@ -53,7 +48,7 @@ export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: Cl
   const subscribed = tell(process, { kind: "subscribed", framework: framework.id });
   const replaced = known?.process === process ? undefined : known?.process;
   const ended = replaced === undefined ? [] : [tell(replaced, { kind: "error", text: MESSAGES.failedOver })];
-  return { state: after, effects: [subscribed, ...ended, ...effects] };
+  return then({ state: after, effects: [subscribed, ...ended] }, id === undefined ? still : resume);
 }
 
 /** Launches a framework's task with an offer, or refuses to. */
@@ -67,7 +62,9 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
   const id = event.task.task_id.value;
   const refuse = (update: StatusUpdate): Step => ({
     state: freed,
-    effects: [tell(process, { kind: "update", task: id, update })],
+    effects: [
+      tell(process, { kind: "update", task: id, agent: offer?.agent, update: { ...update, at: event.at } }),
+    ],
   });
   if (offer === undefined || agent === undefined || !isConnected(agent))
     return refuse(offerGone(event.offer));
@@ -129,49 +126,6 @@ export function decline(state: ClusterState, event: Of<"decline">, rules: Cluste
   };
 }
 
-/** Handles a status update of a task from its agent. */
-export function status(state: ClusterState, event: Of<"status">): Step {
-  const framework = state.frameworks.find(({ id }) => id === event.framework);
-  if (!framework?.tasks.some(({ info }) => info.task_id.value === event.task)) {
-    return { state: notedByAgents(state, event), effects: [] };
-  }
-  if (framework.process === undefined) {
-    const after = noted(framework, event, updatedUnheard);
-    return { state: replaceFramework(state, after), effects: repeatLater(framework, after, event.task) };
-  }
-  const { framework: heard } = hearOut(noted(framework, event));
-  return { state: replaceFramework(state, heard), effects: tellUpdate(framework, event.task, event.update) };
-}
-
-function noted(framework: Framework, event: Of<"status">, after = updated): Framework {
-  const { task: id, update, madeAt: at = event.at } = event;
-  const tasks = framework.tasks.map((task) =>
-    task.info.task_id.value === id ? after(task, update, at) : task,
-  );
-  return { ...framework, tasks };
-}
-
-/** Records an update with agents that have not registered again. The leader learns of it when they do. */
-function notedByAgents(state: ClusterState, event: Of<"status">): ClusterState {
-  const recovered = state.recovered.map(({ agent, frameworks }) => ({
-    agent,
-    frameworks: frameworks.map((other) => (other.id === event.framework ? noted(other, event) : other)),
-  }));
-  return { ...state, recovered };
-}
-
-/** Reports ended tasks to a framework's process, if one is connected, and moves them to the completed ones. */
-export function hearOut(framework: Framework): { framework: Framework; effects: readonly ClusterEffect[] } {
-  const { process, tasks, completed } = framework;
-  const ended = process === undefined ? [] : tasks.filter((task) => isTerminal(task.state));
-  const effects = ended.flatMap(({ info, statuses }) => {
-    const update = statuses.at(-1);
-    return update === undefined ? [] : tellUpdate(framework, info.task_id.value, update);
-  });
-  const rest = tasks.filter((task) => !ended.includes(task));
-  return { framework: { ...framework, tasks: rest, completed: [...completed, ...ended] }, effects };
-}
-
 /** Kills a framework's task at the framework's request. */
 export function kill(state: ClusterState, event: Of<"kill">): Step {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
@@ -197,7 +151,7 @@ export function disconnect(state: ClusterState, event: Of<"disconnect">, rules: 
   };
 }
 
-/** Ends a framework for an operator. Its process still runs and will try to subscribe again. */
+/** Ends a framework for an operator. A mesos-execute still runs, and will try to subscribe again. */
 export function teardown(state: ClusterState, event: Of<"teardown">, rules: ClusterRules): Step {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (framework === undefined) return { state, effects: [] };
@@ -216,7 +170,6 @@ export function remove(
 ): Step {
   const machines = [...new Set(framework.tasks.map(({ machine }) => machine))];
   const bury = (task: Task) => buried(task, at, habits);
-  const ended = framework.completed.map((task) => (isUnacknowledged(task) ? bury(task) : task));
   const gone: Framework = {
     ...framework,
     process: undefined,
@@ -224,7 +177,7 @@ export function remove(
     unregisteredAt: at,
     tasks: [],
     unreachable: [],
-    completed: [...ended, ...[...framework.unreachable, ...framework.tasks].map(bury)],
+    completed: [...framework.completed, ...[...framework.unreachable, ...framework.tasks].map(bury)],
   };
   const rest = withdraw(state, (offer) => offer.framework === framework.id);
   return {
@@ -243,49 +196,25 @@ export function loseAgent(
   { agent, update, at }: { readonly agent: string; readonly update: StatusUpdate; readonly at: number },
 ): { framework: Framework; effects: readonly ClusterEffect[] } {
   const lost = framework.tasks.filter((task) => task.agent === agent);
-  const after = lost.map((task) => updated(task, update, at));
-  const mayComeBack = update.reason === "REASON_AGENT_REMOVED";
+  const after = (tasks: readonly Task[]) => tasks.map((task) => givenUp(task, update, at));
+  const mayComeBack = (task: Task) => update.reason === "REASON_AGENT_REMOVED" && isLive(task);
   return {
     framework: {
       ...framework,
       tasks: framework.tasks.filter((task) => task.agent !== agent),
-      unreachable: mayComeBack ? [...framework.unreachable, ...after] : framework.unreachable,
-      completed: mayComeBack ? framework.completed : [...framework.completed, ...after],
+      unreachable: [...framework.unreachable, ...after(lost.filter(mayComeBack))],
+      completed: [...framework.completed, ...after(lost.filter((task) => !mayComeBack(task)))],
     },
-    effects: lost.flatMap(({ info }) => tellUpdate(framework, info.task_id.value, update)),
+    effects: lost.flatMap((task) => tellUpdate(framework, task, { ...update, at })),
   };
 }
 
-/** The state with a new version of one framework. */
-export function replaceFramework(state: ClusterState, framework: Framework): ClusterState {
-  const frameworks = state.frameworks.map((other) => (other.id === framework.id ? framework : other));
-  return { ...state, frameworks };
-}
-
-/** The state without some offers. */
-export function withdraw(
-  state: ClusterState,
-  which: (offer: ClusterState["offers"][number]) => boolean,
-): ClusterState {
-  return { ...state, offers: state.offers.filter((offer) => !which(offer)) };
-}
-
-/** The action that sends a message to a process. */
-export function tell(
-  process: number,
-  message: Extract<ClusterEffect, { kind: "tell" }>["message"],
-): ClusterEffect {
-  return { kind: "tell", process, message };
-}
-
-/** The action that sends an update to a framework's process, if one is connected. */
-export function tellUpdate({ process }: Framework, task: string, update: StatusUpdate): ClusterEffect[] {
-  return process === undefined ? [] : [tell(process, { kind: "update", task, update })];
-}
-
 /** A framework after another process has subscribed for it. Its user, principal and checkpointing cannot change. */
-function updatedBy(framework: Framework, { name, failoverSec, partitionAware }: FrameworkInfo): Framework {
-  return { ...framework, info: { ...framework.info, name, failoverSec, partitionAware } };
+function updatedBy(
+  framework: Framework,
+  { name, labels, failoverSec, partitionAware }: FrameworkInfo,
+): Framework {
+  return { ...framework, info: { ...framework.info, name, labels, failoverSec, partitionAware } };
 }
 
 function reconnected(framework: Framework, process: number, at: number): Framework {
@@ -297,7 +226,6 @@ function reconnected(framework: Framework, process: number, at: number): Framewo
     suppressed: false,
     registeredAt: framework.registeredAt || at,
     reregisteredAt: at,
-    tasks: framework.tasks.map(knownToAgent),
   };
 }
 

@@ -1,9 +1,11 @@
 import type { ClusterEffect, Happening } from "./cluster-event";
 import { Agent, ClusterRules, ClusterState, Framework, tasksOn } from "./cluster-state";
 import { answering, elect, killsOn, loseLeader, named, NO_ID, silenced } from "./fail-over";
-import { loseAgent, replaceFramework, Step, withdraw } from "./framework";
+import { loseAgent } from "./framework";
 import type { StatusUpdate } from "./status-update";
+import { replaceFramework, type Step, withdraw } from "./step";
 import { agentDisconnected, agentGivenUp, agentRemoved, agentUnregistered } from "./task-life";
+import { resume } from "./update-stream";
 
 /**
  * How long before it gives up a silent agent the leader notices that the connection is dead, in seconds. The real Mesos did so 15 to
@@ -45,7 +47,7 @@ export function agentUp(state: ClusterState, event: Of<"agentUp">, rules: Cluste
   const known = state.agents.find((agent) => agent.machine === machine);
   if (known) {
     const back: Agent = { ...known, total, reregisteredAt: at, downSince: undefined, seemsUp: undefined };
-    return { state: replaceAgent(state, back), effects: [] };
+    return resume(replaceAgent(state, back), back.id);
   }
   const recovered = state.recovered.find(({ agent }) => agent.machine === machine);
   if (recovered) return answering(state, recovered, at, rules);
@@ -125,10 +127,14 @@ export function agentReactivate(state: ClusterState, { agent }: Of<"agentReactiv
   return { state: changeAgent(state, agent, { deactivated: undefined, draining: undefined }), effects: [] };
 }
 
-/** Finishes draining agents that are empty: removes each if the operator asked for it, else marks it as drained. */
-export function finishDraining({ state, effects }: Step, at: number): Step {
+/**
+ * Finishes draining agents that are empty: removes each if the operator asked for it, else marks it as drained.
+ *
+ * @param only id of the only agent to look at
+ */
+export function finishDraining({ state, effects }: Step, at: number, only?: string): Step {
   const empty = state.agents.filter(
-    ({ id, draining }) => draining !== undefined && tasksOn(state, id).length === 0,
+    ({ id, draining }) => draining !== undefined && (only ?? id) === id && tasksOn(state, id).length === 0,
   );
   return empty.reduce<Step>(
     (step, agent) => {

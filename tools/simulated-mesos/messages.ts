@@ -72,6 +72,15 @@ export const MESSAGES = {
   errorEvent: (text: string) => `Received an ERROR event: ${text}`,
   frameworkRemoved: "Framework has been removed",
   failedOver: "Framework failed over",
+  otherPrincipal: "Changing framework's principal is not allowed.",
+  noSuchFramework: "Framework cannot be found",
+  notSubscribed: "Framework is not subscribed",
+  noStream: "All non-subscribe calls should include the 'Mesos-Stream-Id' header",
+  needlessStream: "Subscribe calls should not include the 'Mesos-Stream-Id' header",
+  otherStream: (stream: string, framework: string) =>
+    `The stream ID '${stream}' included in this request didn't match the stream ID currently associated with framework ID ${framework}`,
+  incompleteSchedulerCall: (field: string) =>
+    `Failed to validate scheduler::Call: Expecting '${field}' to be present`,
 
   // in status updates
   removed: (framework: string) => `Framework ${framework} removed`,

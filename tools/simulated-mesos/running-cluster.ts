@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { isHungry } from "./allocator";
 import type { ClusterEffect, ClusterEvent, Message } from "./cluster-event";
 import { type ClusterRules, type ClusterState, emptyCluster } from "./cluster-state";
-import type { Step } from "./framework";
+import type { Step } from "./step";
 import { transition } from "./transition";
 
 /** How often the allocator runs, in milliseconds. */
@@ -69,13 +69,13 @@ export abstract class RunningCluster {
     this.step(transition(this.current, { ...event, at: Date.now() / 1000 }, this.rules));
   }
 
-  /** Connects a mesos-execute; `hear` gets the leader's messages to it. Returns the number of the connection. */
+  /** Connects the process of a framework; `hear` gets the leader's messages to it. Returns the number of the connection. */
   public connect(hear: (message: Message) => void): number {
     this.processes.set(++this.connections, hear);
     return this.connections;
   }
 
-  /** Handles the end of a mesos-execute's connection. */
+  /** Handles the end of a process's connection. */
   public disconnect(process: number): void {
     this.processes.delete(process);
     this.happen({ kind: "disconnect", process });

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { isTerminal, Status, Task } from "./cluster-state";
 import type { Habits } from "./habits";
 import { MESSAGES } from "./messages";
@@ -13,10 +14,13 @@ export function updated(task: Task, update: StatusUpdate, at: number): Task {
 
 /** A task after its framework was removed. With `killsTheDead` even a task that had ended gets another last status. */
 export function buried(task: Task, at: number, { killsTheDead }: Habits): Task {
-  const wasOver = isTerminal(task.state);
-  if (wasOver && !killsTheDead) return task;
-  const after = updated(task, removal(task.framework), at);
-  return wasOver ? { ...after, state: task.state } : after;
+  return isTerminal(task.state) && !killsTheDead ? task : givenUp(task, removal(task.framework), at);
+}
+
+/** A task after an update with which the master gives it up. One that has ended keeps its state. */
+export function givenUp(task: Task, update: StatusUpdate, at: number): Task {
+  const after = { ...updated(task, update, at), stream: undefined };
+  return isTerminal(task.state) ? { ...after, state: task.state } : after;
 }
 
 function removal(framework: string): StatusUpdate {
@@ -28,9 +32,10 @@ function removal(framework: string): StatusUpdate {
   };
 }
 
-/** Whether the master still waits for the framework to acknowledge how the task ended. */
-export function isUnacknowledged({ statuses }: Task): boolean {
-  return statuses.at(-1)?.source !== "SOURCE_MASTER";
+/** Unique id of an update: 16 bytes in base64. */
+export function uuidOf({ framework, info }: Task, { state, at, healthy }: Status): string {
+  const update = JSON.stringify([framework, info.task_id.value, state, at, healthy]);
+  return createHash("md5").update(update).digest("base64");
 }
 
 /** Update for a task whose agent an operator has removed. */

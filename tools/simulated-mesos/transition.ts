@@ -2,7 +2,7 @@ import { allocate } from "./allocator";
 import type { ClusterEffect, Happening } from "./cluster-event";
 import type { ClusterRules, ClusterState, Offer } from "./cluster-state";
 import { agentBack, agentMissing, elect } from "./fail-over";
-import { accept, decline, disconnect, kill, status, Step, subscribe, teardown, tell } from "./framework";
+import { accept, decline, disconnect, kill, subscribe, teardown } from "./framework";
 import {
   agentDeactivate,
   agentDown,
@@ -18,7 +18,8 @@ import {
   masterUp,
   silence,
 } from "./membership";
-import { repeated } from "./unheard";
+import { type Step, tell } from "./step";
+import { acknowledge, repeated, status } from "./update-stream";
 
 /** Events after which the allocator runs at once. After all others it waits for its next round. */
 const PROMPT: readonly Happening["kind"][] = [
@@ -31,8 +32,8 @@ const PROMPT: readonly Happening["kind"][] = [
 ];
 
 /**
- * Events after which Mesos checks whether a draining agent is empty. It also does so when a framework acknowledges the
- * end of a task, but mesos-execute never does that, because it ends with its task.
+ * Events after which Mesos checks whether a draining agent is empty. It also checks the agent of a task whose update is
+ * acknowledged. It does not when a framework is removed, so an end that nobody acknowledges leaves the agent draining.
  *
  * @see https://github.com/apache/mesos/blob/master/src/master/master.cpp `checkAndTransitionDrainingAgent`
  */
@@ -40,11 +41,18 @@ const LOOKS_FOR_DRAINED: readonly Happening["kind"][] = ["agentDrain", "agentUp"
 
 /** Computes a cluster's next state after an event, and the actions that follow. Has no side effects. */
 export function transition(state: ClusterState, event: Happening, rules: ClusterRules): Step {
-  const done = carryOut(state, event, rules);
-  const step = LOOKS_FOR_DRAINED.includes(event.kind) ? finishDraining(done, event.at) : done;
+  const step = drained(state, event, carryOut(state, event, rules));
   if (!PROMPT.includes(event.kind)) return step;
   const { state: after, offers } = allocate(step.state, event.at, rules);
   return { state: after, effects: [...step.effects, ...tellOffers(after, offers)] };
+}
+
+function drained({ frameworks }: ClusterState, event: Happening, step: Step): Step {
+  if (LOOKS_FOR_DRAINED.includes(event.kind)) return finishDraining(step, event.at);
+  if (event.kind !== "acknowledge") return step;
+  const tasks = frameworks.find(({ id }) => id === event.framework)?.tasks;
+  const task = tasks?.find(({ info }) => info.task_id.value === event.task);
+  return task === undefined ? step : finishDraining(step, event.at, task.agent);
 }
 
 function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): Step {
@@ -89,6 +97,8 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
       return kill(state, event);
     case "status":
       return status(state, event);
+    case "acknowledge":
+      return acknowledge(state, event);
     case "repeat":
       return repeated(state, event);
     case "disconnect":

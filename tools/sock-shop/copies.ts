@@ -11,11 +11,13 @@ export interface CopyStatus {
   readonly service: string;
   /** Image it should run; null if its task has none. */
   readonly image: string | null;
-  /** State of its systemd unit on the master that reports. */
+  /** `inactive` if it was stopped, `failed` if Mesos refuses it. In earlier releases, the state of its systemd unit. */
   readonly unit: string;
   readonly restarts: number;
-  /** Last state of the task that its unit saw; empty before the first. */
+  /** Last state of the task that the launcher saw; empty before the first. */
   readonly state: string;
+  /** Only present if the launcher does not run on the master that reports. */
+  readonly launcher_down?: boolean;
   /** How its task ended last, if it runs nowhere and has run before. Absent if an older release set up the master, like `why`. */
   readonly last_state?: string | null;
   /** Why it runs nowhere, if the master knows. */

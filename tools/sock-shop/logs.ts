@@ -12,7 +12,7 @@ import { keptLogs } from "./kept-logs";
 /** Options of the `logs` command. */
 export interface LogsOptions {
   readonly follow?: boolean;
-  /** Number of lines from each journal and file. */
+  /** Number of lines from each record and file. */
   readonly lines: number;
   /** Number of a job's last runs to print. */
   readonly runs?: number;
@@ -23,7 +23,7 @@ export interface LogsOptions {
 }
 
 /**
- * Prints the journal of a service's units on all masters but those on standby, and the output of its tasks. With a time, prints all
+ * Prints what the launchers have recorded of a service on all masters but those on standby, and the output of its tasks. With a time, prints all
  * that its tasks wrote then. Of a job, it prints the output of its last runs.
  */
 export async function logs(

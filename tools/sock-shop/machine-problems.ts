@@ -1,6 +1,7 @@
 import { COMMAND } from "../terminal/command-name";
 import { onEach, type RemoteRun } from "./connection/run";
 import { SSH_COULD_NOT_CONNECT } from "./connection/ssh-args";
+import type { CopyStatus } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { nodeNames } from "./nodes";
 import { FULL } from "./volumes/volume-states";
@@ -11,7 +12,7 @@ const ASKED_AGENTS = 20;
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
-  "for unit in weave zookeeper mesos-master mesos-agent mesos-dns; do " +
+  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   "done; df -P / /var/log /var/lib/mesos";
 
@@ -30,6 +31,16 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
     const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
     return [...unitRemarks(name, run), ...(hasFolders === true ? [] : diskRemarks(name, run))];
   });
+}
+
+/** Says that the master which has reported on the copies does not run its launcher, unless the remarks on machines do. */
+export function launcherRemarks(copies: readonly CopyStatus[], onMachines: readonly string[]): string[] {
+  if (!copies.some((copy) => copy.launcher_down) || onMachines.some((one) => one.includes("mesos-launcher")))
+    return [];
+  return [
+    "the launcher does not run on the first master that answers, and no task starts while that master leads; " +
+      "to see why, run there: sudo journalctl -n 50 -u mesos-launcher",
+  ];
 }
 
 function silentMaster(name: string, { stderr }: RemoteRun, masters: number): string {

@@ -47,7 +47,7 @@ export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise
 export function imageTask(id: string, run: ImageRun): object {
   const { image, command, cpus, memory, variables, user = "", timeLimit } = run;
   const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } });
-  // with this variable, agents start a task as Docker does: see lib/mesos/launcher/lib/user.sh
+  // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts
   const all = Object.entries({ ...variables, CDKTF_MESOS_USER: user });
   const isLatest = /(^|\/)[^/:@]+(:latest)?$/.test(image);
   return {

@@ -18,7 +18,7 @@ export async function start(cluster: DeployedCluster, service: string): Promise<
 }
 
 /**
- * Lets every master run its units of a service again. One that cannot be reached is only reported, because the others can run it.
+ * Lets every master run a service again. One that cannot be reached is only reported, because the others can run it.
  */
 export async function resume(cluster: DeployedCluster, service: string): Promise<void> {
   const missed = await onLaunchers(cluster, launcherScript("resume-service", service));

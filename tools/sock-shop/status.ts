@@ -4,7 +4,7 @@ import { onMaster } from "./connection/run";
 import { askCopies, type CopyStatus, isWell } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";
 import { askJobs, isJobWell, jobRemarks, jobTable } from "./jobs/job-states";
-import { machineRemarks } from "./machine-problems";
+import { launcherRemarks, machineRemarks } from "./machine-problems";
 import { askUsage, usageLines } from "./monitoring/usage";
 import { rebootRemarks } from "./night-reboots";
 import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "./route-states";
@@ -63,6 +63,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   const routes = routeStates(routers);
   const remarks = [
     ...machines,
+    ...launcherRemarks(copies, machines),
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
     ...jobRemarks(jobs),

@@ -4,9 +4,8 @@ describe("the report of the routes", () => {
   it("counts only what routes add to the view, and spreads the agents over the masters", () => {
     const { text, verdicts } = routesReport({
       master: {
-        ...{ units: 0.08, oneMaster: 0.1, threeMasters: 0.11, serving: 0.09, isRealMesos: true },
+        ...{ view: 0.08, oneMaster: 0.1, threeMasters: 0.11, serving: 0.09, isRealMesos: true },
         ...{ requestsPerSec: 70, periodSec: 29, stateBytes: 2e6, stateSec: 0.002 },
-        lookSec: { plain: 0.05, routed: 0.05 },
       },
       agent: { firstSec: 9, laterSec: 3, statusSec: 1, idle: 0.001, memoryMiB: 100 },
     });

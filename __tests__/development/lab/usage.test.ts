@@ -9,15 +9,15 @@ describe("what a machine uses", () => {
     const lines = [
       "descriptors 30 /system.slice/mesos-master.service",
       "descriptors 3 /system.slice/mesos-master.service",
-      "processes 1 /system.slice/system-mesos\\x2dtask.slice/mesos-task@a-1-20260101000000.service",
-      "processes 1 /system.slice/system-mesos\\x2dtask.slice/mesos-task@b-1-20260101000000.service",
+      "processes 1 /system.slice/system-getty.slice/getty@tty1.service",
+      "processes 1 /system.slice/system-getty.slice/getty@tty2.service",
       "memory 100 /mesos/0b5d/leaf",
       "memory 200 /mesos/77aa/leaf",
       "files 12\t/run",
     ];
 
     expect(parseUsage(lines.join("\n"))).toEqual({
-      ...{ [MASTER]: 33, "processes of mesos-task@": 2, "memory of tasks": 300, "files of /run": 12 },
+      ...{ [MASTER]: 33, "processes of getty@": 2, "memory of tasks": 300, "files of /run": 12 },
     });
   });
 

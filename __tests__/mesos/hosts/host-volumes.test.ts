@@ -3,6 +3,7 @@ import { TerraformStack, Testing, Token } from "cdktf";
 
 import { HostCluster, type IVolume, MesosTask, type MesosTaskProps, UpdateStrategy } from "../../../lib";
 import type { TaskInfo } from "../../../lib/mesos/task-definitions/task-info";
+import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 
 const [NAS, OTHER] = ["nas.home.arpa", "192.168.1.12"];
@@ -46,9 +47,7 @@ describe("a volume on a host of your own", () => {
     ];
     task(cluster, { volumes });
 
-    const definition = JSON.parse(
-      (resources(cluster).Db?.provisioner as { file?: { content: string } }[])[1]?.file?.content ?? "",
-    ) as TaskInfo;
+    const definition = JSON.parse(definitionsOf(resources(cluster).Db ?? {})) as TaskInfo;
 
     expect(definition.resources.map(({ name }) => name).slice(2)).toEqual([
       `volume-data@${NAS}`,

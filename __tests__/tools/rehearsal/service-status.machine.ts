@@ -1,13 +1,17 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 
+import { NEW_RECORD } from "../../../launcher/model/record";
+import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { type Rehearsal, startRehearsal } from "../../../tools/rehearsal";
 import type { Machine } from "../../../tools/rehearsal/machine";
 import { hostPath } from "../../../tools/rehearsal/machine-path";
 import { serviceStatus } from "../../../tools/rehearsal/service-status";
+import { taskFromFlags } from "../../../tools/simulated-mesos/task-info";
+import { LAUNCHER } from "./shipped-launcher";
 import { expectEventually, temporaryDirectory } from "./support";
 
-const LAUNCHER = "/opt/cdktf-mesos/launcher";
+const GENERATION = "20260101000000";
 
 describe("serviceStatus", () => {
   const { directory, remove } = temporaryDirectory();
@@ -37,46 +41,59 @@ describe("serviceStatus", () => {
     writeFileSync(file, text);
   }
 
-  function launch(id: string, service: string, updates: string): void {
-    const root = hostPath((rehearsal.machine(id) as Machine).root, LAUNCHER);
-    cpSync(join(__dirname, "../../../lib/mesos/launcher"), root, { recursive: true });
-    write(id, `${LAUNCHER}/etc/master`, "zk://10.0.0.4:2181/mesos");
-    write(id, `${LAUNCHER}/tasks/${service}.json`, JSON.stringify({ name: service }));
-    write(id, `/run/cdktf-mesos/${service}/updates`, updates);
+  async function run(id: string, script: string): Promise<void> {
+    const result = await (rehearsal.machine(id) as Machine).run(["/bin/bash", "-ec", script]);
+    expect(result).toMatchObject({ code: 0 });
+  }
+
+  async function installLauncher(id: string): Promise<void> {
+    cpSync(launcherFolder(), hostPath((rehearsal.machine(id) as Machine).root, "/opt/upload"), {
+      recursive: true,
+    });
+    write(id, "/opt/upload/etc/master", "10.0.0.4:5050");
+    write(id, "/opt/upload/etc/amendments", "");
+    await run(id, `bash /opt/upload/bin/install-launcher ${LAUNCHER} 1`);
+  }
+
+  async function installService(id: string, name: string, cpus: number): Promise<void> {
+    const resources = `cpus:${cpus};mem:32`;
+    const info = taskFromFlags({ name, shell: true, command: "sleep 600", env: {}, resources });
+    write(id, `/opt/upload/${name}.json`, JSON.stringify({ ...info, task_id: { value: `${name}-1` } }));
+    await run(id, `${LAUNCHER}/bin/install-service ${name} /opt/upload/${name}.json ${GENERATION}`);
   }
 
   it("is empty where nothing is launched", async () => {
     expect(await serviceStatus(rehearsal)).toEqual([]);
   });
 
-  it("tells the last state, the unit's and the machine of every service, and where it runs", async () => {
-    write("i-1", "/etc/systemd/system/mesos-task@.service", "[Service]\nExecStart=/bin/sleep infinity\n");
-    launch("i-1", "web", "1 TASK_STARTING\n2 TASK_RUNNING\n");
-    launch("i-1", "down", "1 TASK_RUNNING\n2 ENDED\n");
-    launch("i-2", "silent", "");
-    const machine = rehearsal.machine("i-1") as Machine;
-    expect(await machine.run(["systemctl", "start", "mesos-task@web"])).toMatchObject({ code: 0 });
-    const task = machine.start([
-      "mesos-execute",
-      "--master=10.0.0.4:5050",
-      "--name=web",
-      "--command=sleep 60",
-    ]);
-    await expectEventually(() => rehearsal.placements().length > 0);
-
+  it("reports the state and the launcher of every replica, and where it runs", async () => {
     // every machine here is a cluster of its own
+    await Promise.all(["i-1", "i-2"].map(installLauncher));
+    await installService("i-1", "web", 1);
+    await installService("i-1", "huge", 100);
+    await expectEventually(() => rehearsal.placements().length > 0);
+    await run("i-1", `${LAUNCHER}/bin/wait-service web 60`);
+    for (const name of ["down", "elsewhere"]) await installService("i-2", name, 100);
+    await run("i-2", "systemctl stop mesos-launcher");
+    const record = (name: string, changes: object) =>
+      write(
+        "i-2",
+        `/run/cdktf-mesos/records/${name}-1-${GENERATION}.json`,
+        JSON.stringify({ ...NEW_RECORD, ...changes }),
+      );
+    record("down", { state: "ENDED" });
+    record("elsewhere", { decision: "standby 10.0.0.5 leads" });
+
     expect(await serviceStatus(rehearsal)).toEqual([
-      { service: "down", state: "ENDED", unit: "inactive", launcher: "master", agent: "" },
+      { service: "huge-1", state: "-", unit: "active", launcher: "master", agent: "" },
       {
-        service: "web",
+        service: "web-1",
         state: "TASK_RUNNING",
         unit: "active",
         launcher: "master",
-        agent: expect.any(String),
+        agent: expect.stringMatching(/./),
       },
-      { service: "silent", state: "-", unit: "inactive", launcher: "i-2", agent: "" },
+      { service: "down-1", state: "ENDED", unit: "inactive", launcher: "i-2", agent: "" },
     ]);
-    expect((await serviceStatus(rehearsal))[1]?.agent).not.toBe("");
-    await task.end(0);
   });
 });

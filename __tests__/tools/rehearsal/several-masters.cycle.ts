@@ -99,7 +99,7 @@ describe("three masters of a rehearsal", () => {
     expect(await execution.exited).toEqual({ code: 0 });
     expect(cluster.state.removed.at(-1)?.completed[0]).toMatchObject({
       state: "TASK_LOST",
-      statuses: [{}, {}, { reason: "REASON_RECONCILIATION" }],
+      statuses: [{}, {}, { reason: "REASON_RECONCILIATION" }, { reason: "REASON_FRAMEWORK_REMOVED" }],
     });
   });
 

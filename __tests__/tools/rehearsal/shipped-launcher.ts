@@ -1,8 +1,7 @@
 import * as fs from "node:fs";
-import * as path from "node:path";
+import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import type { NodeCluster } from "./node-cluster";
 
-const SHIPPED = path.join(__dirname, "../../../lib/mesos/launcher");
 const UPLOAD = "/home/ubuntu/.cdktf-mesos/launcher";
 
 /** Where the launcher is on a master. */
@@ -16,7 +15,7 @@ export const LAUNCHER = "/opt/cdktf-mesos/launcher";
 export async function installLauncher(
   cluster: NodeCluster,
   address: string,
-  source = SHIPPED,
+  source = launcherFolder(),
 ): Promise<void> {
   fs.rmSync(cluster.onHost(address, UPLOAD), { recursive: true, force: true });
   fs.cpSync(source, cluster.onHost(address, UPLOAD), { recursive: true });

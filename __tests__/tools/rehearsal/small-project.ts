@@ -2,9 +2,11 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const MODULES = join(__dirname, "../../../node_modules");
-const LAUNCHER = join(__dirname, "../../../lib/mesos/launcher");
 
-/** An app with one machine and, on it, one service as the launcher would have it; it runs without a type check. */
+/** What the launcher's `status` prints of a service that runs. */
+const STATUS = [{ task: "web", state: "TASK_RUNNING", unit: "active", decision: "go", mesos: [] }];
+
+/** An app with one machine and, on it, one service as the launcher would report it; it runs without a type check. */
 const APP = `
 const { App, Fn, TerraformStack, TerraformVariable } = require("cdktf");
 const { AwsProvider } = require("@cdktf/provider-aws/lib/provider");
@@ -42,19 +44,17 @@ new Resource(stack, "Service", {
     timeout: "1m",
   },
   provisioners: [
-    { type: "remote-exec", inline: ["mkdir -p /opt/cdktf-mesos/launcher"] },
-    { type: "file", source: ${JSON.stringify(`${LAUNCHER}/`)}, destination: "/opt/cdktf-mesos/launcher" },
+    { type: "remote-exec", inline: ["mkdir -p /opt/cdktf-mesos/launcher/bin"] },
+    {
+      type: "file",
+      content: ${JSON.stringify(`#!/bin/sh\necho '${JSON.stringify(STATUS)}'\n`)},
+      destination: "/opt/cdktf-mesos/launcher/bin/status",
+    },
     {
       type: "remote-exec",
       inline: [
         "set -e",
-        "mkdir -p /opt/cdktf-mesos/launcher/tasks /opt/cdktf-mesos/launcher/etc /run/cdktf-mesos/web",
-        "chmod +x /opt/cdktf-mesos/launcher/bin/*",
-        "printf 10.0.0.4:5050 >/opt/cdktf-mesos/launcher/etc/master",
-        \`echo '{ "name": "web" }' >/opt/cdktf-mesos/launcher/tasks/web.json\`,
-        "echo '1 TASK_RUNNING' >/run/cdktf-mesos/web/updates",
-        "printf '[Service]\\\\nExecStart=/bin/sleep infinity\\\\n' >/etc/systemd/system/mesos-task@.service",
-        "systemctl start mesos-task@web",
+        "chmod +x /opt/cdktf-mesos/launcher/bin/status",
         "echo said by the machine",
         "echo wait-service: web is TASK_RUNNING",
       ],

@@ -1,6 +1,7 @@
 import { onEach, type RemoteRun } from "../../../tools/sock-shop/connection/run";
+import type { CopyStatus } from "../../../tools/sock-shop/copies";
 import type { DeployedCluster } from "../../../tools/sock-shop/deployed-cluster";
-import { machineRemarks } from "../../../tools/sock-shop/machine-problems";
+import { launcherRemarks, machineRemarks } from "../../../tools/sock-shop/machine-problems";
 
 jest.mock("../../../tools/sock-shop/connection/run");
 
@@ -70,4 +71,14 @@ describe("the remarks of status on machines", () => {
     expect(await remarks({}, { ...CLUSTER, name: undefined })).toEqual([]);
     expect(onEach).not.toHaveBeenCalled();
   });
+});
+
+it("status says once that the launcher does not run", async () => {
+  const down = [{ launcher_down: true }] as CopyStatus[];
+  const onMachines = await remarks({ m1: { stdout: "down mesos-launcher\n" } });
+
+  expect(onMachines).toEqual([expect.stringContaining("master-1 does not run mesos-launcher")]);
+  expect(launcherRemarks(down, onMachines)).toEqual([]);
+  expect(launcherRemarks(down, [])).toEqual([expect.stringContaining("the launcher does not run")]);
+  expect(launcherRemarks([{}] as CopyStatus[], [])).toEqual([]);
 });

@@ -1,66 +1,85 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { type ChildProcess, spawn } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
 import { LEADER } from "../large-cluster";
-import { processorSec, ScriptedMachine, UNITS } from "../scripted-machine";
+import { processorSec } from "../measured-process";
 import { BusyCluster } from "./busy-cluster";
 import { type JobFigures, JOBS, MINUTES } from "./jobs";
 
 // Prints the figures of the jobs as JSON. jobs.ts runs it in namespaces of its own: measure.ts FOLDER
 const [folder = ""] = process.argv.slice(2);
 
-const FOLLOWER = "127.0.0.3";
+const [FOLLOWER, WITHOUT_JOBS] = ["127.0.0.3", "127.0.0.4"];
+const SETTINGS = "1 60 600 UTC minutely";
 const NAMES = Array.from({ length: JOBS }, (_, number) => `job${number}`);
-const FILES = "opt/cdktf-mesos/launcher/jobs";
 
-/** Starts the unit of the jobs on a master. They are due at each full minute after a time, in seconds since 1970. */
-function startMaster(address: string, declared: number) {
-  const machine = new ScriptedMachine(join(folder, address), [address]);
-  machine.write("opt/cdktf-mesos/launcher/etc/launchers", "3\n");
-  for (const name of NAMES) {
-    const labels = Object.entries({ job: "1 60 600 UTC minutely", definition: "hash" }).map(
-      ([key, value]) => ({ key: `cdktf-mesos:${key}`, value }),
-    );
-    machine.write(
-      `${FILES}/${name}.json`,
-      `${JSON.stringify({ name, task_id: { value: name }, labels: { labels } })}\n`,
-    );
-    machine.write(`${FILES}/${name}.job`, `hash ${declared} 1 60 600 UTC minutely\n`);
+/** A folder with the files of a master, and its launcher. */
+class Master {
+  readonly process: ChildProcess;
+  private readonly folder: string;
+
+  /** @param declared the jobs are due at each full minute after this time, in seconds since 1970 */
+  constructor(address: string, jobs: readonly string[], declared: number) {
+    this.folder = join(folder, address);
+    cpSync(launcherFolder(), this.path("launcher"), { recursive: true });
+    this.write("launcher/etc/master", `zk://${address}:2181/mesos`);
+    this.write("launcher/etc/launchers", "3\n");
+    this.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${address}"\n`);
+    const labels = [
+      { key: LABELS.job, value: SETTINGS },
+      { key: LABELS.definition, value: "hash" },
+    ];
+    for (const name of jobs) {
+      const definition = { name, task_id: { value: name }, resources: [], labels: { labels } };
+      this.write(`launcher/jobs/${name}.json`, `${JSON.stringify(definition)}\n`);
+      this.write(`launcher/jobs/${name}.job`, `hash ${declared} ${SETTINGS}\n`);
+    }
+    this.process = spawn(process.execPath, [this.path("launcher/launcher.js"), "serve"], {
+      // a session of its own, like a service of a real machine
+      detached: true,
+      env: { PATH: `${__dirname}:${process.env.PATH}`, CDKTF_MESOS_SYSTEM_FOLDER: this.folder },
+      stdio: ["ignore", "ignore", openSync(this.path("log"), "a")],
+    });
   }
-  const log = machine.path("log");
-  return {
-    machine,
-    unit: machine.start(`PATH=${__dirname}:$PATH exec "$LAUNCHER_ROOT/bin/run-jobs" 2>${log}`),
-  };
-}
 
-/** Seconds until a master has asked all agents. */
-async function censusSec(machine: ScriptedMachine): Promise<number> {
-  const [file, begin] = [machine.path("run/cdktf-mesos/jobs/waits"), Date.now()];
-  while (!existsSync(file) || readFileSync(file, "utf8") !== "\n") {
-    if (Date.now() - begin > 60_000)
-      throw new Error(`the census takes over a minute: ${readFileSync(machine.path("log"), "utf8")}`);
-    await sleep(50);
+  /** Seconds until it has asked all agents. */
+  async censusSec(): Promise<number> {
+    const begin = Date.now();
+    while (this.read("run/cdktf-mesos/jobs/waits") !== "\n") {
+      if (Date.now() - begin > 60_000) throw new Error(`the census takes over a minute: ${this.read("log")}`);
+      await sleep(50);
+    }
+    return (Date.now() - begin) / 1000;
   }
-  return (Date.now() - begin) / 1000;
-}
 
-function successesOn(machine: ScriptedMachine): number {
-  const records = NAMES.map((name) => machine.path(`${FILES}/${name}.runs`)).filter((file) =>
-    existsSync(file),
-  );
-  return records.flatMap((file) => readFileSync(file, "utf8").match(/\tTASK_FINISHED\t/g) ?? []).length;
+  successes(): number {
+    return NAMES.flatMap((name) => this.read(`launcher/jobs/${name}.runs`).match(/\tTASK_FINISHED\t/g) ?? [])
+      .length;
+  }
+
+  private path(name: string): string {
+    return join(this.folder, name);
+  }
+
+  private read(name: string): string {
+    return existsSync(this.path(name)) ? readFileSync(this.path(name), "utf8") : "";
+  }
+
+  private write(name: string, text: string): void {
+    mkdirSync(dirname(this.path(name)), { recursive: true });
+    writeFileSync(this.path(name), text);
+  }
 }
 
 async function measure(): Promise<JobFigures> {
   const cluster = new BusyCluster();
   const firstMs = Math.ceil((Date.now() + 20_000) / 60_000) * 60_000;
-  const masters = [LEADER, FOLLOWER].map((address) => startMaster(address, firstMs / 1000 - 1));
-  const census = Math.max(...(await Promise.all(masters.map(({ machine }) => censusSec(machine)))));
-  const processes = [
-    new ScriptedMachine(join(folder, "plain"), [LEADER]).start(UNITS),
-    ...masters.map(({ unit }) => unit),
-  ];
+  const masters = [LEADER, FOLLOWER].map((address) => new Master(address, NAMES, firstMs / 1000 - 1));
+  const census = Math.max(...(await Promise.all(masters.map((master) => master.censusSec()))));
+  const processes = [new Master(WITHOUT_JOBS, [], 0), ...masters].map((master) => master.process);
   await sleep(Math.max(0, firstMs - Date.now()));
 
   const [before, censusRequests] = [processes.map(processorSec), cluster.agentRequests];
@@ -72,7 +91,7 @@ async function measure(): Promise<JobFigures> {
     ...{ view, leader, follower, censusSec: census, agentRequests: cluster.agentRequests - censusRequests },
     runs: cluster.runs.length,
     distinct: new Set(cluster.runs.map(({ info }) => info.task_id.value)).size,
-    recorded: Math.min(...masters.map(({ machine }) => successesOn(machine))),
+    recorded: Math.min(...masters.map((master) => master.successes())),
     latestSec: Math.max(...cluster.runs.map(({ statuses }) => (statuses[0]?.at ?? 0) % 60)),
   };
 }

@@ -3,10 +3,11 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { GENERATION, hostOf, largeStates, LEADER, routeLines, SIZE } from "../large-cluster";
+import { hostOf, largeStates, LEADER, routeLines, SIZE } from "../large-cluster";
 import { getShared, PollingAgents } from "./polling-agents";
 import type { AgentFigures, MasterFigures } from "./routes-report";
-import { AS_SERVICE, processorSec, ScriptedMachine, UNITS } from "../scripted-machine";
+import { RoutedMachine } from "./routed-machine";
+import { AS_SERVICE, processorSec } from "../measured-process";
 
 // Prints the figures of the routes as JSON. routes.ts runs it in namespaces of its own: measure.ts FOLDER [MESOS_MASTER]
 const [folder = "", mesosMaster] = process.argv.slice(2);
@@ -29,7 +30,7 @@ function serveState(address: string, versions: readonly string[]): void {
   );
 }
 
-function serveAssets(master: ScriptedMachine, port: number): ChildProcess {
+function serveAssets(master: RoutedMachine, port: number): ChildProcess {
   const webUi = join(folder, `webui-${port}`);
   mkdirSync(join(webUi, "assets"), { recursive: true });
   symlinkSync(master.path("run/mesos-routes/public"), join(webUi, "assets/cdktf-mesos"));
@@ -68,7 +69,7 @@ async function awaitIndex(): Promise<void> {
 }
 
 /** Returns the published copies, once they have all changes. */
-async function awaitChanges(master: ScriptedMachine): Promise<string> {
+async function awaitChanges(master: RoutedMachine): Promise<string> {
   for (let tries = 30; tries > 0; tries--, await sleep(1000)) {
     const copies = await master.run("router_fetch copies 127.0.0.1");
     if (copies.match(/ 10\.33\./g)?.length === CHANGES) return copies;
@@ -77,13 +78,9 @@ async function awaitChanges(master: ScriptedMachine): Promise<string> {
 }
 
 function startMaster(name: string, masters: readonly string[], hasRoutes: boolean) {
-  const machine = new ScriptedMachine(join(folder, name), masters);
-  const processes = [machine.start(UNITS)];
-  if (hasRoutes) {
-    machine.write("opt/cdktf-mesos/launcher/tasks/all.routes", routeLines());
-    processes.push(machine.start('exec "$LAUNCHER_ROOT/bin/publish-routes"'));
-  }
-  return { machine, processes };
+  const machine = new RoutedMachine(join(folder, name), masters);
+  if (hasRoutes) machine.write("opt/cdktf-mesos/launcher/tasks/all.routes", routeLines());
+  return { machine, processes: [machine.startLauncher()] };
 }
 
 /** The share of one processor that each group of processes uses while something happens. */
@@ -99,18 +96,11 @@ async function sharesOf(
 }
 
 /** Processor seconds that the server needs to send a file as large as `/state`. */
-async function stateSec(master: ScriptedMachine, server: ChildProcess): Promise<number> {
+async function stateSec(master: RoutedMachine, server: ChildProcess): Promise<number> {
   const [before, times] = [processorSec(server), 100];
   master.write("run/mesos-routes/public/state", routed[0] as string);
   for (let count = 0; count < times; count++) await getShared("state");
   return (processorSec(server) - before) / times;
-}
-
-/** Processor seconds of one decision of a unit. */
-async function lookSec(master: ScriptedMachine): Promise<number> {
-  const [task, times] = [`app0-1-${GENERATION}`, 20];
-  const facts = `task=${task} wanted=${task} hash=h wanted_hash=h wanted_since=0 strategy=START_FIRST framework=F address=A alone= now=0`;
-  return (await master.cost(`for _ in {1..${times}}; do decide _ ${facts} <"$VIEW"; done`)) / times;
 }
 
 async function measureMasters(): Promise<[MasterFigures, string]> {
@@ -126,29 +116,25 @@ async function measureMasters(): Promise<[MasterFigures, string]> {
   const agents = new PollingAgents();
   await agents.start(SIZE);
   const groups = [plain.processes, alone.processes, ofThree.processes, [server], [unasked]];
-  const [units = 0, oneMaster = 0, threeMasters = 0, busy = 0, idle = 0] = await sharesOf(
-    groups,
-    async () => {
-      while (changes < CHANGES) await sleep(CHANGE_SEC * 1000, changes++);
-    },
-  );
+  const [view = 0, oneMaster = 0, threeMasters = 0, busy = 0, idle = 0] = await sharesOf(groups, async () => {
+    while (changes < CHANGES) await sleep(CHANGE_SEC * 1000, changes++);
+  });
   const requestsPerSec = agents.requests / (CHANGES * CHANGE_SEC);
   agents.stop();
   const copies = await awaitChanges(alone.machine);
   for (const one of [...groups.slice(0, 3).flat(), unasked]) one.kill();
 
   const figures = {
-    ...{ units, oneMaster, threeMasters, serving: busy - idle, requestsPerSec, periodSec: agents.periodSec },
+    ...{ view, oneMaster, threeMasters, serving: busy - idle, requestsPerSec, periodSec: agents.periodSec },
     isRealMesos: mesosMaster !== undefined,
     stateBytes: routed[0]?.length ?? 0,
     stateSec: await stateSec(alone.machine, server),
-    lookSec: { plain: await lookSec(plain.machine), routed: await lookSec(alone.machine) },
   };
   return [figures, copies];
 }
 
 /** Gives all names the same certificate, which HAProxy loads once for each of them. */
-async function giveCertificates(agent: ScriptedMachine): Promise<void> {
+async function giveCertificates(agent: RoutedMachine): Promise<void> {
   const line = await agent.run(`certificates_load
     openssl req -x509 -config /dev/null -key <(certificates_key routes) -subj /CN=any | certificates_line any`);
   const lines = Array.from({ length: SIZE }, (_, number) => line.replace("any", hostOf(number)));
@@ -156,7 +142,7 @@ async function giveCertificates(agent: ScriptedMachine): Promise<void> {
 }
 
 async function measureAgent(copies: string): Promise<AgentFigures> {
-  const agent = new ScriptedMachine(join(folder, "agent"), [LEADER]);
+  const agent = new RoutedMachine(join(folder, "agent"), [LEADER]);
   agent.write("run/mesos-router/private/routes", routeLines());
   agent.write("run/mesos-router/copies", copies);
   agent.write("run/mesos-router/state", "1 first\n");

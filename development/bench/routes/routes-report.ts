@@ -5,7 +5,7 @@ import { SIZE } from "../large-cluster";
 /** Measurements of masters. Numbers without a unit in their name are shares of one processor. */
 export interface MasterFigures {
   /** Keeping the view of a cluster without routes. */
-  readonly units: number;
+  readonly view: number;
   /** Keeping the view with routes and publishing them, as the only master and as one of three. */
   readonly oneMaster: number;
   readonly threeMasters: number;
@@ -17,8 +17,6 @@ export interface MasterFigures {
   readonly stateBytes: number;
   /** Processor time to send that many bytes once. */
   readonly stateSec: number;
-  /** Processor time of one decision of a unit. */
-  readonly lookSec: { readonly plain: number; readonly routed: number };
 }
 
 /**
@@ -42,26 +40,24 @@ export interface RouteFigures {
 
 const percent = (share: number) => `${(share * 100).toFixed(share < 1 ? 1 : 0)} %`;
 const seconds = (value: number) => `${value.toFixed(1)} s`;
-const milliseconds = (value: number) => `${(value * 1000).toFixed(0)} ms`;
 
 /** The tables and goals of the routes. */
 export function routesReport({ master, agent }: RouteFigures): Findings {
-  const { units, serving, lookSec } = master;
+  const { view, serving } = master;
   const ways = [
-    { way: "1 master", publishing: master.oneMaster - units, serving },
-    { way: "each of 3 masters", publishing: master.threeMasters - units, serving: serving / 3 },
+    { way: "1 master", publishing: master.oneMaster - view, serving },
+    { way: "each of 3 masters", publishing: master.threeMasters - view, serving: serving / 3 },
     { way: "every agent asks for `/state` each second", publishing: 0, serving: SIZE * master.stateSec },
   ].map((way) => ({ ...way, sum: way.publishing + way.serving }));
   const rows = ways.map(({ way, publishing, serving: its, sum }) => [
     ...[way, percent(publishing), percent(its), percent(sum)],
-    `${(sum / units).toFixed(1)} ×`,
+    `${(sum / view).toFixed(1)} ×`,
   ]);
   const text = [
     `${master.isRealMesos ? "A real" : "The simulated"} Mesos serves \`/assets\`. Each agent asks every ${master.periodSec} s, ` +
       `which makes ${master.requestsPerSec.toFixed(0)} requests a second. \`/state\` has ${(master.stateBytes / 1e6).toFixed(1)} MB.`,
-    `Without routes, the view of the units takes ${percent(units)} of one processor. Routes add:`,
+    `Without routes, the launcher's view of the cluster takes ${percent(view)} of one processor. Routes add:`,
     markdownTable(["way", "publishing", "serving", "together", "ratio to the view"], rows),
-    `One decision of one unit takes ${milliseconds(lookSec.plain)} without routes, and ${milliseconds(lookSec.routed)} with them.`,
     markdownTable(
       ["on each agent", "cost"],
       [

@@ -51,12 +51,13 @@ export const CHECKS: readonly Drill[] = [
         if (stdout !== "401") throw new Error(`${address}:${where} must answer 401, got ${stdout}`);
       }
   }),
+  // Before the next one, whose task leaves an executor with a port on its agent for a moment.
+  checkOnAws("listeners", "each machine listens on exactly the ports in the docs", listensAsDocumented),
   check(
     "may-not",
     "only the launcher can run tasks, end them and remove agents, and an unknown agent is refused",
     refusesOthers,
   ),
-  checkOnAws("listeners", "each machine listens on exactly the ports in the docs", listensAsDocumented),
   checkOnAws("logins", "SSH accepts only keys", acceptsOnlyKeys),
   checkOnAws("metadata", "a machine reaches the metadata service, and its containers do not", hidesMetadata),
   checkOnAws("updates", "security updates are installed automatically, without a reboot", installsUpdates),

@@ -26,8 +26,8 @@ file=$(mktemp)
 printf %s "$3" >"$file"
 "$1/bin/install-service" "$2" "$file" "$4"`;
 
-/** Lists the units of the service that have not ended. */
-const UNITS = 'systemctl list-units --plain --no-legend --state=active,activating "mesos-task@$1-*"';
+/** Lists the definitions of the service that a launcher has. */
+const DEFINITIONS = 'find "$1/tasks" -name "$2-[0-9]*.json"';
 
 /** The master that launched a service is off while the others get another version of it, and comes back with the old one. */
 export const MISSED_UPDATE: Drill = recovery(
@@ -62,8 +62,8 @@ export const MISSED_UPDATE: Drill = recovery(
 
 async function givesUp(master: LabMachine): Promise<void> {
   await within(UPDATE_SEC, `${SERVICE} on ${master.address}`, async () => {
-    const units = await mustSucceed(master, "bash", "-c", UNITS, "bash", SERVICE);
-    if (units !== "") throw new Error(`its old version still has units: ${units.trim()}`);
+    const left = await mustSucceed(master, "bash", "-c", DEFINITIONS, "bash", LAUNCHER, SERVICE);
+    if (left !== "") throw new Error(`its old version is still installed: ${left.trim()}`);
   });
 }
 

@@ -4,12 +4,17 @@ import type { LabMachine } from "../../../tools/lab/machine";
 import { secretLines } from "../secret-lines";
 import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
 
+/** Runs a command of the launcher for each of its services. */
+const FOR_SERVICES = `
+set -euo pipefail
+cd /opt/cdktf-mesos/launcher
+ls tasks | sed -n 's/-1[.]wanted$//p' | xargs --no-run-if-empty --max-args=1 --max-procs=20 "bin/$1"`;
+
 /**
  * Stops Mesos and deletes ZooKeeper's data, as in docs/operations.md: the data opens only to the old password, and none of it
  * must be kept.
  */
-const STOP = `systemctl stop 'mesos-task@*' mesos-master zookeeper && rm -r /var/lib/zookeeper/version-2`;
-const START = `systemctl start --no-block $(cd /etc/systemd/system/multi-user.target.wants && ls -d mesos-task@*)`;
+const STOP = "systemctl stop mesos-master zookeeper && rm -r /var/lib/zookeeper/version-2";
 
 /** Gives a machine its secrets, as Terraform does. */
 const JOIN = `
@@ -32,11 +37,14 @@ export async function giveNewSecrets(
   const secret = randomBytes(32).toString("hex");
   const join = (role: NodeRole) => (machine: LabMachine) =>
     joinAgain(machine, secretLines(role, secret, options));
-  await Promise.all(masters.map((master) => mustSucceed(master, "bash", "-c", STOP)));
+  const onMasters = (...argv: string[]) => Promise.all(masters.map((master) => mustSucceed(master, ...argv)));
+  // Tasks would keep the old settings for TLS.
+  await onMasters("bash", "-c", FOR_SERVICES, "bash", "pause-service");
+  await onMasters("bash", "-c", STOP);
   await Promise.all(masters.map(join("master")));
   await Promise.all(agents.map(join("agent")));
   await joined();
-  await Promise.all(masters.map((master) => mustSucceed(master, "bash", "-c", START)));
+  await onMasters("bash", "-c", FOR_SERVICES, "bash", "resume-service");
 }
 
 async function joinAgain(machine: LabMachine, lines: readonly string[]): Promise<void> {

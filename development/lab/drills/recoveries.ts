@@ -32,6 +32,9 @@ export const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o
 
 /** Faults from which a cluster of any size recovers. */
 const OF_ANY: readonly Drill[] = [
+  recovery("launcher-killed", "the launcher is killed, and no task restarts", killLauncher, {
+    tasksGoOn: true,
+  }),
   recovery("task-killed", "the process of a task is killed", killTask),
   ...PROCESSES.map(([role, unit]) =>
     recovery(
@@ -156,7 +159,8 @@ const OF_SEVERAL: readonly Drill[] = [
 /** All faults from which a cluster must recover by itself. */
 export const RECOVERIES: readonly Drill[] = [...OF_ANY, ...OF_SEVERAL];
 
-function mainProcess(machine: LabMachine, unit: string): Promise<string> {
+/** The id of a unit's main process, or 0. */
+export function mainProcess(machine: LabMachine, unit: string): Promise<string> {
   return mustSucceed(machine, "systemctl", "show", "--property=MainPID", "--value", `${unit}.service`);
 }
 
@@ -175,6 +179,15 @@ export async function killProcess(machine: LabMachine, unit: string): Promise<vo
   await within(60, `${unit} on ${machine.address}`, async () => {
     const now = await mainProcess(machine, unit);
     if (Number(now) === 0 || now === before) throw new Error("it has not started again");
+  });
+}
+
+/** Kills the launcher of the leading master, and waits until all frameworks have a connection again. */
+async function killLauncher(cluster: LabCluster): Promise<void> {
+  await killProcess((await cluster.leading()).master, "mesos-launcher");
+  await within(60, "all frameworks", async () => {
+    const unheld = (await cluster.leading()).state.frameworks.filter(({ connected }) => !connected);
+    if (unheld.length > 0) throw new Error(`no launcher holds ${unheld.map(({ id }) => id).join(", ")}`);
   });
 }
 

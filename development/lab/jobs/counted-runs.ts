@@ -16,7 +16,7 @@ import { RUN_EVENTS } from "./run-events";
 export const COUNTED_RUNS: Part = { drills: [...RUN_EVENTS, ...DEPLOY_EVENTS, ...FAILURE_EVENTS], play };
 
 /** Six tries would otherwise take more than five minutes. */
-const SHORTER_WAITS = `echo BACKOFF_MOST_SEC=20 >${LAUNCHER}/etc/periods && systemctl restart mesos-jobs`;
+const SHORTER_WAITS = `echo BACKOFF_MOST_SEC=20 >${LAUNCHER}/etc/periods && systemctl restart mesos-launcher`;
 
 async function play(options: RunOptions): Promise<Run> {
   const { source, print } = options;

@@ -21,8 +21,7 @@ const SERIES_SEC = 30;
 export const FAILURE_EVENTS: readonly JobEvent[] = [
   {
     name: "job-processes",
-    title:
-      "a run goes on while the unit of the jobs is restarted and killed, and its Mesos agent is restarted",
+    title: "a run goes on while the launcher is restarted and killed, and its Mesos agent is restarted",
     play: restartProcesses,
   },
   {
@@ -59,8 +58,8 @@ async function restartProcesses(stack: JobStack): Promise<void> {
   const run = await stack.start("steady", { workSec: UNTIL_ENDED });
   const leader = await stack.leader();
   for (const [machine, ...command] of [
-    [leader, "restart", "mesos-jobs"],
-    [leader, "kill", "--kill-whom=main", "--signal=KILL", "mesos-jobs"],
+    [leader, "restart", "mesos-launcher"],
+    [leader, "kill", "--kill-whom=main", "--signal=KILL", "mesos-launcher"],
     [run.agent, "restart", "mesos-agent"],
   ] as const) {
     await mustSucceed(machine, "systemctl", ...command);
@@ -80,8 +79,9 @@ async function loseLeaders(stack: JobStack): Promise<string> {
   ]);
   const first = await stack.leader();
   await within(STEP_SEC, "the start of a run", () => {
-    if (fs.readFileSync(first.file("/run/cdktf-mesos/jobs/after/news") as string, "utf8") === "")
-      throw new Error("Mesos does not have it");
+    // Until the launcher has taken its framework over, the run would end with the machine of its mesos-execute.
+    const record = fs.readFileSync(first.file(`${LAUNCHER}/jobs/after.runs`) as string, "utf8");
+    if (!/\tTASK_(STARTING|RUNNING)\t/.test(record)) throw new Error("it has not reached its agent");
   });
   const lead = expectSeconds("the time from the loss to the third run", due - now(), 0, 10);
   await losePower(stack, first);
@@ -122,11 +122,9 @@ async function loseAllMasters(stack: JobStack): Promise<string> {
 async function loseRecords(stack: JobStack): Promise<void> {
   await stack.install("forgotten", { schedule: dailyAt(now() + 10) });
   const [run] = (await stack.exited("forgotten", 0)) as [SeenRun];
-  await stack.onMasters(
-    `systemctl stop mesos-jobs && rm -f ${LAUNCHER}/jobs/forgotten.runs /run/cdktf-mesos/jobs/forgotten/news`,
-  );
+  await stack.onMasters(`systemctl stop mesos-launcher && rm -f ${LAUNCHER}/jobs/forgotten.runs`);
   await mustSucceed(await stack.leader(), "systemctl", "restart", "mesos-master");
-  await stack.onMasters("systemctl start mesos-jobs");
+  await stack.onMasters("systemctl start mesos-launcher");
   // Once this has run, the new leader has had its chance.
   await stack.start("later", {});
   await stack.reported("forgotten", ({ next }) => next === dueOf(run) + 86_400);

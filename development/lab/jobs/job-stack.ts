@@ -142,7 +142,7 @@ export class JobStack {
     const status = `/opt/cdktf-mesos/bin/cluster-status --wait 30 ${agents.length} ${masters.length}`;
     await within(STEP_SEC, "the cluster", async () => {
       await mustSucceed(await this.leader(), "bash", "-c", status);
-      for (const master of masters) await mustSucceed(master, "systemctl", "is-active", "mesos-jobs");
+      for (const master of masters) await mustSucceed(master, "systemctl", "is-active", "mesos-launcher");
       if (!this.runs("app").some(({ seen }) => seen > now() - 10))
         throw new Error("the service does not run");
     });

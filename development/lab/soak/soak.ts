@@ -7,6 +7,7 @@ import { inLab } from "../../../tools/lab/run-lab";
 import { within } from "../../../tools/lab/within";
 import type { Interrupt } from "../../../tools/terminal/interrupt";
 import { served } from "../cluster-state";
+import { mainProcess } from "../drills/recoveries";
 import { LAUNCHER } from "../jobs/job-stack";
 import { runsOn } from "../jobs/runs";
 import { bash, mustSucceed } from "../lab-cluster";
@@ -38,8 +39,15 @@ interface Pace {
 /** Eleven minutes, in which the job runs as often as one of every five minutes does in five hours. Samples catch it in each of its phases. */
 const FAST: Pace = {
   ...{ samples: 60, sampleSec: 11, jobSec: 10 },
-  periods: "VIEW_SEC=1 TICK_SEC=1 AGENTS_SEC=3 GAP_SEC=1 AGAIN_SEC=3 STEADY_SEC=5 LEAVING_SEC=30",
+  periods: "VIEW_SEC=1 TICK_SEC=1 GAP_SEC=1 AGAIN_SEC=3 STEADY_SEC=5 LEAVING_SEC=30",
 };
+
+/** Amounts that each master must have. */
+const WATCHED = [
+  "descriptors of mesos-master.service",
+  "descriptors of mesos-launcher.service",
+  "memory of mesos-launcher.service",
+];
 
 /** A copy crashes after this many samples. */
 const CRASH_SAMPLES = 6;
@@ -68,7 +76,7 @@ async function play(options: RunOptions): Promise<Run> {
 }
 
 async function begin(stack: RoutedStack, { jobSec, periods }: Pace): Promise<void> {
-  // Units read it when they start.
+  // Launchers read it when they start.
   for (const master of stack.cluster.masters)
     await mustSucceed(
       master,
@@ -89,6 +97,11 @@ async function stayLevel(
   const { all, masters, agents } = stack.cluster;
   const seen = new Map<LabMachine, Usage[]>(all.map((machine) => [machine, []]));
   const file = path.join(source, ".lab/usage.json");
+  const launchers = async () =>
+    (await Promise.all(masters.map((master) => mainProcess(master, "mesos-launcher"))))
+      .map(Number)
+      .join(", ");
+  const first = await launchers();
   const began = Date.now();
   for (let sample = 1; sample <= samples && !interrupt.happened; sample++) {
     await sleep(Math.max(0, began + sample * sampleSec * 1000 - Date.now()));
@@ -98,10 +111,15 @@ async function stayLevel(
     if (sample % CRASH_SAMPLES === 1) await crashCopy(stack);
     if (sample % 10 === 0) print(`        ${sample} of ${samples} samples are in ${file}`);
   }
+  // A launcher that has restarted would hide its leaks.
+  const last = await launchers();
+  if (last !== first) throw new Error(`the launchers' processes ${first} must keep running, got ${last}`);
   for (const master of masters) {
-    const [early, late] = levels(seen.get(master) ?? [], "descriptors of mesos-master.service");
-    print(`        Mesos on ${master.address} had ${early} descriptors, and has ${late}`);
-    if (early === 0) throw new Error(`the samples of ${master.address} must have its Mesos, got none`);
+    for (const key of WATCHED) {
+      const [early, late] = levels(seen.get(master) ?? [], key);
+      print(`        ${key} on ${master.address}: ${early} at first, and ${late} now`);
+      if (early === 0) throw new Error(`the samples of ${master.address} must have the ${key}, got none`);
+    }
   }
   const grownOn = (name: string, machines: readonly LabMachine[]) =>
     growths(together(machines.map((machine) => seen.get(machine) ?? []))).map((one) => `${name}: ${one}`);

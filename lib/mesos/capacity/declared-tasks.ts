@@ -9,6 +9,7 @@ import {
   firstUnplaced,
   tooLarge,
 } from "./capacity";
+import { masterLoadWarning } from "./master-load";
 import { linkProblems } from "../task-properties/task-link";
 import type { TaskSpec } from "../task-properties/task-spec";
 import { UpdateStrategy } from "../task-properties/update-strategy";
@@ -28,6 +29,7 @@ export class DeclaredTasks {
   constructor(
     private readonly cluster: IConstruct,
     private readonly agents: AgentPool,
+    private readonly masterType?: string,
   ) {
     cluster.node.addValidation({ validate: () => this.problems() });
     Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn() });
@@ -104,6 +106,17 @@ export class DeclaredTasks {
   }
 
   private warn(): void {
+    this.warnOfMasters();
+    this.warnOfAgents();
+  }
+
+  private warnOfMasters(): void {
+    const tasks = this.specs.reduce((sum, { replicas }) => sum + replicas, this.jobs.length);
+    const warning = masterLoadWarning(tasks, this.masterType);
+    if (warning !== undefined) Annotations.of(this.cluster).addWarning(warning);
+  }
+
+  private warnOfAgents(): void {
     const { groups = [] } = this.agents;
     if (capacityProblems("", this.agents, this.demands()).length > 0) return;
     const unplaced = firstUnplaced(this.agents, this.demands());

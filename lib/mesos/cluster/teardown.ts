@@ -102,6 +102,7 @@ export class Teardown extends Construct {
       own,
       triggersReplace,
       command: `on-masters ${command}`,
+      sharesLogins: true,
       dependsOn: this.reach,
     });
   }

@@ -231,6 +231,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       ssh: this.plan.ssh,
       masterUrl: this.masterUrl,
       options: props,
+      mirror: props.artifactMirror,
       // services stop before their volumes are released and their routers close
       reach: [...this.ready, this.volumes.removal, this.routers.removal],
       routers: this.routers,

@@ -4,12 +4,12 @@ import type { Construct } from "constructs";
 import {
   definitionTriggers,
   generationTrigger,
+  installOnLaunchers,
   KEEP_GENERATION,
   launcherTriggers,
   needsOf,
   renderDefinitions,
   secretsText,
-  uploadToLaunchers,
   withLaunchers,
 } from "../installation";
 import { checkHostKeys } from "../ssh/host-keys";
@@ -47,10 +47,13 @@ export function installJob(
       ...launcherTriggers(launcher),
     },
     dependsOn: [...launcher.addJob(scope, task, runOnDeploy), ...needsOf(scope, launcher, task), ...needs],
-    provisioners: [
-      ...uploadToLaunchers(scope, launcher, name, { secrets: secretsText(task.secrets), json: definition }),
-      withLaunchers(scope, launcher, "deploy-job", `install ${name} \${self.triggers.generation}`),
-    ],
+    provisioners: installOnLaunchers(
+      scope,
+      launcher,
+      name,
+      { secrets: secretsText(task.secrets), json: definition },
+      ["deploy-job", `install ${name} \${self.triggers.generation}`],
+    ),
   });
   const run = runOnDeploy
     ? new NullResource(scope, "Run", {

@@ -1,7 +1,8 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
-import { SECRETS_LABEL, type TaskInfo, taskInfo } from "../task-definitions/task-info";
+import { LABELS } from "../task-definitions/definition-format";
+import { type TaskInfo, taskInfo } from "../task-definitions/task-info";
 import type { ContainerOptions } from "../task-properties/container-options";
 import { wholeNumber } from "../task-properties/number-checks";
 import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC, taskSpec } from "../task-properties/task-spec";
@@ -20,9 +21,6 @@ export interface JobSpec {
   readonly timeLimitSec: number;
   readonly tries: number;
 }
-
-/** Label of a job: its tries, its two time limits, its time zone and its schedule. The launchers read it by the same name. */
-const JOB_LABEL = "cdktf-mesos:job";
 
 const OWN: PropertyKinds<MesosJobProps> = {
   ...{ schedule: "text", timeZone: "text", runOnDeploy: "flag" },
@@ -70,12 +68,12 @@ export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
 /** The TaskInfo of a job. The launchers give each run its id, and the agent enforces the time limit, also without a master. */
 export function jobInfo({ task, tries, timeLimitSec, timeZone = "UTC", schedule = "" }: JobSpec): TaskInfo {
   const settings = `${tries} ${timeLimitSec} ${task.startTimeoutSec} ${timeZone} ${schedule}`.trim();
-  const labels = Object.entries({ ...task.labels, [JOB_LABEL]: settings }).map(([key, value]) => ({
+  const labels = Object.entries({ ...task.labels, [LABELS.job]: settings }).map(([key, value]) => ({
     key,
     value,
   }));
   const version =
-    task.secretsVersion === undefined ? [] : [{ key: SECRETS_LABEL, value: task.secretsVersion }];
+    task.secretsVersion === undefined ? [] : [{ key: LABELS.secrets, value: task.secretsVersion }];
   return {
     ...taskInfo(task, task.taskName),
     labels: { labels: [...labels, ...version] },

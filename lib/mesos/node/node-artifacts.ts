@@ -4,7 +4,7 @@ import { ValidationError } from "../../errors";
 import type { ArtifactRoute } from "../../machine/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
-import { type ArtifactName, ARTIFACTS, MESOSPHERE_DNS_URL } from "../../machine/artifacts";
+import { type ArtifactName, ARTIFACTS, MESOSPHERE_DNS_URL, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
 
 /** Sources from which machines install their components. Several sources of one component are tried in order. */
@@ -84,6 +84,13 @@ export function artifactsFile(
   };
 }
 
+/** The downloads of Node as arguments of `install-launcher`. A checked mirror has no character that needs quotes. */
+export function nodeJsArguments(mirror: string | undefined): string[] {
+  return Object.entries(NODE_JS_DOWNLOADS).map(
+    ([architecture, { sha256, url }]) => `${architecture} ${sha256} ${mirrored(url, mirror)}`,
+  );
+}
+
 /** Leaves out sources that only HTTPS vouches for if the mirror uses plain HTTP. */
 function defaultRoutes(name: ArtifactName, mirror: string | undefined): ArtifactRoute[] {
   return ARTIFACTS[name].routes
@@ -120,11 +127,15 @@ function givenRoutes(
 /** Makes every URL begin with the mirror's; the original host becomes the first directory on the mirror. */
 function throughMirror(route: ArtifactRoute, mirror: string | undefined): ArtifactRoute {
   if (mirror === undefined) return route;
-  const moved = (url: string) => url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
+  const moved = (url: string) => mirrored(url, mirror);
   if (route.kind === "download") return { ...route, url: moved(route.url) };
   return route.kind === "apt"
     ? { ...route, url: moved(route.url), keyUrl: route.keyUrl && moved(route.keyUrl) }
     : route;
+}
+
+function mirrored(url: string, mirror: string | undefined): string {
+  return mirror === undefined ? url : url.replace(/^https?:\/\//, `${mirror.replace(/\/$/, "")}/`);
 }
 
 function validateMirror(scope: Construct, mirror: string): void {

@@ -15,3 +15,8 @@ export function localScript(scope: Construct, name: string): string {
   const files = stack.node.tryFindChild(id) ?? scriptDirectory(stack, id, DIRECTORY);
   return `bash "\${path.module}/${(files as TerraformAsset).path}/bin/${name}"`;
 }
+
+/** The same for a script that shares its logins with the other steps of this run of Terraform, which is the parent of the shell. */
+export function sharingScript(scope: Construct, name: string): string {
+  return `TERRAFORM_PID=$PPID ${localScript(scope, name)}`;
+}

@@ -3,7 +3,7 @@ import type { Construct } from "constructs";
 import { TerraformData } from "../../private/terraform-data";
 import { declaredKey } from "./declared-key";
 import { bastionEntry, declaredHosts, machineList } from "./host-keys";
-import { localScript } from "./local-scripts";
+import { localScript, sharingScript } from "./local-scripts";
 import type { MesosHost } from "./mesos-host";
 import type { ResolvedSshAccess } from "./ssh-access";
 
@@ -16,6 +16,8 @@ export interface OnDestroyProps {
   readonly root: string;
   /** The local script that logs in to the machines, and its arguments. */
   readonly command: string;
+  /** Whether that script shares its logins with other steps. */
+  readonly sharesLogins?: boolean;
   /** More environment of that script. */
   readonly environment?: Readonly<Record<string, string>>;
   /** More values that the command can read from `self.output`. */
@@ -56,7 +58,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
           {
             type: "local-exec",
             when: "destroy",
-            command: localCommand(scope, props.command),
+            command: localCommand(scope, props),
             environment: {
               ...props.environment,
               SSH_HOSTS: "${self.output.hosts}",
@@ -74,7 +76,7 @@ export function onDestroy(scope: Construct, id: string, props: OnDestroyProps): 
   });
 }
 
-function localCommand(scope: Construct, command: string): string {
+function localCommand(scope: Construct, { command, sharesLogins }: OnDestroyProps): string {
   const [script = "", ...args] = command.split(" ");
-  return [localScript(scope, script), ...args].join(" ");
+  return [(sharesLogins ? sharingScript : localScript)(scope, script), ...args].join(" ");
 }

@@ -1,5 +1,14 @@
 import { WEAVE_NETWORK_NAME } from "../../weave/weave-network";
 import { GROUP_NEEDED, groupResource } from "../task-properties/group-name";
+import {
+  type CommandInfo,
+  LABELS,
+  type Mount,
+  type Ranges,
+  type Scalar,
+  type TaskInfo,
+  USER_VARIABLE,
+} from "./definition-format";
 import { spreadNeeded } from "./spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { routedPorts } from "../task-properties/task-route";
@@ -7,60 +16,11 @@ import type { TaskSpec } from "../task-properties/task-spec";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 
-// programs of the first release import it from here
-export type { TaskSpec };
+// programs of the first release import them from here
+export type { TaskInfo, TaskSpec };
 
-/**
- * Description of a task for Mesos: the fields of `v1::TaskInfo` that we use.
- *
- * @see https://github.com/apache/mesos/blob/master/include/mesos/v1/mesos.proto
- */
-export interface TaskInfo {
-  readonly name: string;
-  readonly task_id: { readonly value: string };
-  /** Required by the message, chosen by Mesos: the value is empty. */
-  readonly agent_id: { readonly value: "" };
-  readonly resources: readonly (Scalar | Ranges)[];
-  readonly command: CommandInfo;
-  readonly container: object;
-  readonly health_check?: object;
-  readonly kill_policy?: object;
-  readonly max_completion_time?: { readonly nanoseconds: number };
-  readonly labels: object;
-  readonly discovery: object;
-}
-
-interface Scalar {
-  readonly name: string;
-  readonly type: "SCALAR";
-  readonly scalar: { readonly value: number };
-}
-
-interface Ranges {
-  readonly name: string;
-  readonly type: "RANGES";
-  readonly ranges: { readonly range: readonly { readonly begin: number; readonly end: number }[] };
-}
-
-interface CommandInfo {
-  readonly shell: boolean;
-  readonly value?: string;
-  readonly arguments?: readonly string[];
-  readonly user: "root";
-  readonly environment: object;
-}
-
-/** Label with the update strategy. The launchers read it by the same name. */
-const UPDATE_LABEL = "cdktf-mesos:update";
-
-/** Label with the version of the secrets, so that the definition also changes when only secrets do. */
-export const SECRETS_LABEL = "cdktf-mesos:secrets";
-
-/** Label of a task with routes: the seconds that its open requests get, and its ports. The launchers read it by the same name. */
-const ROUTES_LABEL = "cdktf-mesos:routes";
-
-/** Variable with the user of a task, by which agents start it as Docker does. Launchers add it to definitions without a user. */
-const USER_VARIABLE = "CDKTF_MESOS_USER";
+/** Label with the version of the secrets. */
+export const SECRETS_LABEL = LABELS.secrets;
 
 /** Names of a task's copies. The launchers append a generation to get the id of each copy in Mesos. */
 export function copyNames({ taskName, replicas }: Pick<TaskSpec, "taskName" | "replicas">): string[] {
@@ -82,10 +42,10 @@ export function taskInfo(spec: TaskSpec, copy: string): TaskInfo {
 /** The TaskInfo that all copies share, still without an id. */
 function infoAnywhere(spec: TaskSpec): TaskInfo {
   const own = {
-    [UPDATE_LABEL]: UpdateStrategy[spec.updateStrategy],
+    [LABELS.update]: UpdateStrategy[spec.updateStrategy],
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
     ...(spec.routes.length > 0 && {
-      [ROUTES_LABEL]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
+      [LABELS.routes]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
     }),
   };
   const labels = Object.entries({ ...spec.labels, ...own }).map(([key, value]) => ({ key, value }));
@@ -121,7 +81,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
   };
 }
 
-function volumeInfo({ volume, path, readOnly }: TaskVolume): object {
+function volumeInfo({ volume, path, readOnly }: TaskVolume): Mount {
   return { container_path: path, host_path: `${volume._place.folder}/data`, mode: readOnly ? "RO" : "RW" };
 }
 
@@ -152,7 +112,7 @@ function commandInfo({ shellCommand, command, args, user, environment, secrets }
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({
     name,
-    type: "SECRET",
+    type: "SECRET" as const,
     secret: _stored && secretReference(_stored),
   }));
   const variables = [...plain, ...secret];

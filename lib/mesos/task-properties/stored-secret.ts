@@ -70,6 +70,9 @@ export function validateStoredSecret(
 }
 
 /** Reference that the definition contains instead of the value, in Mesos' format. The launchers resolve it. */
-export function secretReference({ service, id, field }: StoredSecret): object {
+export function secretReference({ service, id, field }: StoredSecret): {
+  type: "REFERENCE";
+  reference: { name: string; key?: string };
+} {
   return { type: "REFERENCE", reference: { name: `${service}:${id}`, key: field } };
 }

@@ -1,3 +1,4 @@
+import type { ClusterEvent } from "../../simulated-mesos/cluster-event";
 import type { FrameworkInfo } from "../../simulated-mesos/cluster-state";
 import type { Terminal } from "../../simulated-mesos/execute/command-line";
 import type { Flags } from "../../simulated-mesos/execute/flags";
@@ -39,7 +40,7 @@ export class ExecuteProcess {
       ...terminal,
       detect: () => this.detected()?.name,
       subscribe: (framework, info) => this.subscribe(framework, info),
-      call: (event) => cluster.happen(event),
+      call: (event) => this.call(event),
       finish: (code) => this.finish(code),
     });
     this.process = cluster.connect((message) => this.session.hear(message));
@@ -73,7 +74,16 @@ export class ExecuteProcess {
       info: { ...info, ...this.plannedFaults() },
     });
     // once accepted, it does not ask again, however long the answer takes
-    return cluster.state.frameworks.some(({ process }) => process === this.process);
+    return this.isSubscribed;
+  }
+
+  /** The leader refuses its calls once another process has subscribed in its place. */
+  private call(event: ClusterEvent): void {
+    if (this.isSubscribed) this.options.cluster.happen(event);
+  }
+
+  private get isSubscribed(): boolean {
+    return this.options.cluster.state.frameworks.some(({ process }) => process === this.process);
   }
 
   /** The master that it connects to: the one ZooKeeper names, or the one in its flags. */

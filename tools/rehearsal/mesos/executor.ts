@@ -105,7 +105,6 @@ export class Executor {
     const command = started instanceof OwnTask ? started.command : started;
     // given up while its image was pulled
     if (signal.aborted) return command.end(0);
-    command.followPauses();
     this.run = this.runOf(started);
     const followed = this.run.follow();
     if (fault === "out-of-memory") await this.runOutOfMemory(this.run);

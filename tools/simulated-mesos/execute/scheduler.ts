@@ -43,9 +43,12 @@ export function react(state: SchedulerState, message: Message, habits: Habits, c
     case "offers":
       return message.offers.reduce((soFar, offer) => consider(soFar, offer, habits, container), nothing);
     case "update": {
-      const { update } = message;
-      const lines = formatUpdate(update, message.task);
-      if (!isTerminal(update.state)) return { ...nothing, lines };
+      const { task, update, uuid } = message;
+      const { framework = "" } = state;
+      const lines = formatUpdate(update, task);
+      const calls = uuid === undefined ? [] : [{ kind: "acknowledge", framework, task, uuid } as const];
+      if (!isTerminal(update.state)) return { ...nothing, lines, calls };
+      // it exits before its acknowledgement of the last update is sent
       const failed = update.state !== "TASK_FINISHED" && !habits.exitsZero;
       return { ...nothing, lines, end: { code: failed ? 1 : 0 } };
     }

@@ -10,6 +10,8 @@ export interface ApiRequest {
   /** Path and query. */
   readonly url: string;
   readonly contentType?: string;
+  /** Its header `Mesos-Stream-Id`. */
+  readonly stream?: string;
   readonly body: string;
 }
 

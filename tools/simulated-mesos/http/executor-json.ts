@@ -1,5 +1,5 @@
 import { type ClusterState, isLive, type Task } from "../cluster-state";
-import { knownToAgent } from "../unheard";
+import { knownToAgent } from "../update-stream";
 import type { JsonObject } from "./json";
 import { taskJson } from "./task-json";
 

@@ -4,7 +4,7 @@ import { Answer, ApiRequest, jsonAnswer, NOT_FOUND, postOnly, textAnswer } from 
 import { MASTER_PORT, MESOS_RELEASE } from "./mesos-release";
 import { metricsSnapshot } from "./metrics";
 import { jsonCall, operatorCall } from "./operator-api";
-import { isSchedulerCall, SCHEDULER_PATH, subscriptionOf } from "./scheduler-api";
+import { SCHEDULER_PATH, schedulerCall } from "./scheduler-api";
 import { frameworksJson, slavesJson, stateJson, tasksJson } from "./state-json";
 import { teardown } from "./teardown";
 
@@ -40,11 +40,8 @@ const LEADER_PATHS: Readonly<Record<string, (asked: LeaderRequest) => Answer>> =
       ? teardown(state, new URLSearchParams(request.body).get("frameworkId") ?? undefined)
       : postOnly(request.method),
   "/api/v1": ({ request, state }) => operatorCall(request, state),
-  // of a scheduler's calls, only SUBSCRIBE is simulated
-  [SCHEDULER_PATH]: ({ request }) =>
-    jsonCall(request, (call) =>
-      isSchedulerCall(call) ? { status: 200, subscription: subscriptionOf(call) } : { status: 501 },
-    ),
+  [SCHEDULER_PATH]: ({ request, state }) =>
+    jsonCall(request, (call) => schedulerCall(call, request.stream, state)),
 };
 
 /** Answers a request to a master. Has no side effects: an event that must follow is part of the answer. */

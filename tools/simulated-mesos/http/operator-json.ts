@@ -86,6 +86,7 @@ function framework({ offers }: ClusterState, item: Framework): JsonObject {
       checkpoint: info.checkpoint,
       role: info.role,
       principal: info.principal,
+      labels: info.labels && { labels: info.labels.map((label) => ({ ...label })) },
       capabilities: capabilities.map((type) => ({ type })),
     },
     active: item.active,

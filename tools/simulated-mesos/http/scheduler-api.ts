@@ -1,6 +1,11 @@
+import { createHash, randomUUID } from "node:crypto";
 import type { ServerResponse } from "node:http";
 import type { ClusterEvent, Message } from "../cluster-event";
+import type { ClusterState, FrameworkInfo } from "../cluster-state";
+import { MESSAGES } from "../messages";
 import type { RunningCluster } from "../running-cluster";
+import { type Answer, textAnswer } from "./answer";
+import { statusV1 } from "./task-json";
 
 /** Path at which frameworks subscribe and send their calls. */
 export const SCHEDULER_PATH = "/api/v1/scheduler";
@@ -8,16 +13,20 @@ export const SCHEDULER_PATH = "/api/v1/scheduler";
 /** Header that names the connection to which a call of a framework belongs. */
 export const STREAM_HEADER = "mesos-stream-id";
 
-/** Interval of the heartbeats to a subscribed framework, in milliseconds. */
-const HEARTBEAT_MS = 15_000;
+/** Interval of the heartbeats to a subscribed framework, in seconds. */
+const HEARTBEAT_SEC = 15;
 
-/** The parts of a real scheduler's `SUBSCRIBE` that are used here. The simulated mesos-execute sends calls of its own. */
-export interface SchedulerCall {
-  readonly type: "SUBSCRIBE";
-  readonly framework_id?: { readonly value: string };
-  readonly subscribe: {
+interface Value {
+  readonly value: string;
+}
+
+/** The parts of a real scheduler's calls that are used here. The simulated mesos-execute sends calls of its own. */
+interface SchedulerCall {
+  readonly type?: string;
+  readonly framework_id?: Value;
+  readonly subscribe?: {
     readonly suppressed_roles?: readonly string[];
-    readonly framework_info: {
+    readonly framework_info?: {
       readonly name: string;
       readonly user: string;
       readonly principal?: string;
@@ -25,8 +34,10 @@ export interface SchedulerCall {
       readonly capabilities?: readonly { readonly type: string }[];
       /** Seconds. */
       readonly failover_timeout?: number;
+      readonly labels?: { readonly labels?: FrameworkInfo["labels"] };
     };
   };
+  readonly acknowledge?: { readonly agent_id?: Value; readonly task_id?: Value; readonly uuid?: string };
 }
 
 /** A framework's request to subscribe. */
@@ -40,55 +51,70 @@ export interface StreamFormat {
   readonly endsWithError: boolean;
 }
 
+const HEARTBEAT = record({ type: "HEARTBEAT" });
+
 /**
- * The format that a real scheduler receives: events in JSON, each after its length. Offers and updates are sent as heartbeats.
+ * The format that a real scheduler receives: events in JSON, each after its length. Offers are not simulated, and are sent as heartbeats.
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/docs/scheduler-http-api.md#recordio-response-format-1
  */
 export const RECORD_IO: StreamFormat = {
-  heartbeat: record({ type: "HEARTBEAT" }),
+  heartbeat: HEARTBEAT,
   endsWithError: true,
   encode(message: Message): string {
     if (message.kind === "error") return record({ type: "ERROR", error: { message: message.text } });
-    if (message.kind !== "subscribed") return this.heartbeat;
-    return record({ type: "SUBSCRIBED", subscribed: { framework_id: { value: message.framework } } });
+    if (message.kind === "update") return record({ type: "UPDATE", update: { status: statusV1(message) } });
+    if (message.kind !== "subscribed") return HEARTBEAT;
+    const subscribed = {
+      framework_id: { value: message.framework },
+      heartbeat_interval_seconds: HEARTBEAT_SEC,
+    };
+    return record({ type: "SUBSCRIBED", subscribed }) + HEARTBEAT;
   },
 };
 
-/** Whether a request is a call to subscribe as a real scheduler sends it. */
-export function isSchedulerCall(body: unknown): body is SchedulerCall {
-  const call = body as Partial<SchedulerCall> | null;
-  return call?.type === "SUBSCRIBE" && call.subscribe?.framework_info !== undefined;
+/** Whether a request is a call as a real scheduler sends it. */
+export function isSchedulerCall(body: unknown): boolean {
+  return (body as SchedulerCall | null)?.type !== undefined;
 }
 
-/** The framework in a call to subscribe, as our masters describe it. */
-export function subscriptionOf({ framework_id: id, subscribe }: SchedulerCall): Subscription {
-  const {
-    name,
-    user,
-    principal,
-    checkpoint = false,
-    capabilities = [],
-    failover_timeout: failoverSec,
-  } = subscribe.framework_info;
-  const partitionAware = capabilities.some(({ type }) => type === "PARTITION_AWARE");
-  return {
-    framework: id?.value,
-    info: { name, user, role: "*", principal, checkpoint, partitionAware, failoverSec },
-    suppressed: subscribe.suppressed_roles?.includes("*"),
-  };
+/**
+ * Answers a real scheduler's call to the leader. Only `SUBSCRIBE` and `ACKNOWLEDGE` are simulated.
+ *
+ * @param stream the header `Mesos-Stream-Id`
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/master/http.cpp `Master::Http::scheduler`
+ */
+export function schedulerCall(body: unknown, stream: string | undefined, state: ClusterState): Answer {
+  const call = (body ?? {}) as SchedulerCall;
+  if (call.type === "SUBSCRIBE")
+    return stream === undefined ? subscribe(call) : textAnswer(400, MESSAGES.needlessStream);
+  if (call.type !== "ACKNOWLEDGE") return { status: 501 };
+  const { agent_id: agent, task_id: task, uuid } = call.acknowledge ?? {};
+  if (call.framework_id === undefined) return incomplete("framework_id");
+  if (agent === undefined || task === undefined || uuid === undefined) return incomplete("acknowledge");
+  const framework = call.framework_id.value;
+  const event: ClusterEvent = { kind: "acknowledge", framework, task: task.value, uuid };
+  return streamRefusal(state, framework, stream) ?? { status: 202, event };
 }
 
-/** Starts the answer to a subscription. Returns the function that sends a message on it. */
-export function openStream(response: ServerResponse, format: StreamFormat): (message: Message) => void {
-  response.writeHead(200, { "Content-Type": "application/json", [STREAM_HEADER]: "1" });
-  const write = (text: string): void => void (response.writableEnded || response.write(text));
-  const heartbeat = setInterval(() => write(format.heartbeat), HEARTBEAT_MS);
-  response.on("close", () => clearInterval(heartbeat));
-  return (message) => {
-    if (message.kind !== "closed") write(format.encode(message));
-    if (message.kind === "closed" || (message.kind === "error" && format.endsWithError)) response.end();
-  };
+/** The answer to a call that does not come from the process that is subscribed for a framework. */
+export function streamRefusal(
+  state: ClusterState,
+  id: string,
+  stream: string | undefined,
+): Answer | undefined {
+  const framework = state.frameworks.find((other) => other.id === id);
+  if (framework === undefined) return textAnswer(400, MESSAGES.noSuchFramework);
+  if (framework.process === undefined) return textAnswer(403, MESSAGES.notSubscribed);
+  if (stream === undefined) return textAnswer(400, MESSAGES.noStream);
+  const isCurrent = stream === streamId(state, framework.process);
+  return isCurrent ? undefined : textAnswer(400, MESSAGES.otherStream(stream, id));
+}
+
+/** Answers a subscription with an error, without subscribing it. */
+export function refuseSubscription(response: ServerResponse, format: StreamFormat, text: string): void {
+  response.writeHead(200, { "Content-Type": "application/json", [STREAM_HEADER]: randomUUID() });
+  response.end(format.encode({ kind: "error", text }));
 }
 
 /** Subscribes a framework, and sends it the leader's messages until either side closes the connection. */
@@ -98,9 +124,50 @@ export function serveSubscription(
   response: ServerResponse,
   format: StreamFormat = RECORD_IO,
 ): void {
-  const process = cluster.connect(openStream(response, format));
-  response.on("close", () => cluster.disconnect(process));
+  const write = (text: string): void => void (response.writableEnded || response.write(text));
+  const process = cluster.connect((message) => {
+    if (message.kind === "closed") return void (message.orderly ? response.end() : response.destroy());
+    write(format.encode(message));
+    if (message.kind === "error" && format.endsWithError) response.end();
+  });
+  const heartbeat = setInterval(() => write(format.heartbeat), HEARTBEAT_SEC * 1000);
+  response.writeHead(200, {
+    "Content-Type": "application/json",
+    [STREAM_HEADER]: streamId(cluster.state, process),
+  });
+  response.on("close", () => {
+    clearInterval(heartbeat);
+    cluster.disconnect(process);
+  });
   cluster.happen({ kind: "subscribe", process, ...subscription });
+}
+
+function subscribe({ framework_id: id, subscribe: asked }: SchedulerCall): Answer {
+  if (asked?.framework_info === undefined) return incomplete("subscribe");
+  const { name, user, principal, checkpoint = false, capabilities = [], ...rest } = asked.framework_info;
+  const partitionAware = capabilities.some(({ type }) => type === "PARTITION_AWARE");
+  const changeable = {
+    name,
+    partitionAware,
+    failoverSec: rest.failover_timeout,
+    labels: rest.labels?.labels,
+  };
+  const subscription = {
+    framework: id?.value,
+    info: { user, role: "*", principal, checkpoint, ...changeable },
+    suppressed: asked.suppressed_roles?.includes("*"),
+  };
+  return { status: 200, subscription };
+}
+
+function incomplete(field: string): Answer {
+  return textAnswer(400, MESSAGES.incompleteSchedulerCall(field));
+}
+
+/** Id of a connection. It has the form of a UUID, and no other leader has the same. */
+export function streamId({ leader }: ClusterState, process: number): string {
+  const digits = createHash("md5").update(`${leader?.id} ${process}`).digest("hex");
+  return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
 function record(event: object): string {

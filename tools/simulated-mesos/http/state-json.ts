@@ -169,6 +169,7 @@ function frameworkJson({ offers }: ClusterState, framework: Framework): JsonObje
       resources: amountsJson(resources),
     })),
     executors: [],
+    labels: info.labels?.map((label) => ({ ...label })),
     offer_constraints: {},
   };
 }

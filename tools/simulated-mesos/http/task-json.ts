@@ -1,8 +1,11 @@
-import { createHash } from "node:crypto";
+import type { Message } from "../cluster-event";
 import type { Status, Task } from "../cluster-state";
 import type { HealthCheck, TaskInfo } from "../task-info";
+import { uuidOf } from "../task-life";
 import type { Json, JsonObject } from "./json";
 import { amountsJson, resourceListJson } from "./resources-json";
+
+type UpdateMessage = Omit<Extract<Message, { kind: "update" }>, "kind">;
 
 /** A task as `/state` shows it, without messages and reasons. `role` is its framework's. */
 export function taskJson(task: Task, role: string): JsonObject {
@@ -19,7 +22,7 @@ export function taskJson(task: Task, role: string): JsonObject {
     statuses: task.statuses.map((status) => ({
       state: status.state,
       timestamp: status.at,
-      container_status: containerStatus(task, status),
+      container_status: containerStatus(task.container, status),
       healthy: status.healthy,
     })),
     user: info.command?.user,
@@ -39,9 +42,9 @@ export function taskV1Json(task: Task, role: string): JsonObject {
     agent_id: { value: task.agent },
     state: task.state,
     resources: resourceListJson(task.resources, { allocation_info: { role } }),
-    statuses: task.statuses.map((status) => statusV1(task, status)),
+    statuses: task.statuses.map((status) => keptStatusV1(task, status)),
     status_update_state: reported?.state,
-    status_update_uuid: reported && uuid(task, reported),
+    status_update_uuid: reported && uuidOf(task, reported),
     user: info.command?.user,
     labels: info.labels as Json | undefined,
     kill_policy:
@@ -75,42 +78,46 @@ function healthCheck(check: HealthCheck): JsonObject {
   };
 }
 
-function statusV1(task: Task, status: Status): JsonObject {
-  const { task_id: id } = task.info;
-  const { memoryLimitMiB: limit } = status;
-  const isReported = status.source !== "SOURCE_MASTER";
-  const container = containerStatus(task, status);
+/** A status as API version 1 shows it, in a task and in an update. */
+export function statusV1({ task, agent, container: containerId, update, uuid }: UpdateMessage): JsonObject {
+  const { memoryLimitMiB: limit } = update;
+  const container = containerStatus(containerId, update);
   return {
-    task_id: id,
-    state: status.state,
-    message: status.message,
-    source: status.source,
-    reason: status.reason,
-    agent_id: { value: task.agent },
-    executor_id: isReported ? id : undefined,
-    timestamp: status.at,
-    uuid: isReported ? uuid(task, status) : undefined,
-    healthy: status.healthy,
+    task_id: { value: task },
+    state: update.state,
+    message: update.message,
+    source: update.source,
+    reason: update.reason,
+    agent_id: agent === undefined ? undefined : { value: agent },
+    executor_id: update.source === "SOURCE_MASTER" ? undefined : { value: task },
+    timestamp: update.at,
+    uuid,
+    healthy: update.healthy,
     limitation: limit === undefined ? undefined : memoryLimitation(limit),
-    container_status: container && { ...container, executor_pid: status.container?.pid },
+    container_status: container && { ...container, executor_pid: update.container?.pid },
   };
+}
+
+function keptStatusV1(task: Task, update: Status): JsonObject {
+  const uuid = update.source === "SOURCE_MASTER" ? undefined : uuidOf(task, update);
+  return statusV1({
+    task: task.info.task_id.value,
+    agent: task.agent,
+    container: task.container,
+    update,
+    uuid,
+  });
 }
 
 function memoryLimitation(value: number): JsonObject {
   return { resources: [{ name: "mem", type: "SCALAR", scalar: { value } }] };
 }
 
-function containerStatus({ container: id }: Task, { container }: Status): JsonObject | undefined {
+function containerStatus(id: string | undefined, { container }: Status): JsonObject | undefined {
   if (container === undefined) return undefined;
   const { address, network: name } = container;
   return {
     container_id: { value: id },
     network_infos: [{ ip_addresses: [{ protocol: "IPv4", ip_address: address }], name }],
   };
-}
-
-/** Unique id of an update: 16 bytes in base64. */
-function uuid({ framework, info }: Task, { state, at }: Status): string {
-  const update = JSON.stringify([framework, info.task_id.value, state, at]);
-  return createHash("md5").update(update).digest("base64");
 }

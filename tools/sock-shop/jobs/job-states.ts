@@ -1,4 +1,4 @@
-import { launcherScript } from "../../project/launcher-directory";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../../project/launcher-directory";
 import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../connection/run";
@@ -44,13 +44,16 @@ export interface KnownJobs {
 
 const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 
+/** Masters of earlier releases have a unit for jobs alone. */
+const LOG = "sudo journalctl -u mesos-launcher -u mesos-jobs";
+
 /** Exit code of a master that does not lead. */
 const FOLLOWS = 3;
 
 /** Masters without jobs print nothing, also those of an earlier release. */
 const ASK =
-  `test -e /etc/systemd/system/mesos-jobs.service || exit 0; ${launcherScript("job-status")} || exit 1; ` +
-  `${launcherScript("is-leading")} || exit ${FOLLOWS}`;
+  `sudo ls ${LAUNCHER_DIRECTORY}/jobs 2>/dev/null | grep -q '[.]job$' || exit 0; ` +
+  `${launcherScript("job-status")} || exit 1; ${launcherScript("is-leading")} || exit ${FOLLOWS}`;
 
 /** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
 export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
@@ -102,9 +105,7 @@ export function jobRemarks(jobs: readonly JobState[]): string[] {
       ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx ${COMMAND} logs ${job}`]
       : []),
     ...(waits === null ? [] : [`${job} waits: ${waits}`]),
-    ...(late && waits === null
-      ? [`${job} is late; see, on the leading master: sudo journalctl -u mesos-jobs`]
-      : []),
+    ...(late && waits === null ? [`${job} is late; see, on the leading master: ${LOG}`] : []),
   ]);
 }
 

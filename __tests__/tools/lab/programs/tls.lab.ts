@@ -236,9 +236,10 @@ describe("TLS between the parts of Mesos", () => {
     expect(says).toBe(agent.address);
     const launcher = ["launcher", "mesos"].map((name) => `mesos/launcher/lib/${name}.sh`);
     const masters = `mesos_masters() { echo ${at}; }`;
-    expect(await ours(master, launcher, `${masters}; mesos_agents_at ${agent.address}`)).toMatch(/-S0$/);
-    const changes = `mesos_call mesos_change '{"type":"GET_TASKS"}' | jq .type`;
-    expect(await ours(master, launcher, `${masters}; ${changes}`)).toBe('"GET_TASKS"');
+    for (const principal of ["", "launcher"]) {
+      const ask = `${masters}; MESOS_AS=${principal} mesos_ask /slaves | jq -r .slaves[].id`;
+      expect(await ours(master, launcher, ask)).toMatch(/-S0$/);
+    }
   });
 
   it("refuses whoever speaks without, or has no certificate of the cluster's", async () => {

@@ -11,7 +11,7 @@ export const AGENT_PATHS = {
   pong: "/master/mesos.internal.PongSlaveMessage",
 } as const;
 
-/** A task that runs on an agent when it registers. */
+/** A task that an agent has when it registers: one that runs, or one whose end has not been acknowledged. */
 export interface ReportedTask {
   readonly framework: string;
   readonly info: FrameworkInfo;
@@ -32,8 +32,6 @@ export interface Registration {
   readonly resources: string;
   readonly attributes: Readonly<Record<string, string>>;
   readonly tasks: readonly ReportedTask[];
-  /** Frameworks whose tasks have ended on it, and which it has not been told to forget. */
-  readonly ended?: readonly string[];
   readonly proof?: AgentProof;
 }
 
@@ -58,7 +56,7 @@ export type ToAgent =
       readonly task: TaskInfo;
       readonly container: string;
     }
-  /** A framework has a new name or failover timeout. The agent reports that to the next leader. */
+  /** A framework has a new name, labels or failover timeout. The agent reports that to the next leader. */
   | { readonly kind: "framework"; readonly framework: string; readonly info: FrameworkInfo }
   | { readonly kind: "kill"; readonly framework: string; readonly task: string }
   | { readonly kind: "shutdown"; readonly framework: string };

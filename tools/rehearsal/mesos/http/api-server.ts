@@ -9,7 +9,7 @@ import { agentFrameworksJson } from "../../../simulated-mesos/http/executor-json
 import { answerAsMaster } from "../../../simulated-mesos/http/master-api";
 import { isLive, tasksOn } from "../../../simulated-mesos/cluster-state";
 import { AGENT_PORT, MASTER_PORT } from "../../../simulated-mesos/http/mesos-release";
-import { serveSubscription } from "../../../simulated-mesos/http/scheduler-api";
+import { serveSubscription, STREAM_HEADER } from "../../../simulated-mesos/http/scheduler-api";
 import type { Machine } from "../../machine";
 import { hostPath } from "../../machine-path";
 import type { Cluster } from "../cluster";
@@ -75,7 +75,8 @@ export class ApiServer {
 
   private async serve(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     const { socket, method = "GET", url = "/", headers } = request;
-    const asked = { method, url, contentType: headers["content-type"], body: await text(request) };
+    const stream = headers[STREAM_HEADER]?.toString();
+    const asked = { method, url, contentType: headers["content-type"], stream, body: await text(request) };
     const address = this.owner(socket);
     if (socket.localPort === MASTER_PORT && isAsset(url))
       return sendAnswer(response, this.asset(url, address));

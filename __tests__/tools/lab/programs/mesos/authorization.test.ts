@@ -143,7 +143,7 @@ class Cluster {
     const told: (Message | Answer)[] = [];
     const info = { user: "root", role: "*", checkpoint: true, partitionAware: false };
     const peer = this.peer(principal);
-    this.hear<Message>(peer, SCHEDULER_PATH, { info }, told, (message) => {
+    this.hear<Message>(peer, SCHEDULER_PATH, { info }, told, (message, stream) => {
       if (message.kind !== "offers" || user === undefined) return;
       const [offer] = message.offers;
       const framework = this.leader.state.frameworks.at(-1)?.id;
@@ -156,7 +156,7 @@ class Cluster {
         command: { user },
       };
       const accept = { kind: "accept", framework, offer: offer?.id, task, container: "c" };
-      void post(peer, SCHEDULER_PATH, accept, { [STREAM_HEADER]: "1" });
+      void post(peer, SCHEDULER_PATH, accept, { [STREAM_HEADER]: stream });
     });
     await until(() => told.length > 0);
     return told;
@@ -167,14 +167,16 @@ class Cluster {
     path: string,
     body: object,
     told: (M | Answer)[],
-    then: (message: M) => void = () => undefined,
+    then: (message: M, stream: string) => void = () => undefined,
   ): void {
+    let stream = "";
     const message = (one: M) => {
       told.push(one);
-      then(one);
+      then(one, stream);
     };
     this.streams.push(
       postForLines<M>(peer, path, body, {
+        opened: (headers) => void (stream = String(headers[STREAM_HEADER])),
         message,
         refused: (answer) => void told.push(answer),
         closed: () => undefined,

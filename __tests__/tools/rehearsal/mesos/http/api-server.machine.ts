@@ -153,7 +153,10 @@ describe("the HTTP API as machines of a cluster reach it", () => {
         `-L --max-time 1 -H 'Content-Type: application/json' -d '${call}' 10.0.1.4:5050/api/v1/scheduler`,
       );
 
-    const subscribed = JSON.stringify({ type: "SUBSCRIBED", subscribed: { framework_id: { value: id } } });
+    const subscribed = JSON.stringify({
+      type: "SUBSCRIBED",
+      subscribed: { framework_id: { value: id }, heartbeat_interval_seconds: 15 },
+    });
     expect((await subscribe()).stdout).toContain(`${subscribed.length}\n${subscribed}`);
     expect(await running).toMatchObject({
       code: 1,

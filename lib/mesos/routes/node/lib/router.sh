@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # used by the scripts that source this file
-# Paths of the router's files, and the files that masters share with agents. Sourced, also by the launcher; holds functions and paths only.
+# Paths of the router's files, and the files that masters share with agents. Sourced; holds functions and paths only.
+# The launcher calls router_jq and router_ask, and writes the files itself. It may be of another release, so none of these may change.
 #
 # Each Mesos master serves $ROUTER_SHARED/public as /assets/cdktf-mesos. It asks for no password there, so all but two files are encrypted:
 #

@@ -21,8 +21,7 @@ readonly TRIES=20 PAUSE_SEC=10
 
 # Runs a command on a master; says why it could not.
 ask() { # HOST NAME COMMAND
-  local status=0 said reason
-  said=$(mktemp "$scratch/said.XXXXXX")
+  local status=0 said=$scratch/said.$2.$1 reason
   ssh_again "$@" || status=$?
   if host_key_refused "$said"; then
     host_key_explain "$said" >&2
@@ -61,6 +60,33 @@ ask_any() { # COMMAND MACHINE…
   return "$status"
 }
 
+# Uploads DEFINITIONS to all masters at once, unless Terraform has uploaded them. If that fails on one, none may install them.
+upload_everywhere() { # NAME
+  local machine uploading=() pid failed=0 ssh_input=${DEFINITIONS:-}
+  if [[ -z $ssh_input ]]; then return; fi
+  unset DEFINITIONS
+  for machine in "${masters[@]}"; do
+    upload_to "$machine" "$1" &
+    uploading+=($!)
+  done
+  for pid in "${uploading[@]}"; do wait "$pid" || failed=1; done
+  return "$failed"
+}
+
+# Like Terraform's own uploads, it waits for a master that is rebooting.
+upload_to() { # MACHINE NAME
+  local status tries=0 told=$scratch/upload.${1#*/} last='' SSH_REFUSED_SEC=0 until=$((SECONDS + SSH_TIMEOUT_SEC))
+  while :; do
+    status=0
+    ask_machine "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; exec cat >.cdktf-mesos/$2.json" 2>"$told" || status=$?
+    if [[ -s $told && $(<"$told") != "$last" ]]; then last=$(<"$told") && echo "$last" >&2; fi
+    if ! was_lost "$status" || ((SECONDS >= until)); then return "$status"; fi
+    kill -0 "${TERRAFORM_PID:-$PPID}" || return 1 # Terraform was killed
+    tries=$((tries + 1))
+    sleep "$((tries % 15 ? 2 : 31))" # some firewalls refuse all until there is a pause
+  done
+}
+
 # Has all masters install the definitions, and puts the one that leads first in $masters.
 install_everywhere() { # COMMAND
   local machine installing=() status failed=0 order=()
@@ -92,4 +118,5 @@ masters_begin() {
   read -r -a masters <<<"$SSH_HOSTS"
   logins_hold_keys "$@"
   scratch=$(mktemp -d)
+  sharing_begin
 }

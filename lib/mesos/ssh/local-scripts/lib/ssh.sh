@@ -6,6 +6,8 @@
 source "${BASH_SOURCE[0]%/*}/login-shell.sh"
 # shellcheck source=logins.sh
 source "${BASH_SOURCE[0]%/*}/logins.sh"
+# shellcheck source=sharing.sh
+source "${BASH_SOURCE[0]%/*}/sharing.sh"
 # shellcheck source=turns.sh
 source "${BASH_SOURCE[0]%/*}/turns.sh"
 
@@ -29,19 +31,26 @@ SSH_OWN_OPTIONS=(
 )
 
 # Runs a command of sh on a machine. RECORD is the file with the machine's host keys, if it is not the usual one. What ssh itself says
-# goes to $said, and what the login shell prints before the command to $greeting, if that names a file.
+# goes to $said, and what the login shell prints before the command to $greeting, if that names a file. $shared may name a socket.
 ssh_to() { # HOST NAME COMMAND [RECORD]
   local host=$1 name=$2 command=$3 record=${4:-$KNOWN_HOSTS/$2} option status=0 login_name login_user login_port login_key
   login_find "$name"
   local options=(
     -F none -E "$said" -p "${login_port:-$SSH_PORT}" "${SSH_OWN_OPTIONS[@]}" -o ServerAliveInterval=15 -o ServerAliveCountMax=4
   )
-  mkdir -p "$KNOWN_HOSTS"
+  [[ -d $KNOWN_HOSTS ]] || mkdir -p "$KNOWN_HOSTS"
   while IFS= read -r option; do options+=("$option"); done < <(host_key_options "$name" "$record" && login_key_options "$login_key")
   if [[ -n ${SSH_BASTION:-} ]]; then
     options+=(-o "ProxyCommand=$(ssh_proxy_command)")
   fi
+  if [[ -n ${shared:-} ]]; then
+    options+=(-S "$shared" -o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC")
+    # The first line of the command replaces this text.
+    local greeting=$shared.$$
+    echo "$SHARING_NOT_BEGUN" 2>/dev/null >"$greeting" || greeting=/dev/null
+  fi
   login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
+  if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$status" "$said" "$greeting"; fi
   if ((status == LOGIN_SHELL_RAN_NOTHING)); then
     echo "$name at $host let $login_user log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
   fi
@@ -58,11 +67,13 @@ SSH_REFUSED_SEC=240
 # (MaxStartups), and all services start or stop side by side. A firewall may refuse all but a few connections in 30 seconds, and counts
 # those too: only a pause helps. Who does not answer at all is not asked again. What ssh itself says goes to $said.
 ssh_again() { # HOST NAME COMMAND
-  local tries=5 refused_since='' status
+  local tries=5 refused_since='' status shared
   while :; do
     status=0
     : >"$said"
-    turns_take "$2" 1
+    sharing_find "$1" "$2"
+    if [[ -n $shared ]]; then sharing_await "$shared"; fi
+    if [[ ! -S $shared ]]; then turns_take "$2" 1; fi
     ssh_to "$@" < <(if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi) || status=$?
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
     if grep -q 'Connection refused' "$said"; then

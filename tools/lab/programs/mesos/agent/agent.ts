@@ -63,7 +63,7 @@ export class Agent {
   private readonly store: ImageStore;
   private readonly tasks = new Map<string, Running>();
   private readonly ending = new Set<string>();
-  /** Tasks that have ended. Their executors count as running until the framework is gone: mesos-execute does not acknowledge an end. */
+  /** Tasks that have ended. Their executors count as running until the end is acknowledged, or the framework is gone. */
   private ended: readonly KeptTask[] = [];
   /** Its last tasks whose frameworks are gone. */
   private completed: readonly KeptTask[] = [];
@@ -109,15 +109,16 @@ export class Agent {
       hostname,
       resources: this.flags.resources ?? "",
       attributes: parseAttributes(this.flags.attributes),
-      tasks: this.running.map(({ framework, info, task, container, state, statuses }) => ({
-        framework,
-        info,
-        task,
-        container,
-        state,
-        statuses,
-      })),
-      ended: this.ended.map(({ framework }) => framework),
+      tasks: [...this.running, ...this.ended].map(
+        ({ framework, info, task, container, state, statuses }) => ({
+          framework,
+          info,
+          task,
+          container,
+          state,
+          statuses,
+        }),
+      ),
     };
   }
 
@@ -246,23 +247,28 @@ export class Agent {
     const { flags, networks, store, address } = this;
     const sandbox = this.checkpoint.sandbox(this.id ?? "", framework, task.task_id.value, container);
     const directory = this.checkpoint.containerDirectory(container);
+    // its framework's description may change while the container starts
+    const current = () => this.tasks.get(container) ?? running;
     const isWanted = () => this.tasks.get(container)?.isOver === false;
     try {
       const place = { agent: address, socketPath: this.socketPath, sandbox, directory };
       const plan = { flags, networks, store, framework, container, task, ...place };
       const pid = await startContainer({ ...plan, checkpoint: info.checkpoint });
-      if (isWanted()) return this.keep({ ...running, pid });
+      if (isWanted()) return this.keep({ ...current(), pid });
       // the task was given up meanwhile
       kill(pid);
       await destroyContainer(flags, networks, container);
     } catch (error) {
-      if (isWanted()) this.report(running, launchFailure((error as Error).message));
+      if (isWanted()) this.report(current(), launchFailure((error as Error).message));
     }
   }
 
   private updateFramework({ framework, info }: Extract<ToAgent, { kind: "framework" }>): void {
-    const started = this.running.filter((running) => running.framework === framework && running.pid > 0);
-    for (const running of started) this.keep({ ...running, info });
+    for (const running of this.running.filter((one) => one.framework === framework)) {
+      if (running.pid > 0) this.keep({ ...running, info });
+      else this.tasks.set(running.container, { ...running, info });
+    }
+    this.ended = this.ended.map((task) => (task.framework === framework ? { ...task, info } : task));
   }
 
   private keep(running: Running): void {

@@ -55,7 +55,7 @@ export interface LeaderOptions {
 /** The leading master: runs the model of a cluster for the agents and frameworks that are connected to it. */
 export class Leader extends RunningCluster {
   private readonly agents = new Map<string, AgentLink>();
-  /** Machines that keep the executor of an ended task, by its framework. They hear when that is gone. */
+  /** Machines that keep the executor of an ended task, by its framework. They hear when its end is acknowledged, or the framework is gone. */
   private readonly ended = new Map<string, string>();
   /** Content last written to the registry, as JSON. */
   private registered: string;
@@ -85,10 +85,12 @@ export class Leader extends RunningCluster {
     const own: AgentLink = { ...link, unanswered: 0 };
     this.agents.get(machine)?.close();
     this.agents.set(machine, own);
-    for (const framework of registration.ended ?? []) this.ended.set(framework, machine);
+    for (const { framework, state } of registration.tasks)
+      if (isTerminal(state)) this.ended.set(framework, machine);
     const id =
       registration.id === undefined ? this.admit(registration) : this.readmit(registration, registration.id);
     link.send({ kind: "registered", id });
+    for (const { framework } of registration.tasks) this.describe(framework);
     log("I", "master.cpp:7240", `Registered agent ${id} at slave(1)@${machine} (${registration.hostname})`);
     return () => {
       if (this.agents.get(machine) !== own) return;
@@ -113,17 +115,13 @@ export class Leader extends RunningCluster {
   /** Also sends agents the description of a framework that has subscribed again. */
   public override happen(event: ClusterEvent): void {
     super.happen(event);
-    if (event.kind !== "subscribe") return;
-    const known = this.state.frameworks.find(({ id }) => id === event.framework);
-    if (known === undefined) return;
-    for (const { machine } of known.tasks)
-      this.agents.get(machine)?.send({ kind: "framework", framework: known.id, info: known.info });
+    if (event.kind === "subscribe" && event.framework !== undefined) this.describe(event.framework);
   }
 
-  /** Tells agents of frameworks that are gone, and writes the agents to the registry if they have changed. */
+  /** Tells agents which ended tasks they can forget, and writes the agents to the registry if they have changed. */
   protected override changed(): void {
     for (const [framework, machine] of this.ended) {
-      if (this.state.frameworks.some(({ id }) => id === framework)) continue;
+      if (this.state.frameworks.some(({ id, tasks }) => id === framework && tasks.length > 0)) continue;
       this.agents.get(machine)?.send({ kind: "shutdown", framework });
       this.ended.delete(framework);
     }
@@ -140,6 +138,14 @@ export class Leader extends RunningCluster {
     if (kind === "launch") this.launch(order);
     else if (kind === "kill") link?.send({ kind, framework, task: order.task });
     else link?.send({ kind, framework });
+  }
+
+  /** Sends a framework's description to the agents of its tasks, which report it to the next leader. */
+  private describe(framework: string): void {
+    const known = this.state.frameworks.find(({ id }) => id === framework);
+    if (known === undefined) return;
+    for (const { machine } of known.tasks)
+      this.agents.get(machine)?.send({ kind: "framework", framework, info: known.info });
   }
 
   /** Admits a new agent. An earlier agent at the same address is removed. */

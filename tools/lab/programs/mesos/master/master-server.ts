@@ -2,19 +2,20 @@ import type * as http from "node:http";
 import type { ClusterEvent } from "../../../../simulated-mesos/cluster-event";
 import { ClusterState, emptyCluster } from "../../../../simulated-mesos/cluster-state";
 import { authenticate, Credential } from "../../../../simulated-mesos/http/basic-auth";
-import { sendAnswer } from "../../../../simulated-mesos/http/answer";
+import { type Answer, sendAnswer } from "../../../../simulated-mesos/http/answer";
 import { assetAnswer, isAsset, WEBUI_DIR } from "../../../../simulated-mesos/http/assets";
 import { answerAsMaster } from "../../../../simulated-mesos/http/master-api";
 import {
   isSchedulerCall,
-  openStream,
   RECORD_IO,
+  refuseSubscription,
   SCHEDULER_PATH,
+  schedulerCall,
   serveSubscription,
   STREAM_HEADER,
   type StreamFormat,
+  streamRefusal,
   type Subscription,
-  subscriptionOf,
 } from "../../../../simulated-mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../simulated-mesos/messages";
 import { sendLine, textOf } from "../../wire/json-lines";
@@ -201,8 +202,8 @@ async function fromAgent(
 }
 
 /**
- * Handles a request of mesos-execute: a subscription, which then receives messages on its connection, or an event from a
- * subscribed framework.
+ * Handles a request of a real scheduler or of the simulated mesos-execute: a subscription, which then receives messages on its
+ * connection, or a call of a subscribed framework.
  */
 async function fromFramework(
   leader: Leader,
@@ -211,19 +212,23 @@ async function fromFramework(
   response: http.ServerResponse,
 ) {
   const body: unknown = JSON.parse(await textOf(request));
-  if (request.headers[STREAM_HEADER] !== undefined) {
-    leader.happen(authorized(body as ClusterEvent, leader.state, may));
-    return void response.writeHead(202).end();
-  }
+  const stream = request.headers[STREAM_HEADER]?.toString();
   const isOfficial = isSchedulerCall(body);
-  const { framework, info, suppressed } = isOfficial ? subscriptionOf(body) : (body as Subscription);
+  const answer = (isOfficial ? schedulerCall : executeCall)(body, stream, leader.state);
+  if (answer.event) leader.happen(authorized(answer.event, leader.state, may));
+  if (answer.subscription === undefined) return sendAnswer(response, answer);
+  const { framework, info, suppressed } = answer.subscription;
   const format = isOfficial ? RECORD_IO : JSON_LINES;
-  if (!may("register_frameworks", info.role)) {
-    const send = openStream(response, format);
-    send({ kind: "error", text: MESSAGES.unauthorizedFramework(framework, info.role) });
-    return void response.end();
-  }
+  if (!may("register_frameworks", info.role))
+    return refuseSubscription(response, format, MESSAGES.unauthorizedFramework(framework, info.role));
   serveSubscription(leader, { framework, info: { ...info, principal }, suppressed }, response, format);
+}
+
+/** Answers the simulated mesos-execute, which sends a subscription or an event as it is. */
+function executeCall(body: unknown, stream: string | undefined, state: ClusterState): Answer {
+  if (stream === undefined) return { status: 200, subscription: body as Subscription };
+  const event = body as Extract<ClusterEvent, { framework: string }>;
+  return streamRefusal(state, event.framework, stream) ?? { status: 202, event };
 }
 
 /** Adds a refusal to the event if the framework may not run its task. */

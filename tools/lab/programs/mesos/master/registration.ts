@@ -3,12 +3,13 @@ import {
   type ClusterRules,
   type ClusterState,
   type Framework,
+  isTerminal,
   knownAgents,
   type Task,
 } from "../../../../simulated-mesos/cluster-state";
 import { takeOver } from "../../../../simulated-mesos/fail-over";
-import type { Step } from "../../../../simulated-mesos/framework";
 import { parseResources, resourcesOf } from "../../../../simulated-mesos/resources";
+import type { Step } from "../../../../simulated-mesos/step";
 import type { Registration, ReportedTask } from "../messages";
 
 /** Name of an agent in the model: its address and port. */
@@ -45,6 +46,8 @@ export function reregister(
 
 /** A framework as far as an agent knows it from one of its tasks. */
 function frameworkOf({ framework: id, info, task, ...reported }: ReportedTask, agent: Agent): Framework {
+  const { state, statuses } = reported;
+  const latest = { state, statuses, reported: statuses.at(-1) };
   const own: Task = {
     ...reported,
     info: task,
@@ -52,7 +55,8 @@ function frameworkOf({ framework: id, info, task, ...reported }: ReportedTask, a
     agent: agent.id,
     machine: agent.machine,
     resources: resourcesOf(task),
-    reported: reported.statuses.at(-1),
+    reported: latest.reported,
+    stream: isTerminal(state) ? { waiting: statuses.slice(-1), sends: 0, latest } : undefined,
   };
   return {
     id,

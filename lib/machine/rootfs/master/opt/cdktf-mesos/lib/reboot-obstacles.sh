@@ -4,7 +4,8 @@
 # How long reboots wait after a deploy or a command has changed something, and after `renew` has begun with a machine.
 OBSTACLE_DEPLOY_SEC=600 OBSTACLE_RENEW_SEC=1800
 
-# The folder of the launcher, which the stack of the tasks chooses; nothing if the cluster has no tasks.
+# The folder of the launcher, which the stack of the tasks chooses; nothing if the cluster has no tasks. The launchers of
+# all releases leave it in this unit.
 obstacle_launcher() {
   sed -n 's|^ExecStart=\(/.*\)/bin/run-task .*|\1|p' /etc/systemd/system/mesos-task@.service 2>/dev/null || true
 }
@@ -54,13 +55,15 @@ obstacle_services() {
 
 # The tasks that a reboot of one machine must not meet: obstacle_tasks ADDRESS STATE
 #
-# A job would fail with its agent, and may with the master that started it. A task that still moves has no healthy successor.
+# A job would fail with its agent, and may with the master that started it. A task that still moves has no healthy successor;
+# earlier releases mark it by the name of its framework.
 obstacle_tasks() {
   local words master=false
   if reboots_is_master "$1"; then master=true; fi
   words=$(jq --raw-output --arg address "$1" --argjson master "$master" '[.slaves[] | select(.hostname == $address).id] as $ids
-    | first(.frameworks[] | .name as $framework | .tasks[]? | select(.state | test("STAGING|STARTING|RUNNING|KILLING"))
-      | if $framework == "moving task without a mesos-execute" then "\(.name) had no healthy successor"
+    | first(.frameworks[] | (.name == "moving task without a mesos-execute" or any(.labels[]?; .key == "cdktf-mesos:moving")) as $moves
+      | .tasks[]? | select(.state | test("STAGING|STARTING|RUNNING|KILLING"))
+      | if $moves then "\(.name) had no healthy successor"
         elif any(.labels[]?; .key == "cdktf-mesos:job") and ($master or IN(.slave_id; $ids[])) then "the job \(.name) was running"
         else empty end)' <<<"$2") || obstacle "no master was leading" || return
   [[ -z $words ]] || obstacle "$words"

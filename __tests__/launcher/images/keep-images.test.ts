@@ -1,0 +1,204 @@
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
+import { keepImages } from "../../../launcher/commands/images/keep-images";
+import { runCommand } from "../../../launcher/commands/run-command";
+import { pathsOf } from "../../../launcher/model/paths";
+import { withoutLauncher } from "../../../launcher/system/control-socket";
+import { type LargeFiles, nodeLargeFiles } from "../../../launcher/system/large-files";
+import { nodeFiles } from "../../../launcher/system/node-files";
+import { nodeProcesses } from "../../../launcher/system/node-processes";
+import type { Host } from "../../../launcher/system/ports";
+import { sha256 } from "../../../lib/private/hash";
+import { TestHost } from "../support/test-host";
+
+const digestOf = (content: string): string => `sha256:${sha256(content)}`;
+const imageOf = (tag: string): string => `cdktf-mesos.local/web:${tag}`;
+const configurationOf = (layers: string[], architecture = "amd64"): string =>
+  JSON.stringify({ architecture, rootfs: { diff_ids: layers.map(digestOf) } });
+const failure = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) as string });
+
+/** A master with real files, because layers are streamed. Its downloads are copies from the folder of its peer. */
+class Disk {
+  public readonly folder = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-images-"));
+  public readonly images = join(this.folder, "launcher/images");
+  public readonly simulated = new TestHost();
+  public freeMib = 5000;
+  public peer?: Disk;
+
+  constructor() {
+    fs.mkdirSync(join(this.folder, "launcher/etc"), { recursive: true });
+    this.simulated.clock.offset = Date.now() / 1000;
+    this.simulated.mesos.read = async () =>
+      JSON.stringify({ flags: { webui_dir: join(this.folder, "usr/webui") } });
+  }
+
+  public list = (part: string): string[] => nodeFiles.list(join(this.images, part));
+
+  public async run(args: string[], input: string | Buffer = "") {
+    const output = { stdout: "", stderr: "" };
+    const host: Host = {
+      ...(this.simulated as Host),
+      paths: pathsOf(join(this.folder, "launcher"), this.folder),
+      files: { ...nodeFiles, lock: async () => () => undefined },
+      processes: {
+        ...nodeProcesses,
+        run: async (program, words) =>
+          program === "df"
+            ? { code: 0, stdout: `Avail\n ${this.freeMib}\n`, stderr: "" }
+            : nodeProcesses.run(program, words),
+      },
+      log: (line) => (output.stderr += `${line}\n`),
+    };
+    const large = { ...nodeLargeFiles(() => Readable.from([Buffer.from(input)])), download: this.download };
+    const context = {
+      ...host,
+      launcher: withoutLauncher(host),
+      print: (text: string) => (output.stdout += text),
+      printError: host.log,
+      input: async () => String(input),
+      pause: async () => true,
+    };
+    return { code: await runCommand("keep-images", keepImages(large), context, args), ...output };
+  }
+
+  public async add(tag: string, ...layers: string[]): Promise<void> {
+    for (const layer of layers) await this.run(["receive", digestOf(layer)], gzipSync(layer));
+    expect(await this.run(["add", imageOf(tag)], configurationOf(layers))).toMatchObject({ code: 0 });
+  }
+
+  private readonly download: LargeFiles["download"] = async (_, endpoint, url, path) => {
+    const served = join(this.peer?.folder ?? this.folder, "usr/webui", url);
+    if (endpoint !== "10.0.0.3:5050" || !fs.existsSync(served)) return false;
+    fs.copyFileSync(served, path);
+    return true;
+  };
+}
+
+describe("keep-images", () => {
+  let disk: Disk;
+  let other: Disk;
+
+  beforeEach(() => {
+    [disk, other] = [new Disk(), new Disk()];
+    other.peer = disk;
+  });
+  afterEach(() => [disk, other].forEach(({ folder }) => fs.rmSync(folder, { recursive: true })));
+
+  it("asks for each missing layer once, and writes a manifest with sizes", async () => {
+    await disk.add("a", "base");
+    const layers = ["base", "new", "new"];
+
+    expect((await disk.run(["missing"], configurationOf(layers))).stdout).toBe(`2=${digestOf("new")}\n`);
+    expect([
+      (await disk.run(["ask", imageOf("a")])).stdout,
+      (await disk.run(["ask", imageOf("b")])).stdout,
+    ]).toEqual(["has\n", ""]);
+    const [type, configuration] = ["application/vnd.docker", configurationOf(["base"])];
+    expect(JSON.parse(fs.readFileSync(join(disk.images, "manifests/web:a"), "utf8"))).toEqual({
+      schemaVersion: 2,
+      mediaType: `${type}.distribution.manifest.v2+json`,
+      config: {
+        digest: digestOf(configuration),
+        size: configuration.length,
+        mediaType: `${type}.container.image.v1+json`,
+      },
+      layers: [
+        {
+          digest: digestOf("base"),
+          size: gzipSync("base").length,
+          mediaType: `${type}.image.rootfs.diff.tar.gzip`,
+        },
+      ],
+    });
+  });
+
+  it.each<[string, string[], string | Buffer]>([
+    ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("layer").subarray(0, -4)],
+    ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("another")],
+    ["has arrived damaged", ["receive", digestOf("layer")], ""],
+    ["has arrived damaged", ["add", imageOf("a")], configurationOf([]).slice(0, -1)],
+    ["a layer of web:a is missing", ["add", imageOf("a")], configurationOf(["layer"])],
+    ["the image must be for amd64, got arm64", ["missing"], configurationOf([], "arm64")],
+    ["no other master gives the image web:a at port 5050", ["keep", imageOf("a")], ""],
+  ])("fails with '%s', and leaves no file", async (message, args, input) => {
+    expect(await disk.run(args, input)).toMatchObject(failure(message));
+    expect(fs.readdirSync(disk.images, { recursive: true }).sort()).toEqual(["blobs", "manifests"]);
+  });
+
+  it("fails on a full disk, and if Mesos does not answer", async () => {
+    disk.freeMib = 1023;
+    disk.simulated.mesos.read = async () => undefined;
+
+    expect(await disk.run(["receive", digestOf("")], gzipSync(""))).toMatchObject(failure("got 1023 MiB"));
+    expect(await disk.run(["ask", imageOf("a")])).toMatchObject(failure("so it cannot serve images"));
+  });
+
+  it.each([[[]], [["receive", "../x"]], [["ask", "docker.io/web:a"]], [["missing", "x"]]])(
+    "prints its usage for %j",
+    async (args) => expect((await disk.run(args)).code).toBe(2),
+  );
+
+  it("copies an image and its earlier versions from the master that has them, each whole or not at all", async () => {
+    for (const tag of ["a", "b", "c"]) await disk.add(tag, "base", tag);
+    await disk.run(["ask", imageOf("c")]);
+    fs.rmSync(join(disk.images, "blobs", digestOf("a")));
+
+    expect(await other.run(["keep", imageOf("c")], `1 ${imageOf("a")}\n2 ${imageOf("b")}\n`)).toMatchObject({
+      code: 0,
+      stderr: "no master has the earlier version web:a any more\n",
+    });
+    expect(other.list("manifests")).toEqual(["web:b", "web:c"]);
+    expect((await other.run(["ask", imageOf("c")])).stdout).toBe(
+      `has\n2 ${imageOf("b")}\n1 ${imageOf("a")}\n`,
+    );
+  });
+
+  it("removes after two hours what no definition, deploy or earlier version needs", async () => {
+    for (const tag of ["a", "b", "c", "d"]) await disk.add(tag, "base", tag);
+    fs.mkdirSync(join(disk.folder, "launcher/tasks"));
+    fs.writeFileSync(join(disk.folder, "launcher/tasks/web.previous"), `"${imageOf("c")}"`);
+    fs.writeFileSync(join(disk.images, "part.left"), "");
+    const keep = () => disk.run(["keep", imageOf("d")], `1 ${imageOf("b")}\n`);
+
+    await keep();
+    expect([disk.list("manifests").length, disk.list("").length]).toEqual([4, 3]);
+
+    disk.simulated.clock.offset += 7300;
+    await keep();
+    expect([disk.list("manifests"), disk.list("")]).toEqual([
+      ["web:b", "web:c", "web:d"],
+      ["blobs", "manifests"],
+    ]);
+    expect(disk.list("blobs")).toHaveLength(7);
+  });
+
+  it("keeps the last version of an image that no task names for 30 days", async () => {
+    await disk.add("a", "layer");
+    await disk.run(["keep", imageOf("a")]);
+    const keptAfter = async (days: number) => {
+      const time = Date.now() / 1000 - days * 86400;
+      for (const file of ["images/manifests/web:a", "etc/deployed/web"])
+        fs.utimesSync(join(disk.folder, "launcher", file), time, time);
+      await disk.run(["add", "cdktf-mesos.local/db:b"], configurationOf(["layer"]));
+      await disk.run(["keep", "cdktf-mesos.local/db:b"]);
+      return disk.list("manifests");
+    };
+
+    expect([await keptAfter(29), await keptAfter(31)]).toEqual([["db:b", "web:a"], ["db:b"]]);
+  });
+
+  it.each([
+    ["and the folders that it has made", false],
+    ["but not a web UI", true],
+  ])("removes its files and its link, %s", async (_, hasWebUi) => {
+    if (hasWebUi) fs.mkdirSync(join(disk.folder, "usr/webui/assets"), { recursive: true });
+    await disk.run(["ask", imageOf("a")]);
+
+    expect((await disk.run(["remove"])).code).toBe(0);
+    expect([fs.existsSync(disk.images), fs.existsSync(join(disk.folder, "usr"))]).toEqual([false, hasWebUi]);
+    expect(nodeFiles.list(join(disk.folder, "usr/webui/assets"))).toEqual([]);
+  });
+});

@@ -1,0 +1,86 @@
+import { noteJobVersion } from "../../../launcher/commands/images/versions";
+import { sha256 } from "../../../lib/private/hash";
+import { FIRST, Master, SECOND, SILENT, uploaded } from "../services/master";
+
+const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
+const container = (version: number) => ({
+  container: { mesos: { image: { docker: { name: imageOf(version) } } } },
+});
+const day = (version: number): string => `2026010${version}000000`;
+
+let master: Master;
+beforeEach(() => void (master = new Master()));
+
+const list = async () => (await master.command("list-images", [])).stdout.split("\n").slice(0, -1);
+const setImage = (name: string, version: number, generation: string = SECOND) =>
+  master.command("set-image", [name, imageOf(version), generation]);
+
+async function deploy(version: number, serves = true): Promise<void> {
+  const line = uploaded("web-1", "1", container(version));
+  await master.deploy(day(version), line);
+  if (serves) master.runs({ id: `web-1-${day(version)}`, hash: sha256(line) });
+}
+
+function declareJob(version: number): void {
+  const labels = { labels: [{ key: "cdktf-mesos:definition", value: "h1" }] };
+  master.files.put(`${master.paths.jobs}/report.json`, JSON.stringify({ ...container(version), labels }));
+  master.files.put(`${master.paths.jobs}/report.job`, `h1 ${Date.UTC(2026, 0, 1) / 1000} 0\n`);
+}
+
+it("lists the last three versions that have served, and the wanted one", async () => {
+  for (const version of [1, 2, 3, 4, 5, 6]) await deploy(version, version !== 5);
+
+  expect(await list()).toEqual([
+    ...[4, 3, 2].map((version) => `earlier ${imageOf(version)} ${day(version)}`),
+    `service ${imageOf(6)} ${day(6)} web ${imageOf(6)}`,
+  ]);
+});
+
+it("sets the image of a stopped service, which stays stopped", async () => {
+  await deploy(1);
+  await master.command("pause-service", ["web"]);
+
+  expect(await setImage("web", 2)).toEqual(SILENT);
+  expect(await list()).toEqual([`service ${imageOf(2)} ${SECOND} web ${imageOf(1)}`]);
+  expect(master.names()).toContain("web.paused");
+});
+
+it("does not note a version that was set by hand", async () => {
+  await deploy(1);
+  await setImage("web", 2, day(2));
+  master.runs({ id: `web-1-${day(2)}`, hash: master.read("web-1.wanted").split(" ")[1] });
+  await deploy(3);
+
+  expect([master.read("web.previous").includes(imageOf(2)), (await list()).length]).toEqual([true, 1]);
+});
+
+it.each([
+  ["web", "20250101000000", "web was changed after 20250101000000 in UTC; correct the clock"],
+  ["db", SECOND, "db: this master has no definition of it; deploy again"],
+])("refuses to set the image of %s at %s", async (name, generation, message) => {
+  await deploy(1);
+
+  expect(await setImage(name, 2, generation)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(message),
+  });
+});
+
+it("sets the image of a job, which keeps its hash", async () => {
+  declareJob(1);
+
+  expect([await setImage("report", 2), master.reloaded]).toEqual([SILENT, ["report"]]);
+  expect(await list()).toEqual([`job ${imageOf(2)} ${FIRST} report ${imageOf(1)}`]);
+  expect(master.files.read(`${master.paths.jobs}/report.json`)).toContain('definition","value":"h1"');
+});
+
+it.each([
+  ["notes the version of a job", false, [`earlier ${imageOf(1)} ${FIRST}`]],
+  ["does not if a service has that image", true, []],
+])("%s", async (_, hasService, earlier) => {
+  if (hasService) await deploy(2);
+  declareJob(1);
+  await noteJobVersion(master, "report");
+
+  expect((await list()).filter((line) => line.startsWith("earlier"))).toEqual(earlier);
+});

@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { installLauncher } from "../../../launcher/commands/install/install-launcher";
+import { pathsOf } from "../../../launcher/model/paths";
+import type { Finished } from "../../../launcher/system/ports";
+import { TestHost } from "../support/test-host";
+
+export const ROOT = "/opt/cdktf-mesos/launcher";
+export const UNITS = "/etc/systemd/system";
+export const LINKS = `${UNITS}/multi-user.target.wants`;
+export const UPLOAD = "/home/admin/upload";
+
+const UNIT = "lib/mesos-launcher.service";
+const COMMANDS = ["status", "stop-task", "install-launcher"];
+
+/** A master with an uploaded launcher, and as much of systemd as an installation uses. */
+export class Master extends TestHost {
+  /** The programs that were run, each with its arguments. */
+  public readonly calls: string[] = [];
+  /** The states of the loaded units. */
+  public readonly units = new Map<string, string>();
+  /** Answers a call in the place of the program. */
+  public instead: (call: string) => Partial<Finished> | undefined = () => undefined;
+
+  constructor() {
+    super();
+    this.files.remove(ROOT);
+    for (const folder of [LINKS, "/run"]) this.files.makeFolder(folder, 0o755);
+    const libraries = ["aws-signature", "launcher", "mesos", "sandbox"].map((name) => `lib/${name}.sh`);
+    for (const file of ["launcher.js", "etc/master", "bin/fetch-secrets", "bin/fill-volumes", ...libraries])
+      this.files.put(`${UPLOAD}/${file}`, `new ${file}`);
+    this.files.put(
+      `${UPLOAD}/${UNIT}`,
+      readFileSync(join(__dirname, "../../../lib/mesos/launcher", UNIT), "utf8"),
+    );
+    this.processes.run = async (program, args) => {
+      const call = [program, ...args].join(" ");
+      this.calls.push(call);
+      const answer = this.instead(call) ?? (program === "systemctl" ? { stdout: this.systemctl(args) } : {});
+      return { code: 0, stdout: "", stderr: "", ...answer };
+    };
+  }
+
+  /** Runs the uploaded launcher's installation. */
+  public installLauncher() {
+    const command = installLauncher(() => COMMANDS);
+    const fromUpload: typeof command = {
+      ...command,
+      run: (context, args) => command.run({ ...context, paths: pathsOf(UPLOAD) }, args),
+    };
+    return this.run("install-launcher", fromUpload, [ROOT, "3", "/usr/bin/node"]);
+  }
+
+  /** All files outside the upload. */
+  public installed(): Record<string, string> {
+    return Object.fromEntries([...this.files.texts].filter(([path]) => !path.startsWith(UPLOAD)));
+  }
+
+  private systemctl(args: readonly string[]): string {
+    const [verb, ...units] = args.filter((word) => !word.startsWith("--"));
+    for (const unit of units) {
+      if (verb === "stop") this.units.set(unit, "failed");
+      if (verb === "restart") this.units.set(unit, "active");
+      if (verb === "reset-failed" || verb === "disable") this.units.delete(unit);
+    }
+    const states = args.find((word) => word.startsWith("--state="))?.split(/[=,]/) ?? [];
+    const listed = [...this.units].filter(([, state]) => states.includes(state));
+    return listed.map(([unit, state]) => `${unit} loaded ${state} running Mesos task\n`).join("");
+  }
+}

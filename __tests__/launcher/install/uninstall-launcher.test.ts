@@ -1,0 +1,76 @@
+import { COMMANDS } from "../../../launcher/commands";
+import type { Command } from "../../../launcher/commands/command";
+import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { Master, ROOT, UNITS } from "./master";
+
+const [WEB, SHOP] = ["web-1-20260101000000", "web-shop-1-20260101000000"];
+
+/** A master that does not lead, so that `stop-task` only removes definitions. */
+async function installed(): Promise<Master> {
+  const master = new Master();
+  await master.installLauncher();
+  for (const task of [WEB, SHOP]) master.install(definitionOf(task));
+  const frameworks = [frameworkJson("F-1", taskJson(WEB)), frameworkJson("F-2", taskJson(SHOP))];
+  master.state = masterState(frameworks, { leader: "master@10.0.0.2:5050" });
+  master.instead = (call) => {
+    const [program, ...tasks] = call.split(" ");
+    if (program === `${ROOT}/bin/stop-task`)
+      for (const task of tasks) master.files.remove(`${ROOT}/tasks/${task}.json`);
+    return undefined;
+  };
+  return master;
+}
+
+const run = (master: Master, name: string, ...args: string[]) =>
+  master.run(name, COMMANDS[name] as Command, args);
+
+describe("uninstall-launcher", () => {
+  it.each([[["web", "web-shop", "gone"]], [[]]])(
+    "ends the tasks and removes everything, given %j",
+    async (names) => {
+      const master = await installed();
+      master.files.put(`${ROOT}/images/web`, "");
+
+      const { code, stderr } = await run(master, "uninstall-launcher", ...names);
+
+      expect([code, stderr]).toEqual([0, expect.stringMatching(`uninstall-launcher: removed ${ROOT}\n$`)]);
+      expect(master.tornDown).toEqual(["F-1", "F-2"]);
+      expect([master.installed(), master.units.size]).toEqual([{}, 0]);
+      expect(master.calls).toContain(`${ROOT}/bin/keep-images remove`);
+    },
+  );
+
+  it("leaves the services and jobs of other stacks, and what they need", async () => {
+    const master = await installed();
+    for (const job of ["backup", "report"]) master.files.put(`${ROOT}/jobs/${job}.json`, "{}");
+
+    const { code, stderr } = await run(master, "uninstall-launcher", "web", "report");
+
+    expect([code, stderr]).toEqual([
+      0,
+      expect.stringMatching(`${ROOT} stays for services of other stacks: backup, web-shop\n$`),
+    ]);
+    expect(master.tornDown).toEqual(["F-1"]);
+    expect([...master.units.keys()]).toEqual(["mesos-launcher.service"]);
+  });
+
+  it("warns and goes on if no master leads", async () => {
+    const master = await installed();
+    master.state = undefined;
+
+    expect(await run(master, "uninstall-launcher")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("no leading master answers, so tasks may go on"),
+    });
+  });
+});
+
+describe("remove-job --unit", () => {
+  it("stops the process and removes its units, for a host that leaves its cluster", async () => {
+    const master = await installed();
+
+    expect(await run(master, "remove-job", "--unit")).toMatchObject({ code: 0 });
+
+    expect([master.files.list(UNITS), master.units.size]).toEqual([["multi-user.target.wants"], 0]);
+  });
+});

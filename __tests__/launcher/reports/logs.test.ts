@@ -1,0 +1,140 @@
+import { ownLines } from "../../../launcher/commands/reports/sandbox";
+import { taskLog } from "../../../launcher/commands/reports/task-log";
+import { unitLog } from "../../../launcher/commands/reports/unit-log";
+import type { GetTasks } from "../../../launcher/model/mesos-json";
+import { definitionOf } from "../support/mesos-state";
+import { TestHost } from "../support/test-host";
+import { attempt, record, serveFiles, TASK } from "./support";
+
+const CHECK = `I1123 01:57:48.870725  1401 checker_process.cpp:1154] HTTP health check for task '${TASK}' returned: 200`;
+
+let host: TestHost;
+beforeEach(() => (host = new TestHost()));
+
+describe("task-log", () => {
+  const run = (framework: string, timestamp = 10, id = TASK) =>
+    attempt(framework, [{ state: "TASK_RUNNING", timestamp }], { id });
+  const knows = (tasks: GetTasks | undefined) => (host.mesos.tasks = async () => tasks);
+  const log = (...args: string[]) => host.run("task-log", taskLog, args, { inputSec: 5 });
+
+  it("prints the ends of what each replica wrote, and last a line without an end", async () => {
+    knows({
+      tasks: [run("F2", 10, "web-2-20260101000000"), run("F1"), run("F3", 10, "webs-1-20260101000000")],
+    });
+    serveFiles(host, {
+      "F1/stdout": "one\nt\0wo\nthree",
+      "F1/stderr": "",
+      "F2/stderr": "wrong\n",
+      "F3/stdout": "no\n",
+    });
+
+    expect(await log("web", "2")).toEqual({
+      code: 0,
+      stdout: "web-1 stdout | two\nweb-2 stderr | wrong\nweb-1 stdout | three\n",
+      stderr: "",
+    });
+    expect((await log("web", "0")).stdout).toBe("");
+  });
+
+  it("leaves out the health checks of Mesos, however many there are since the service wrote something", async () => {
+    const checks =
+      `${CHECK}\n${CHECK.replace("I", "W").replace("checker_process", "health_checker")}\n`.repeat(1000);
+    knows({ tasks: [run("F1")] });
+    serveFiles(host, {
+      "F1/stderr": `first\n${"second\n".repeat(9000)}wrong\n${checks}half${CHECK}\nI1123 01:57:48 mine\n${checks}`,
+    });
+
+    expect((await log("web", "4")).stdout).toBe(
+      ["second", "wrong", "half", "I1123 01:57:48 mine"].map((line) => `web-1 stderr | ${line}\n`).join(""),
+    );
+  });
+
+  it("takes what runs before what has ended, and of that the last", async () => {
+    serveFiles(host, { "F1/stdout": "of F1\n", "F2/stdout": "of F2\n", "F3/stdout": "of F3\n" });
+    knows({ completed_tasks: [run("F1", 30), run("F2", 20)] });
+    expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F1\n");
+
+    knows({ tasks: [run("F3", 10)], completed_tasks: [run("F1", 30)] });
+    expect((await log("web", "5")).stdout).toBe("web-1 stdout | of F3\n");
+  });
+
+  it("follows what is written and what is started meanwhile, and ends with its input", async () => {
+    const long = "x".repeat(70_000);
+    const files = { "F1/stdout": "old\nfirst\n", "F2/stdout": "begin\nagain\n" };
+    serveFiles(host, files);
+    knows({ tasks: [run("F1")] });
+    host.clock.after(0.5, () => (files["F1/stdout"] += `${long}\nhal`));
+    // No leading master answers while another one is elected.
+    host.clock.after(1.5, () => knows(undefined));
+    host.clock.after(1.5, () => (files["F1/stdout"] += `f${CHECK}\n${CHECK}\n`));
+    host.clock.after(2.5, () => knows({ tasks: [run("F2", 20)], completed_tasks: [run("F1", 30)] }));
+
+    expect(await log("web", "1", "follow")).toEqual({
+      code: 0,
+      stdout: ["first", long, "half", "begin", "again"].map((line) => `web-1 stdout | ${line}\n`).join(""),
+      stderr: "",
+    });
+  });
+
+  it("prints nothing if Mesos knows no task of it, and fails if no leading master answers", async () => {
+    expect(await log("web", "5")).toEqual({ code: 0, stdout: "", stderr: "" });
+
+    knows(undefined);
+    expect(await log("web", "5")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: "task-log: no leading master answers, so it is unknown where web runs\n",
+    });
+  });
+
+  it.each(["web", "web x", "web 1 all"])("refuses %s", async (args) => {
+    expect(await log(...args.split(" "))).toMatchObject({
+      code: 2,
+      stderr: "usage: task-log NAME LINES [follow]\n",
+    });
+  });
+});
+
+it("the lines of the executor, and the processes that it kills, can be left out", () => {
+  const executor = (text: string) => `I1123 01:57:48.870725  1401 executor.cpp:190] ${text}`;
+  const tree = [executor("Sent SIGTERM to the following process trees:"), "[ ", "--- 7 sleep", "]"];
+  const lines = [
+    "Marked '/' as rslave",
+    executor("Starting"),
+    "one",
+    ...tree,
+    `two${executor("Exited")}`,
+    "]",
+    "",
+  ];
+
+  expect(ownLines(lines, true)).toEqual(["one", "two", "]", ""]);
+  expect(ownLines(lines)).toEqual(lines);
+});
+
+describe("unit-log", () => {
+  it("prints the last lines of each record, each after its replica, unless the launcher stands by", async () => {
+    const decisions = {
+      "web-1": "go",
+      "web-2": "standby 10.0.0.5 leads",
+      "web-3": "wait no room",
+      "webs-1": "go",
+    };
+    for (const [replica, decision] of Object.entries(decisions)) {
+      host.install(definitionOf(`${replica}-20260101000000`));
+      record(host, `${replica}-20260101000000`, { decision, earlier: ["one", "two"], output: ["three"] });
+    }
+
+    expect((await host.run("unit-log", unitLog, ["web", "2"])).stdout).toBe(
+      "web-1 unit   | two\nweb-1 unit   | three\nweb-3 unit   | three\nweb-3 unit   | wait no room\n",
+    );
+    expect((await host.run("unit-log", unitLog, ["web", "0"])).stdout).toBe("");
+  });
+
+  it.each(["web", "web x"])("refuses %s", async (args) => {
+    expect(await host.run("unit-log", unitLog, args.split(" "))).toMatchObject({
+      code: 2,
+      stderr: "usage: unit-log NAME LINES\n",
+    });
+  });
+});

@@ -1,0 +1,291 @@
+import { waitService } from "../../../launcher/commands/reports/wait-service";
+import type { TaskInfo } from "../../../launcher/model/definition";
+import type { AgentJson, TaskJson } from "../../../launcher/model/mesos-json";
+import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { TestHost } from "../support/test-host";
+import { attempt, record, serveFiles, TASK } from "./support";
+
+const SECOND = "web-2-20260101000000";
+
+let host: TestHost;
+
+beforeEach(() => {
+  host = new TestHost();
+  host.install(definitionOf(TASK));
+});
+
+const wait = (timeout: number) => host.run("wait-service", waitService, ["web", String(timeout)]);
+const report = async () => (await wait(0)).stderr;
+const runs = (...tasks: TaskJson[]) =>
+  (host.state = masterState(tasks.map((task, at) => frameworkJson(`F-${at + 1}`, task))));
+const agents = (...slaves: AgentJson[]) => (host.state = masterState([], { slaves }));
+const logged = (...lines: string[]) => lines.map((line) => `wait-service: ${line}\n`).join("");
+const indented = (lines: string[]) => lines.map((line) => `  ${line}\n`).join("");
+const numbered = (word: string, length: number) => Array.from({ length }, (_, at) => `${word} ${at + 1}`);
+
+describe("wait-service", () => {
+  it("says at once that all is as declared", async () => {
+    runs(taskJson(TASK));
+
+    expect(await wait(60)).toEqual({ code: 0, stdout: "", stderr: logged("web-1 runs as declared") });
+    expect(host.clock.elapsed()).toBe(0);
+  });
+
+  it("takes no earlier view at first, which may show tasks that have been stopped since", async () => {
+    const ages: number[] = [];
+    await host.run(
+      "wait-service",
+      {
+        ...waitService,
+        run: (context, args) => {
+          const view = (age: number, name?: string) => (ages.push(age), context.launcher.view(age, name));
+          return waitService.run({ ...context, launcher: { ...context.launcher, view } }, args);
+        },
+      },
+      ["web", "1"],
+    );
+
+    expect(ages).toEqual([0, 0.5, 0.5]);
+  });
+
+  it.each([
+    ["without a health check", undefined, 5],
+    ["with a health check", {}, 2],
+  ])("logs each change, and ends the moment that a task %s is stable", async (_, check, seconds) => {
+    host.install(definitionOf(TASK, {}, { health_check: check }));
+    host.state = undefined;
+    host.clock.after(1.1, () => runs(taskJson(TASK, { since: host.clock.now(), healthy: check && true })));
+
+    expect(await wait(60)).toEqual({
+      code: 0,
+      stdout: "",
+      stderr: logged(
+        "web-1 is unknown, as no leading master answers",
+        "web-1 is TASK_RUNNING",
+        `web has been TASK_RUNNING for ${seconds} s`,
+      ),
+    });
+    expect(host.clock.elapsed()).toBeCloseTo(1.1 + seconds, 1);
+  });
+
+  it("begins its time limit again with each further replica, and tells which wait for their turn", async () => {
+    host.install(definitionOf(SECOND));
+    record(host, SECOND, { decision: "wait web-1 must be updated first" });
+    host.clock.after(8, () => runs(taskJson(TASK)));
+    host.clock.after(16, () => runs(taskJson(TASK), taskJson(SECOND)));
+
+    expect(await wait(10)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(logged("web-2 waits for its turn")),
+    });
+  });
+
+  it("does not fail because the clock jumps", async () => {
+    host.clock.after(1, () => (host.clock.offset += 3600));
+    host.clock.after(5, () => runs(taskJson(TASK)));
+
+    expect((await wait(10)).code).toBe(0);
+  });
+
+  it("ends the task of a replica that is not wanted any more", async () => {
+    runs(taskJson(TASK), taskJson(SECOND));
+
+    expect(await wait(1)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("ending framework F-2 of web\n"),
+    });
+    expect(host.tornDown).toEqual(["F-2"]);
+  });
+
+  it("leaves a replica of a later deploy alone, and tells where to look further", async () => {
+    runs(taskJson(TASK), taskJson("web-2-20260301000000"));
+
+    expect((await wait(1)).stderr).toMatch(
+      /\nto see more, .*\nwait-service: web: web-2 is still there, and not wanted after 1s, /,
+    );
+    expect(host.tornDown).toEqual([]);
+  });
+
+  it("fails at once with a refusal, and shows what was recorded here", async () => {
+    const [history, output] = [numbered("state", 30), numbered("line", 30)];
+    record(host, TASK, { history, output, earlier: ["before"], refusal: "no value for A" });
+
+    const { code, stderr } = await wait(600);
+
+    expect([code, host.clock.elapsed()]).toEqual([1, 0]);
+    expect(stderr).toContain(
+      `last states of ${TASK}:\n${indented(history.slice(-12))}last output of mesos-execute for ${TASK}:\n` +
+        `${indented(["before", "the next try has begun:", ...output.slice(0, 3), "...", ...output.slice(-14)])}what is free`,
+    );
+    expect(stderr).toMatch(/\nwait-service: web: no value for A\n$/);
+  });
+
+  it("fails long before its time limit when the image does not know the user", async () => {
+    const reason = "the image has no 'web' in /etc/passwd";
+    record(host, TASK, { failures: 1 });
+    host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_FAILED" }])] });
+    host.clock.after(1, () => serveFiles(host, { "F1/stderr": `${reason}\n` }));
+
+    const { code, stderr } = await wait(600);
+
+    expect([code, host.clock.elapsed()]).toEqual([1, host.periods.TICK_SEC]);
+    expect(stderr).toContain(logged(`web: ${reason}; correct 'user', or give its number`));
+  });
+
+  it("tells of every replica that is not as it should be, and shows the first one", async () => {
+    for (const id of [SECOND, "web-10-20260101000000"]) host.install(definitionOf(id));
+    runs(taskJson(TASK), taskJson("web-10-20260101000000", { state: "TASK_STAGING" }));
+
+    const stderr = await report();
+
+    expect(stderr.match(/last attempts .*/g)).toEqual(["last attempts to run web-2:"]);
+    expect(stderr).toMatch(/: web: web-2 is not running, web-10 is TASK_STAGING after 0s, wanted /);
+  });
+
+  it.each<[string, () => unknown, RegExp]>([
+    [
+      "no leading master answers",
+      () => (host.state = undefined),
+      /web-1 is unknown, as no leading master answers/,
+    ],
+    [
+      "the leader lacks agents",
+      () =>
+        (host.state = masterState([], { elected_time: host.clock.now(), recovered_slaves: [agentJson(2)] })),
+      /the leading master lacks 1 agents, .*, web-1 is not running/,
+    ],
+    [
+      "it has just started again",
+      () => runs(taskJson(TASK, { since: host.clock.now() })),
+      /it does not stay well/,
+    ],
+  ])("reports on a replica when its time is up and %s", async (_, arrange, why) => {
+    arrange();
+
+    expect(await report()).toMatch(
+      new RegExp(
+        `\nlast attempts to run web-1:\n[^]*\nto see more, .*\nwait-service: web: ${why.source} after 0s, `,
+      ),
+    );
+  });
+
+  it.each([
+    [["other", "1"], 1, logged("other: this master has no definition of it; deploy again")],
+    [["../x", "1"], 1, logged("a task's name is a DNS label, got '../x'")],
+    [["web"], 2, "usage: wait-service NAME TIMEOUT_SEC\n"],
+    [["web", "soon"], 2, "usage: wait-service NAME TIMEOUT_SEC\n"],
+  ])("refuses %j", async (args, code, stderr) => {
+    expect(await host.run("wait-service", waitService, args)).toEqual({ code, stdout: "", stderr });
+  });
+});
+
+describe("the report of wait-service", () => {
+  const needs = (amounts: Record<string, number>): TaskInfo["resources"] =>
+    Object.entries(amounts).map(([name, value]) => ({ name, type: "SCALAR", scalar: { value } }));
+
+  it("has the last three attempts with their reasons, whoever launched them, and the end of the last one's errors", async () => {
+    const failed = (framework: string, timestamp: number, hash = "h1") =>
+      attempt(
+        framework,
+        [
+          { state: "TASK_FAILED", reason: `REASON_${framework}`, message: `no ${framework}`, timestamp },
+          { state: "TASK_KILLED", reason: "REASON_FRAMEWORK_REMOVED", message: "removed", timestamp },
+        ],
+        { hash },
+      );
+    host.mesos.tasks = async () => ({
+      completed_tasks: [failed("F3", 30), failed("F1", 10), failed("F2", 20), failed("OLD", 40, "other")],
+      unreachable_tasks: [failed("F4", 35)],
+    });
+    const errors = numbered("error", 9000);
+    serveFiles(host, { "F4/stderr": `${errors.join("\n")}\n` });
+
+    expect(await report()).toBe(
+      logged("web-1 is not running") +
+        "last attempts to run web-1:\n" +
+        indented(["F2", "F3", "F4"].map((name) => `${TASK}: TASK_FAILED, REASON_${name}, no ${name}`)) +
+        `end of what web-1 wrote to its standard error:\n${indented(errors.slice(-15))}` +
+        "to see more, on the master at 10.0.0.1: sudo journalctl -u mesos-launcher\n" +
+        logged("web: web-1 is not running after 0s, wanted TASK_RUNNING and well for 5s"),
+    );
+  });
+
+  it("has what an earlier attempt wrote if the last one has written nothing, its failed check, and an old agent", async () => {
+    const log = (text: string) =>
+      `W1123 01:57:48.870725  1401 health_checker.cpp:283] HTTP health check ${text}\n`;
+    host.mesos.tasks = async () => ({
+      completed_tasks: [10, 20].map((timestamp) =>
+        attempt(`F${timestamp}`, [{ state: "TASK_FAILED", timestamp }]),
+      ),
+    });
+    serveFiles(
+      host,
+      {
+        "F10/stdout": "no disk\n",
+        "F10/stderr": log("failed: code 500") + log("failed 1 times"),
+        "F20/stderr": "",
+      },
+      { launcher_dir: "/usr/libexec/mesos", network_cni_config_dir: "/etc/cdktf-mesos/cni" },
+    );
+
+    expect(await report()).toContain(
+      "end of what web-1 wrote to its standard output:\n  no disk\nlast failed health check of web-1:\n  HTTP health check failed: code 500\n" +
+        "the agent at 10.0.1.1 was set up by an earlier release: it cannot pull OCI images, and runs every image as root. " +
+        "If this image needs more, renew the agents: npx cdktf-mesos renew\nto see",
+    );
+  });
+
+  it("names an agent that cannot get images from a folder", async () => {
+    const message = "curl: (6) Could not resolve host: cdktf-mesos.local";
+    host.mesos.tasks = async () => ({
+      completed_tasks: [attempt("F1", [{ state: "TASK_FAILED", message }])],
+    });
+
+    expect(await report()).toContain(
+      "web-1 has written nothing\nthe agent at 10.0.1.1 was set up by an earlier release, and cannot get images from a folder; ",
+    );
+  });
+
+  it("has what is free on the agents if the task was never launched, and why it waits for its volumes", async () => {
+    record(host, TASK, { decision: "wait no agent has its volumes" });
+    agents(
+      agentJson(1, {
+        resources: { cpus: 2, mem: 6144, ports: "[80-80, 31000-32000]" },
+        used_resources: { cpus: 1.7000000000000002, mem: 6000, ports: "[80-80]" },
+      }),
+      agentJson(2),
+      agentJson(3, { active: false }),
+    );
+
+    expect(await report()).toContain(
+      "last attempts to run web-1:\n  (nothing is known)\nwhat is free on the agents:\n" +
+        "  10.0.1.1: cpus 0.3, mem 144, ports [80-80, 31000-32000] without [80-80]\n" +
+        "  10.0.1.2: cpus 2, mem 2048, ports none without none\nweb-1 waits: no agent has its volumes\nto see more, ",
+    );
+  });
+
+  it("names the agents that cannot keep replicas apart", async () => {
+    host.install(definitionOf(TASK, {}, { resources: needs({ spread: 1 }) }));
+    agents(agentJson(1), agentJson(2, { resources: { spread: "[0-999999]" } }));
+
+    expect((await report()).match(/.*cannot keep copies apart/g)).toEqual([
+      "the agent at 10.0.1.1 was set up by an earlier release, and cannot keep copies apart",
+    ]);
+  });
+
+  it("names the agent with the volumes of a task if it is full, and how to make room", async () => {
+    const amounts = { cpus: 0.2, mem: 512, "volume-data@agent-1": 1 };
+    host.install(definitionOf(TASK, {}, { resources: needs(amounts) }));
+    const hints = async (mem: number) => {
+      const used = { used_resources: { cpus: 1.8, mem } };
+      agents(agentJson(1, used), agentJson(2, { ...used, resources: { ...amounts, cpus: 2, mem: 2048 } }));
+      return (await report()).match(/.*To make room.*/g);
+    };
+
+    expect(await hints(1537)).toEqual([
+      "web-1 needs 0.2 CPUs and 512 MiB on 10.0.1.2, which has its volumes. To make room, restart a service there " +
+        "that keeps no data (npx cdktf-mesos restart SERVICE), and deploy again",
+    ]);
+    expect(await hints(1536)).toBeNull();
+  });
+});

@@ -1,0 +1,65 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathsOf } from "../../../launcher/model/paths";
+import { encrypt, idOf, queryRoutes, routerSecret } from "../../../launcher/routes/router";
+import { shareRoutes } from "../../../launcher/routes/service-routes";
+import { nodeFiles } from "../../../launcher/system/node-files";
+import { nodeProcesses } from "../../../launcher/system/node-processes";
+import type { Host } from "../../../launcher/system/ports";
+import { TestHost } from "../support/test-host";
+
+describe("the real router.sh", () => {
+  const folder = mkdtempSync(join(tmpdir(), "router-"));
+  const paths = pathsOf(`${folder}/launcher`, folder);
+  const host: Host = { ...(new TestHost() as Host), paths, files: nodeFiles, processes: nodeProcesses };
+  const library = `${paths.router}/lib/router.sh`;
+  const router = (call: string[], input: Buffer | string = "") =>
+    execFileSync("bash", ["-c", 'source "$0" && "$@"', library, ...call], { input, encoding: "utf8" });
+
+  beforeAll(() => {
+    cpSync(join(__dirname, "../../../lib/mesos/routes/node"), paths.router, { recursive: true });
+    writeFileSync(library, readFileSync(library, "utf8").replace(/^(ROUTER_(?:ROOT|ETC)=)/gm, `$1${folder}`));
+    for (const path of [paths.routerSettings, paths.tasks]) mkdirSync(path, { recursive: true });
+    writeFileSync(`${paths.routerSettings}/secret`, "the secret\n");
+    writeFileSync(`${paths.routerSettings}/settings.json`, '{"behindHttps":false}');
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  it.each(["", "fifteen letters", "web 10.32.0.1 80 web-1\nüber"])(
+    "decrypts %j, and gives it the same id",
+    (text) => {
+      const secret = routerSecret(host) ?? "";
+      const encrypted = encrypt(secret, text);
+
+      expect(router(["router_cipher", "-d"], encrypted)).toBe(`${text}\n`);
+      expect(router(["router_cipher", "-d", "-base64", "-A"], `${encrypted.toString("base64")}\n`)).toBe(
+        `${text}\n`,
+      );
+      expect(router(["router_id", text])).toBe(`${idOf(secret, text)}\n`);
+    },
+  );
+
+  it("gets the routes of all services, and the names that need a certificate", async () => {
+    const line = (name: string, certificate: string) =>
+      `${name} ${JSON.stringify({ copies: 1, routes: [{ host: `${name}.org`, path: "", certificate, isPublic: true }] })}\n`;
+    const lines = { api: line("api", "none"), web: line("web", "automatic") };
+    for (const [name, text] of Object.entries(lines)) writeFileSync(`${paths.tasks}/${name}.routes`, text);
+
+    await shareRoutes(host);
+
+    expect(router(["router_cipher", "-d"], readFileSync(`${paths.routes}/public/routes`))).toBe(
+      lines.api + lines.web,
+    );
+    expect(nodeFiles.read(`${paths.routes}/names`)).toBe("web.org\n");
+    expect(await queryRoutes(host, lines.web, ".[] | title")).toEqual(["web.org"]);
+    expect(await queryRoutes(host, lines.web, ".[].host // empty")).toEqual(["web.org"]);
+  });
+
+  it("does not get damaged routes into an error, as they may have keys", async () => {
+    await expect(queryRoutes(host, 'web {"pem":"KEY', ".")).rejects.toThrow(
+      /^the router cannot read the routes: its jq exits with \d$/,
+    );
+  });
+});

@@ -1,0 +1,139 @@
+import type { Command } from "../../../launcher/commands/command";
+import { ROUTE_COMMANDS } from "../../../launcher/commands/routes";
+import { LABELS } from "../../../launcher/model/definition";
+import { installRoutes, prepareRoutes } from "../../../launcher/routes/service-routes";
+import { agentJson, definitionOf, masterState } from "../support/mesos-state";
+import { RoutedHost } from "./routed-host";
+
+const printed = (stdout: string) => ({ code: 0, stdout, stderr: "" });
+
+let host: RoutedHost;
+
+beforeEach(() => (host = new RoutedHost()));
+
+describe("the routes of an upload", () => {
+  const definition = JSON.stringify(definitionOf("web-1", { [LABELS.routes]: "5 80" }));
+  const prepare = () => prepareRoutes(host, "web", { definition, routes: "ROUTES", secrets: "SECRETS" });
+  const port80 = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
+
+  it("are none without the label", async () => {
+    expect(
+      await prepareRoutes(host, "web", { definition: JSON.stringify(definitionOf("web-1")) }),
+    ).toBeUndefined();
+  });
+
+  it("go to the router in private files, with the routes of the other services", async () => {
+    for (const name of ["api", "web"]) await installRoutes(host, name, `${name} {}`);
+    host.install(definitionOf("web-1-20260101000000", {}, { resources: [port80] }));
+    let seen: unknown[] = [];
+    host.processes.run = async (_, [name, ...files], options) => {
+      seen = [
+        name,
+        ...files.flatMap((file) => [host.files.read(file), host.files.modes.get(file)]),
+        options?.input,
+      ];
+      return printed("web NEW\n");
+    };
+
+    expect(await prepare()).toBe("web NEW");
+    expect(seen).toEqual(["web", "ROUTES", 0o600, "SECRETS", 0o600, "api {}\n"]);
+    expect([...host.files.texts.values()]).not.toContain("SECRETS");
+  });
+
+  it.each<[string, () => void]>([
+    ["web has routes, but this cluster has no router; set 'router'", () => host.removeRouter()],
+    [
+      "web has routes, but the task edge has port 80 in 'hostPorts'",
+      () => host.install(definitionOf("edge-1-20260101000000", {}, { resources: [port80] })),
+    ],
+    [
+      "web: the route * belongs to the task api already",
+      () => {
+        const stderr = "accept-routes: web: the route * belongs to the task api already\n";
+        host.processes.run = async () => ({ code: 1, stdout: "", stderr });
+      },
+    ],
+  ])("are refused: %s", async (message, arrange) => {
+    arrange();
+
+    await expect(prepare()).rejects.toThrow(message);
+    expect([...host.files.texts.values()]).not.toContain("SECRETS");
+  });
+
+  it("leave no trace for a service that never had any", async () => {
+    const before = [...host.files.texts.keys()];
+
+    await installRoutes(host, "db");
+
+    expect([...host.files.texts.keys()]).toEqual(before);
+  });
+});
+
+describe("await-routes", () => {
+  const SERVED = "await-routes: the routers serve web at web.org, web.org/api\n";
+  const run = () => host.run("await-routes", ROUTE_COMMANDS["await-routes"] as Command, ["web"]);
+
+  /** Only the router of the first agent answers. It applies an index after three seconds. */
+  function answer(reasonAt: (seconds: number) => string | undefined = () => undefined): void {
+    host.processes.run = async (program, args) => {
+      const reason = reasonAt(host.clock.elapsed());
+      const uncertified = [{ host: "other.org", reason: "it is being ordered" }];
+      if (reason !== undefined) uncertified.push({ host: "web.org", reason });
+      if (program.endsWith("router-status")) return printed(JSON.stringify({ uncertified }));
+      if (args.includes("router_jq"))
+        return printed(args.join().includes("title") ? "web.org\nweb.org/api\n" : "web.org\n");
+      return printed(args.includes("10.0.1.1") ? `router ID ${host.clock.now() - 3} 0\n` : "");
+    };
+  }
+
+  it("waits for the routers, but not for lost agents or those that AWS scales", async () => {
+    host.files.put(`${host.paths.routerSettings}/settings.json`, '{"scaledGroups":["group-spot"]}');
+    const slaves = [
+      agentJson(1),
+      agentJson(2, { active: false }),
+      agentJson(3, { resources: { "group-spot": 1 } }),
+    ];
+    host.state = masterState([], { slaves });
+    answer();
+
+    expect([await run(), host.clock.elapsed()]).toEqual([{ code: 0, stdout: "", stderr: SERVED }, 3]);
+  });
+
+  it.each([
+    ["10.0.1.2", masterState([], { slaves: [agentJson(1), agentJson(2)] })],
+    ["any agent", undefined],
+  ])("exits with 5 if the router of %s does not serve", async (late, state) => {
+    host.state = state;
+    answer();
+
+    const { code, stderr } = await run();
+
+    expect([code, stderr.split("\n")[0]]).toEqual([
+      5,
+      `await-routes: web runs, but after 150s the routers of these agents do not serve it: ${late}`,
+    ]);
+  });
+
+  it.each([
+    ["it is being ordered", 49],
+    ["no router answers at this name yet", 19],
+    ["the authority refuses", 3],
+  ])("reports a missing certificate, and succeeds: %s", async (reason, seconds) => {
+    host.putShared("names", "web.org\n");
+    answer(() => reason);
+
+    const { code, stderr } = await run();
+
+    expect([code, host.clock.elapsed()]).toEqual([0, seconds]);
+    expect(stderr).toContain(
+      `${SERVED}await-routes: web.org has no certificate yet: ${reason}\nawait-routes: the masters keep`,
+    );
+  });
+
+  it("says nothing of a certificate that comes in time", async () => {
+    host.putShared("names", "web.org\n");
+    answer((seconds) => (seconds < 10 ? "it is being ordered" : undefined));
+
+    expect((await run()).stderr).toBe(SERVED);
+  });
+});

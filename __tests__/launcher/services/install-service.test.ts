@@ -1,0 +1,398 @@
+import type { MasterState } from "../../../launcher/model/mesos-json";
+import { serviceLock } from "../../../launcher/model/paths";
+import { sha256 } from "../../../lib/private/hash";
+import { agentJson, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
+
+const [OLD, NEW] = [`web-1-${FIRST}`, `web-1-${SECOND}`];
+const [V1, V2, V3] = [uploaded("web-1"), uploaded("web-1", "2"), uploaded("web-1", "3")];
+
+let master: Master;
+beforeEach(() => void (master = new Master()));
+
+describe("install-service", () => {
+  it("installs a new service with one request and no wait, and leaves nothing of the upload", async () => {
+    const asked = jest.spyOn(master.mesos, "state");
+
+    expect(await master.deploy(FIRST, V1, uploaded("web-2"))).toEqual(SILENT);
+
+    expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
+    expect(master.reloaded).toEqual(["web"]);
+    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([1, 0]);
+    expect(master.files.list(UPLOADS)).toEqual([]);
+  });
+
+  it("keeps what is declared the same, and starts it at once if it was stopped or has failed", async () => {
+    await master.deploy(FIRST, V1);
+    const before = master.read(`${OLD}.json`);
+    master.noteFailures(OLD);
+    master.put("web.paused", "");
+
+    expect(await master.deploy(SECOND, V1)).toEqual(SILENT);
+
+    expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted"]);
+    expect([master.read(`${OLD}.json`), master.hasFailures(OLD)]).toEqual([before, false]);
+  });
+
+  it("adds only the replicas that come", async () => {
+    await master.deploy(FIRST, V1);
+    await master.deploy(SECOND, V1, uploaded("web-2"), uploaded("web-10"));
+
+    expect(master.names().filter((file) => file.endsWith(".json"))).toEqual(
+      [OLD, `web-10-${SECOND}`, `web-2-${SECOND}`].map((task) => `${task}.json`),
+    );
+  });
+
+  it.each([
+    ["ends", true, ["F-2", "F-3"]],
+    ["leaves to the leading host", false, []],
+  ])("%s the replicas that go, however healthy they are", async (_, isLeading, ended) => {
+    await master.deploy(FIRST, V1, uploaded("web-2"), uploaded("web-3"));
+    master.runs(OLD, `web-2-${FIRST}`, `web-3-${FIRST}`);
+    if (!isLeading) master.follow();
+
+    expect((await master.deploy(SECOND, V1)).stderr).toBe(
+      `stop-task: web-2-${FIRST} is stopped\nstop-task: web-3-${FIRST} is stopped\n`,
+    );
+    expect([master.names(), master.tornDown]).toEqual([[`${OLD}.json`, "web-1.wanted"], ended]);
+  });
+
+  it("ends a replica that an interrupted deploy has left running, but none of a later deploy", async () => {
+    await master.deploy(FIRST, V1);
+    master.runs(OLD, `web-2-${FIRST}`, `web-3-${THIRD}`);
+    await master.deploy(SECOND, V1);
+
+    expect(master.tornDown).toEqual(["F-2"]);
+  });
+
+  it("touches no other service whose name looks like a replica's", async () => {
+    const others = [`web-1-1-${FIRST}.json`, "web-1-1.wanted", `web-db-1-${FIRST}.json`, "web-db-1.wanted"];
+    for (const other of others) master.put(other, "{}");
+    await master.deploy(SECOND, uploaded("web-2"));
+
+    expect(master.names()).toEqual([...others, `web-2-${SECOND}.json`, "web-2.wanted"].sort());
+  });
+
+  it("waits for another change of the service, and has claimed its upload by then", async () => {
+    const lock = serviceLock(master.paths, "web");
+    let seen: string[][] | undefined;
+    master.files.locked.add(lock);
+    master.clock.after(5, () => {
+      seen = [master.names(), master.files.list(UPLOADS)];
+      master.files.locked.delete(lock);
+    });
+
+    expect([await master.deploy(FIRST, V1), seen]).toEqual([SILENT, [[], []]]);
+  });
+
+  it.each([0, 1, 2, 3, 4])("can be repeated if it is killed after %i writes", async (writes) => {
+    await master.deploy(FIRST, V1, uploaded("web-2"));
+    const hashes = [V1, uploaded("web-2")].map((line) => sha256(line));
+    master.runs({ id: OLD, hash: hashes[0] }, { id: `web-2-${FIRST}`, hash: hashes[1] });
+    const before = master.read(`${OLD}.json`) + master.read(`web-2-${FIRST}.json`);
+    const write = master.files.write.bind(master.files);
+    let left = writes;
+    const killed = jest.spyOn(master.files, "write").mockImplementation((path, text) => {
+      if (path.startsWith(master.paths.tasks) && left-- <= 0) throw new Error("killed");
+      write(path, text);
+    });
+    const wanted = () => ["web-1", "web-2"].map((one) => master.read(`${one}.wanted`).split(" ")[0]);
+
+    expect((await master.deploy(SECOND, V2, uploaded("web-2", "2"))).code).toBe(1);
+    expect(wanted().filter((task) => master.read(`${task}.json`) === "")).toEqual([]);
+
+    killed.mockRestore();
+    expect(await master.deploy(SECOND, V2, uploaded("web-2", "2"))).toEqual(SILENT);
+    expect(wanted()).toEqual([NEW, `web-2-${SECOND}`]);
+    expect([master.read("web.previous"), master.tornDown]).toEqual([before, []]);
+  });
+
+  it.each([
+    [uploaded("../web"), "a task's name is a DNS label, got '../web'"],
+    [uploaded("db-1"), "web: the upload has a definition of db-1; deploy again"],
+    [V2.slice(0, -5), "web: the uploaded definition is damaged; deploy again"],
+    ["", "web: the uploaded definition is damaged; deploy again"],
+    [
+      V2,
+      `web: ${OLD} is installed and as new as ${OLD} or newer; correct the clock of the machine that runs Terraform, and deploy again`,
+    ],
+  ])("refuses %s, and changes nothing", async (line, message) => {
+    await master.deploy(FIRST, V1);
+    const before = new Map(master.files.texts);
+
+    expect(await master.deploy(FIRST, line)).toMatchObject({
+      code: 1,
+      stderr: `install-service: ${message}\n`,
+    });
+    expect(master.files.texts).toEqual(before);
+  });
+
+  it("refuses an older generation, the name of a job, and an upload that is gone", async () => {
+    await master.deploy(FIRST, V1);
+    expect((await master.deploy("20251231235959", V2)).stderr).toContain("correct the clock");
+    master.files.put(`${master.paths.jobs}/web.job`, "");
+    expect((await master.deploy(SECOND, V2)).stderr).toContain("web is a job on this cluster");
+    expect(await master.command("install-service", ["web", "/gone.json", SECOND])).toMatchObject({
+      code: 1,
+      stderr: "install-service: web: /gone.json is gone, another deploy took it; deploy again\n",
+    });
+    expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted"]);
+  });
+});
+
+describe("the secrets of a service", () => {
+  const line = uploaded("web-1", "1", {
+    command: { environment: { variables: [{ name: "B", type: "SECRET" }] } },
+  });
+  const deploy = (generation: string, values: object) => {
+    master.files.put(`${UPLOADS}/web.secrets`, JSON.stringify(values));
+    return master.deploy(generation, line);
+  };
+
+  it("are only in its definition, which nobody else may read, and are not compared", async () => {
+    await deploy(FIRST, { B: "b25l" });
+    await deploy(SECOND, { B: "dHdv" });
+
+    const file = `${master.paths.tasks}/${OLD}.json`;
+    expect([master.filesWith("b25l"), master.filesWith("dHdv")]).toEqual([[file], []]);
+    expect(master.files.modes.get(file)).toBe(0o600);
+  });
+
+  it("must all be uploaded", async () => {
+    expect(await deploy(FIRST, { C: "b25l" })).toMatchObject({
+      code: 5,
+      stderr: "install-service: the deploy uploaded no value for the secret B; deploy again\n",
+    });
+    expect([master.names(), master.filesWith("b25l")]).toEqual([[], []]);
+  });
+});
+
+describe("a service that an earlier release started as root", () => {
+  const hasUser = (task: string) => master.read(`${task}.json`).includes('"CDKTF_MESOS_USER"');
+  const run = (line: string, id: string, user?: string) =>
+    taskJson(id, { hash: sha256(line), labels: user === undefined ? {} : { "cdktf-mesos:user": user } });
+  const asRoot = [run(V1, OLD)];
+  const ended = { completed_frameworks: [frameworkJson("F", undefined, { completed_tasks: asRoot })] };
+  const agent = (id: string) => ({ slaves: [agentJson(1, { id, reregistered_time: 1 })] });
+
+  beforeEach(() => {
+    const completed_executors = [{ id: OLD, completed_tasks: asRoot }];
+    master.mesos.agentState = async () => ({
+      id: "A",
+      completed_frameworks: [{ id: "F", completed_executors }],
+    });
+  });
+
+  it.each<[string, Partial<MasterState>]>([
+    ["runs", { frameworks: [frameworkJson("F", asRoot[0])] }],
+    ["has lost its agent", { frameworks: [frameworkJson("F", undefined, { unreachable_tasks: asRoot })] }],
+    ["has crashed or was stopped", ended],
+    ["did so before all masters were replaced", agent("earlier-S0")],
+  ])("stays root on a new master if it %s, until its definition changes", async (_, known) => {
+    master.state = masterState([], known);
+
+    expect(await master.deploy(SECOND, V1, uploaded("web-2"))).toEqual(SILENT);
+    expect([NEW, `web-2-${SECOND}`].map(hasUser)).toEqual([false, false]);
+
+    await master.deploy(THIRD, V2);
+    expect(hasUser(`web-1-${THIRD}`)).toBe(true);
+  });
+
+  it("is not looked for on an agent that has known only this leader", async () => {
+    master.state = masterState([], agent("M-S0"));
+    await master.deploy(SECOND, V1);
+
+    expect(hasUser(NEW)).toBe(true);
+  });
+
+  it("is looked for once the agents have registered, or after 15 seconds", async () => {
+    master.lackAgent();
+    master.clock.after(5, () => (master.state = masterState([], agent("earlier-S0"))));
+    await master.deploy(SECOND, V1);
+    expect([hasUser(NEW), master.clock.elapsed()]).toEqual([false, 5]);
+
+    master = new Master();
+    master.state = undefined;
+    expect([await master.deploy(SECOND, V1), master.clock.elapsed()]).toEqual([SILENT, 15]);
+  });
+
+  it.each([
+    ["is root again after a bad update", V2, false],
+    ["has a user if its last run had one", V1, true],
+  ])("%s", async (_, last, expected) => {
+    master.state = masterState([frameworkJson("G", run(last, NEW, "image"))], ended);
+    await master.deploy(SECOND, V2);
+    await master.deploy(THIRD, V1);
+
+    expect(hasUser(`web-1-${THIRD}`)).toBe(expected);
+  });
+
+  it("keeps the definition that a master has, whatever Mesos knows", async () => {
+    const old = uploaded(OLD, "1", {
+      labels: { labels: [{ key: "cdktf-mesos:definition", value: sha256(V1) }] },
+    });
+    master.put(`${OLD}.json`, old);
+    await master.deploy(SECOND, V1);
+
+    expect([master.names(), master.read(`${OLD}.json`)]).toEqual([[`${OLD}.json`, "web-1.wanted"], old]);
+  });
+});
+
+describe("an update", () => {
+  const old = { id: OLD, hash: sha256(V1) };
+  const previous = async (generation: string) =>
+    (await master.command("previous-version", ["web", generation])).stdout;
+  let before: string;
+
+  beforeEach(async () => {
+    await master.deploy(FIRST, V1);
+    before = master.read(`${OLD}.json`);
+    master.runs(old);
+  });
+
+  it.each<[string, () => unknown, boolean, boolean, string[]]>([
+    // the old task …, how, whether its definition stays, whether it is the previous version, what ends
+    ["runs", () => undefined, true, true, []],
+    ["is healthy", () => master.runs({ ...old, healthy: true }), true, true, []],
+    ["runs under another id", () => master.runs({ ...old, id: "web-1-20250101000000" }), true, true, []],
+    ["has only just started", () => master.runs({ ...old, since: master.clock.now() }), true, false, []],
+    ["is unhealthy", () => master.runs({ ...old, healthy: false }), false, false, ["F-1"]],
+    ["is still starting", () => master.runs({ ...old, state: "TASK_STARTING" }), false, false, ["F-1"]],
+    [
+      "is on an agent that does not answer",
+      () =>
+        void (master.state = masterState([frameworkJson("F-1", taskJson(OLD, old))], {
+          slaves: [agentJson(1, { active: false })],
+        })),
+      true,
+      false,
+      [],
+    ],
+    ["does not run", () => master.runs(), false, false, []],
+    ["was stopped by hand", () => (master.runs(), master.put("web.paused", "")), false, false, []],
+    ["may run on an agent that the leader lacks", () => (master.runs(), master.lackAgent()), true, true, []],
+    ["may run, as no leader answers", () => (master.state = undefined), true, true, []],
+  ])("when the old task %s", async (_, arrange, stays, isPrevious, ended) => {
+    arrange();
+    expect((await master.deploy(SECOND, V2)).code).toBe(0);
+
+    expect(master.read("web-1.wanted")).toBe(`${NEW} ${sha256(V2)} ${SECOND}\n`);
+    expect(master.read(`${OLD}.json`)).toBe(stays ? before : "");
+    expect(master.read("web.previous")).toBe(isPrevious ? before : "");
+    expect(master.tornDown).toEqual(ended);
+  });
+
+  it.each([
+    ["a host that does not lead keeps", false, true],
+    ["the leading host stops", true, false],
+  ])("%s an unhealthy task of the previous version", async (_, isLeading, stays) => {
+    await master.deploy(SECOND, V2);
+    master.runs({ ...old, healthy: false });
+    if (!isLeading) master.follow();
+    await master.deploy(THIRD, V3);
+
+    expect([`${OLD}.json`, `${NEW}.json`].map((file) => master.names().includes(file))).toEqual([
+      stays,
+      false,
+    ]);
+  });
+
+  it("that fails twice can be undone only by the last deploy, to the version that served", async () => {
+    await master.deploy(SECOND, V2);
+    await master.deploy(THIRD, V3);
+
+    expect([await previous(SECOND), await previous(THIRD)]).toEqual(["", before]);
+    expect(master.files.modes.get(`${master.paths.tasks}/web.previous`)).toBe(0o600);
+  });
+
+  it("replaces the previous version if the update before it is complete", async () => {
+    await master.deploy(SECOND, V2);
+    master.runs({ id: NEW, hash: sha256(V2) });
+    await master.deploy(THIRD, V3);
+
+    expect(await previous(THIRD)).toBe(master.read(`${NEW}.json`));
+  });
+
+  it("to what still serves wants that again, and ends what was tried", async () => {
+    await master.deploy(SECOND, V2);
+    master.runs(old, { id: NEW, hash: sha256(V2), healthy: false });
+    await master.deploy(THIRD, V1);
+
+    expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted", "web.previous"]);
+    expect(master.read("web-1.wanted")).toBe(`${OLD} ${old.hash} ${THIRD}\n`);
+    expect([master.tornDown, await previous(THIRD)]).toEqual([["F-2"], ""]);
+  });
+
+  describe("that is rolled back", () => {
+    const rollBack = (input = before) => master.command("roll-back", ["web", SECOND], input);
+
+    beforeEach(() => master.deploy(SECOND, V2));
+
+    it("wants the task that still runs, and ends the new one", async () => {
+      master.runs(old, { id: NEW, hash: sha256(V2), healthy: false });
+      master.noteFailures(OLD);
+
+      expect(await rollBack()).toEqual(SILENT);
+      expect([master.names(), master.tornDown]).toEqual([[`${OLD}.json`, "web-1.wanted"], ["F-2"]]);
+      expect(master.read("web-1.wanted")).toBe(`${OLD} ${old.hash} 20260201000001\n`);
+      expect(master.hasFailures(OLD)).toBe(false);
+    });
+
+    it("installs a definition that is gone under the next generation, and lets a healthy task serve meanwhile", async () => {
+      master.files.remove(`${master.paths.tasks}/${OLD}.json`);
+      master.runs({ id: NEW, hash: sha256(V2) });
+
+      expect(await rollBack()).toEqual(SILENT);
+      expect(master.read("web-1-20260201000001.json")).toBe(before.replace(OLD, "web-1-20260201000001"));
+      expect([master.names().includes(`${NEW}.json`), master.tornDown]).toEqual([true, []]);
+    });
+
+    it.each<[string, () => Promise<unknown>, string]>([
+      ["stopped", () => master.command("pause-service", ["web"]), "web-1-20260101000000"],
+      ["deployed again", () => master.deploy(THIRD, V3), `web-1-${THIRD}`],
+      ["removed", () => master.command("stop-service", ["web"]), ""],
+    ])("exits with 3 if the service was %s", async (how, change, wanted) => {
+      await change();
+
+      expect(await rollBack()).toEqual({ ...SILENT, code: 3 });
+      expect(master.read("web-1.wanted").split(" ")[0]).toBe(wanted);
+      expect(master.names().includes("web.paused")).toBe(how === "stopped");
+    });
+
+    it.each<[string, () => string]>([
+      ["no version was given", () => ""],
+      ["the previous version is damaged; deploy a good one", () => before + before.slice(0, 50)],
+      ["the previous version is damaged; deploy a good one", () => before.replace(OLD, `db-1-${FIRST}`)],
+    ])("fails if %s", async (message, input) => {
+      expect(await rollBack(input())).toMatchObject({ code: 1, stderr: `roll-back: web: ${message}\n` });
+      expect(master.read("web.previous")).toBe(before);
+    });
+  });
+});
+
+describe("amend-services", () => {
+  const amend = (text: string) => {
+    master.files.put(`${UPLOADS}/amendments`, text);
+    return master.command("amend-services", [`${UPLOADS}/amendments`]);
+  };
+
+  it("has the launcher read only the services whose amendment is new", async () => {
+    await master.deploy(FIRST, V1);
+    master.reloaded.length = 0;
+    for (let times = 0; times < 2; times++)
+      expect(await amend('db {}\nweb {"restarts":"a b"}\n')).toEqual(SILENT);
+
+    expect(master.reloaded).toEqual(["web"]);
+    expect(master.names()).toEqual([`${OLD}.json`, "web-1.wanted", "web.amendment"]);
+  });
+
+  it("leaves a damaged definition as it is", async () => {
+    master.put(`${OLD}.json`, "{");
+
+    expect(await amend('web {"user":"root"}\n')).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(`${OLD}.json is damaged and stays as it is`),
+    });
+    expect(master.read(`${OLD}.json`)).toBe("{");
+  });
+});

@@ -1,0 +1,62 @@
+import type { Command } from "../../../launcher/commands/command";
+import { IMAGE_COMMANDS } from "../../../launcher/commands/images";
+import { SERVICE_COMMANDS } from "../../../launcher/commands/services";
+import { NEW_RECORD, readRecord, recordFile } from "../../../launcher/model/record";
+import { frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
+import { TestHost } from "../support/test-host";
+
+export const [FIRST, SECOND, THIRD] = ["20260101000000", "20260201000000", "20260301000000"] as const;
+export const UPLOADS = "/home/me/.cdktf-mesos";
+export const SILENT = { code: 0, stdout: "", stderr: "" };
+
+const COMMANDS = { ...SERVICE_COMMANDS, ...IMAGE_COMMANDS };
+
+/** A line of an upload. */
+export function uploaded(replica: string, version = "1", more: object = {}): string {
+  const labels = { labels: [{ key: "cdktf-mesos:update", value: "START_FIRST" }] };
+  return JSON.stringify({ name: "web", task_id: { value: replica }, labels, version, ...more });
+}
+
+/** A master on which tests change the service `web`. It leads, unless they say otherwise. */
+export class Master extends TestHost {
+  public command(name: string, args: string[], input = "") {
+    return this.run(name, COMMANDS[name] as Command, args, { input });
+  }
+
+  public deploy(generation: string, ...lines: string[]) {
+    this.files.put(`${UPLOADS}/web.json`, lines.join("\n"));
+    return this.command("install-service", ["web", `${UPLOADS}/web.json`, generation]);
+  }
+
+  public names = (): string[] => this.files.list(this.paths.tasks);
+  public read = (file: string): string => this.files.read(`${this.paths.tasks}/${file}`) ?? "";
+  public put = (file: string, text: string): void => this.files.put(`${this.paths.tasks}/${file}`, text);
+
+  public filesWith(text: string): string[] {
+    return [...this.files.texts].filter(([, content]) => content.includes(text)).map(([path]) => path);
+  }
+
+  /** Has the leader know these tasks, in the frameworks `F-1`, `F-2` and so on. */
+  public runs(...tasks: (string | (TaskOptions & { id: string }))[]): void {
+    const frameworks = tasks.map((task, index) =>
+      frameworkJson(`F-${index + 1}`, typeof task === "string" ? taskJson(task) : taskJson(task.id, task)),
+    );
+    this.state = { ...(this.state ?? masterState()), frameworks };
+  }
+
+  public follow(): void {
+    this.state = { ...(this.state ?? masterState()), leader: "master@10.0.0.2:5050" };
+  }
+
+  /** Has the leader be elected just now, and lack an agent. */
+  public lackAgent(): void {
+    const lacks = { elected_time: this.clock.now(), recovered_slaves: [{ id: "A-2", hostname: "10.0.1.2" }] };
+    this.state = { ...(this.state ?? masterState()), ...lacks };
+  }
+
+  public noteFailures(task: string): void {
+    this.files.put(recordFile(this, task), JSON.stringify({ ...NEW_RECORD, failures: 3, retryAt: 9e9 }));
+  }
+
+  public hasFailures = (task: string): boolean => readRecord(this, task).failures > 0;
+}

@@ -1,0 +1,115 @@
+import { COMMANDS } from "../../../launcher/commands";
+import type { Context, LauncherClient } from "../../../launcher/commands/command";
+import { runCommand } from "../../../launcher/commands/run-command";
+import { startLauncher } from "../../../launcher/daemon/start";
+import { withoutLauncher } from "../../../launcher/system/control-socket";
+import { Disk, HostProcess, PATHS } from "./host-process";
+import type { Cluster } from "./mesos/cluster";
+import type { Machine } from "./world/machine";
+
+/** After how long systemd restarts the launcher, and how long a command waits for its answer. */
+const [RESTART_SEC, ANSWER_SEC] = [1, 30];
+
+export interface Outcome {
+  /** 255 if the machine was not reached, or the command was killed. */
+  readonly code: number;
+  readonly stdout: string;
+}
+
+export const UNREACHED: Outcome = { code: 255, stdout: "" };
+
+/** A master with the real launcher: its process, which systemd keeps running, and its commands. */
+export class LauncherMachine {
+  public readonly disk = new Disk();
+  public daemon?: HostProcess;
+  private client?: LauncherClient;
+  private command?: HostProcess;
+
+  constructor(
+    private readonly cluster: Cluster,
+    public readonly machine: Machine,
+  ) {
+    const servers = cluster.machines.map(({ address }) => `${address}:2181`);
+    this.disk.put(`${PATHS.root}/etc/launchers`, `${servers.length}\n`);
+    this.disk.put(`${PATHS.root}/etc/master`, `zk://${servers.join(",")}/mesos`);
+    this.disk.put(`${PATHS.root}/bin/fill-volumes`, "true\n");
+    this.disk.makeFolder(PATHS.tasks, 0o700);
+    this.boot();
+  }
+
+  public boot(): void {
+    this.machine.isOn = true;
+    this.disk.remove("/run");
+    this.serve();
+  }
+
+  /** Runs a command as by SSH. */
+  public run(name: string, args: readonly string[], input = ""): Promise<Outcome> {
+    const { machine } = this;
+    if (!machine.isAwake || machine.isCutOff) return Promise.resolve(UNREACHED);
+    const command = COMMANDS[name];
+    if (command === undefined) throw new Error(`the launcher has no command ${name}`);
+    const process = (this.command = new HostProcess(this.cluster, machine, this.disk, name));
+    const { host } = process;
+    let outcome = UNREACHED;
+    let stdout = "";
+    const context: Context = {
+      ...host,
+      launcher: this.socketOf(process),
+      print: (text) => (stdout += text),
+      printError: () => undefined,
+      input: async () => input,
+      pause: (seconds) => host.clock.sleep(seconds).then(() => true),
+    };
+    host.log(`begins with ${args.join(" ")}`);
+    process.after(machine.world.random.between(0.05, 0.2), async () => {
+      const code = await runCommand(name, command, context, args);
+      host.log(`exits with ${code}`);
+      outcome = { code, stdout };
+      process.kill();
+    });
+    return new Promise((done) => process.atExit.add(() => done(outcome)));
+  }
+
+  /** Has the command that was started last be killed once it has changed so many files. */
+  public killCommandAfter(changes: number): void {
+    if (this.command !== undefined) this.command.changesLeft = changes;
+  }
+
+  private serve(): void {
+    const { machine } = this;
+    const { boots, world } = machine;
+    const daemon = (this.daemon = new HostProcess(this.cluster, machine, this.disk, "launcher"));
+    daemon.after(0.1, () => (this.client = startLauncher(daemon.host)));
+    daemon.atExit.add(() => {
+      this.client = undefined;
+      world.after(RESTART_SEC, () => machine.boots === boots && this.serve());
+    });
+  }
+
+  /** The control socket, with the fallback of the real one. */
+  private socketOf(caller: HostProcess): LauncherClient {
+    const send = <T>(call: (client: LauncherClient) => Promise<T>): Promise<T> =>
+      new Promise((done) => {
+        const { daemon, client } = this;
+        if (!caller.isAlive) return;
+        if (daemon === undefined || client === undefined) return done(call(withoutLauncher(caller.host)));
+        let isOver = false;
+        const finish = (result: () => T | Promise<T>): void => {
+          if (isOver) return;
+          isOver = true;
+          cancel();
+          daemon.atExit.delete(fallBack);
+          caller.after(0.001, () => done(result()));
+        };
+        const fallBack = (): void => finish(() => call(withoutLauncher(caller.host)));
+        const cancel = caller.after(ANSWER_SEC, fallBack);
+        daemon.atExit.add(fallBack);
+        daemon.after(0.001, () => void call(client).then((result) => finish(() => result)));
+      });
+    return {
+      view: (maxAgeSec, service) => send((client) => client.view(maxAgeSec, service)),
+      reload: (name, forget) => send((client) => client.reload(name, forget)),
+    };
+  }
+}

@@ -1,0 +1,36 @@
+/** `npm run seeds [-- COUNT [FIRST]]` plays many seeds on all cores. `SEED=N npm run seeds` prints the whole trace of one. */
+import { availableParallelism } from "node:os";
+import { playSeeds, report, seedsFrom } from "./seeds";
+
+async function replay(seed: number): Promise<boolean> {
+  const results = await playSeeds([seed], { keepsTraces: true });
+  for (const { trace, violation } of results)
+    console.log([...trace, `seed ${seed}: ${violation ?? "passed"}`].join("\n"));
+  return results.every(({ violation }) => violation === undefined);
+}
+
+async function playMany(count: number, first: number): Promise<boolean> {
+  const results = await playSeeds(seedsFrom(first, count), { threads: availableParallelism() });
+  const failed = results.filter(({ violation }) => violation !== undefined);
+  if (failed[0] !== undefined) console.log(report(failed[0]));
+  for (const { seed, violation } of failed.slice(1)) console.log(`seed ${seed}: ${violation}`);
+  const hours = results.reduce((sum, { simulatedSec }) => sum + simulatedSec, 0) / 3600;
+  const { user, system } = process.cpuUsage();
+  const cost = `${((user + system) / 1000 / count).toFixed(0)} ms of processor time each`;
+  console.log(`${failed.length} of ${count} seeds failed; ${hours.toFixed(0)} simulated hours, ${cost}`);
+  return failed.length === 0;
+}
+
+async function main(): Promise<number> {
+  const { SEED } = process.env;
+  const [count = "10000", first = SEED ?? "1"] = process.argv.slice(2);
+  if (!/^[1-9]\d*$/.test(count) || !/^\d+$/.test(first)) {
+    console.error("usage: [SEED=N] npm run seeds [-- COUNT [FIRST]]");
+    return 2;
+  }
+  return (await (SEED === undefined ? playMany(Number(count), Number(first)) : replay(Number(first))))
+    ? 0
+    : 1;
+}
+
+void main().then((code) => (process.exitCode = code));

@@ -1,0 +1,116 @@
+import type { StatusV1 } from "../../../../launcher/model/mesos-json";
+import type { Machine } from "../world/machine";
+import { Channel } from "../world/network";
+import type { World } from "../world/world";
+import { Executor } from "./executor";
+import type { Master } from "./master";
+import type { FrameworkInfo, Task, Witness } from "./task";
+
+/** An agent remembers so many frameworks that have ended, and a master too. */
+export const REMEMBERED = 50;
+
+/** The connection of an agent to a master. The agent ignores what comes by an earlier one. */
+export interface Link {
+  readonly agent: Agent;
+  readonly master: Master;
+  readonly up: Channel;
+  readonly down: Channel;
+}
+
+export class Agent {
+  public readonly world: World;
+  /** By their frameworks. One is listed until its processes have ended and its last update is acknowledged. */
+  public readonly executors = new Map<string, Executor>();
+  public readonly completed: Executor[] = [];
+  public link?: Link;
+  /** Until then, its process restarts. Its tasks keep running. */
+  public downUntil = 0;
+  private isJoining = false;
+
+  constructor(
+    public readonly id: string,
+    public readonly machine: Machine,
+    public readonly resources: Readonly<Record<string, number | string>>,
+    public readonly witness: Witness,
+  ) {
+    this.world = machine.world;
+  }
+
+  public get answers(): boolean {
+    return this.machine.isOn && this.world.time >= this.downUntil;
+  }
+
+  /** Registers with the elected master after a while, unless it has. */
+  public follow(master: Master): void {
+    const canJoin = (): boolean => this.answers && master.isAlive && this.machine.reaches(master.machine);
+    if (this.link?.master === master || this.isJoining || !canJoin()) return;
+    this.isJoining = true;
+    this.world.after(this.world.random.period(0.1, 15), () => {
+      this.isJoining = false;
+      if (canJoin()) this.register(master);
+    });
+  }
+
+  public restart(seconds: number): void {
+    const { link } = this;
+    this.link = undefined;
+    this.downUntil = this.world.time + seconds;
+    link?.up.send(() => link.master.process.run(() => link.master.loseLink(link)));
+  }
+
+  public switchOff(): void {
+    for (const executor of this.executors.values()) executor.vanish();
+    for (const { task } of [...this.executors.values(), ...this.completed]) task.isUntraceable = true;
+    this.executors.clear();
+    this.completed.length = 0;
+    this.link = undefined;
+    this.machine.switchOff();
+  }
+
+  public launch(task: Task, framework: FrameworkInfo): void {
+    this.executors.set(task.framework, new Executor(this, task, framework));
+  }
+
+  /** A scheduler has subscribed, so the updates for it are sent again at once. */
+  public updateFramework(id: string, framework: FrameworkInfo): void {
+    const executor = this.executors.get(id);
+    if (executor === undefined) return;
+    executor.framework = framework;
+    executor.sendUpdate();
+  }
+
+  public drain(): void {
+    for (const executor of this.executors.values()) executor.kill("REASON_AGENT_DRAINING");
+  }
+
+  public forward({ task, state }: Executor, status: StatusV1): void {
+    const { link, world } = this;
+    if (world.isCongested && world.random.chance(0.2)) return;
+    link?.up.send(() => link.master.process.run(() => link.master.update(task, status, state)));
+  }
+
+  public complete(executor: Executor): void {
+    if (!this.executors.delete(executor.task.framework)) return;
+    this.completed.push(executor);
+    this.forget(this.completed.length - REMEMBERED);
+  }
+
+  /** Drops the oldest of the tasks that have ended. */
+  public forget(count: number): void {
+    for (const { task } of this.completed.splice(0, count)) task.isUntraceable = true;
+  }
+
+  private register(master: Master): void {
+    const [up, down] = [new Channel(this.machine, master.machine), new Channel(master.machine, this.machine)];
+    const link = (this.link = { agent: this, master, up, down });
+    const executors = [...this.executors.values()].filter(({ isShutDown }) => !isShutDown);
+    const reports = executors.map(({ task, state, statuses, framework }) => ({
+      task,
+      state,
+      statuses,
+      framework,
+    }));
+    up.send(() => master.process.run(() => master.register(link, reports)));
+    for (const executor of executors) executor.sendUpdate();
+  }
+}

@@ -1,0 +1,112 @@
+import { hostOf } from "../../../../launcher/model/mesos-json";
+import { Machine } from "../world/machine";
+import type { World } from "../world/world";
+import { Agent } from "./agent";
+import { Master } from "./master";
+import type { Witness } from "./task";
+
+/** ZooKeeper's session timeout. */
+const SESSION_SEC = 10;
+
+/** The machines of Mesos, with what ZooKeeper and the masters' replicated log do for them. */
+export class Cluster {
+  public readonly machines: readonly Machine[];
+  public readonly agents: Agent[] = [];
+  /** All that outlasts a leader. */
+  public readonly registry = {
+    admitted: new Set<Agent>(),
+    deactivated: new Set<Agent>(),
+    draining: new Set<Agent>(),
+    gone: new Set<Agent>(),
+  };
+  /** The master that was elected last. It may be dead. */
+  public elected?: Master;
+  /** The masters that consider themselves the leader. */
+  private leaders: Master[] = [];
+  private vacantSec = SESSION_SEC;
+  private terms = 0;
+  private agentCount = 0;
+
+  constructor(
+    public readonly world: World,
+    masters: number,
+    public readonly witness: Witness,
+  ) {
+    this.machines = Array.from(
+      { length: masters },
+      (_, at) => new Machine(world, `master-${at + 1}`, `10.0.0.${at + 1}`),
+    );
+    world.after(0, () => this.tick());
+  }
+
+  /** Whether a master leads, and all agents have registered with it. */
+  public get isWhole(): boolean {
+    const { elected, agents } = this;
+    return elected?.isAlive === true && agents.every((agent) => elected.agents.has(agent));
+  }
+
+  public addAgent(resources: Agent["resources"]): void {
+    const number = ++this.agentCount;
+    const machine = new Machine(this.world, `agent-${number}`, `10.0.1.${number}`);
+    this.agents.push(new Agent(`A${number}`, machine, resources, this.witness));
+  }
+
+  public machineAt(endpoint: string): Machine | undefined {
+    const address = hostOf(endpoint);
+    return this.machines.find((machine) => machine.address === address);
+  }
+
+  public agentAt(endpoint: string): Agent | undefined {
+    const address = hostOf(endpoint);
+    return this.agents.find(({ machine }) => machine.address === address);
+  }
+
+  public leaderOn(machine: Machine | undefined): Master | undefined {
+    return this.leaders.find((master) => master.machine === machine && master.isAlive);
+  }
+
+  /** Whether a master can change the registry. */
+  public canWrite(master: Master): boolean {
+    return master === this.elected && this.hasMajority(master.machine);
+  }
+
+  public hasMajority(machine: Machine): boolean {
+    return 2 * this.machines.filter((other) => machine.reaches(other)).length > this.machines.length;
+  }
+
+  private tick(): void {
+    const { elected, world } = this;
+    world.after(1, () => this.tick());
+    this.leaders = this.leaders.filter((master) => master.isAlive);
+    for (const master of this.leaders) if (master.machine.isAwake) master.tick();
+    if (elected?.isAlive && this.hasMajority(elected.machine) && this.vacantSec < SESSION_SEC) {
+      this.vacantSec = 0;
+      for (const agent of this.agents) agent.follow(elected);
+    } else if (++this.vacantSec >= SESSION_SEC) {
+      // A leader ends itself when it notices that its session has expired. Until then, there are two.
+      if (this.vacantSec === SESSION_SEC && elected) this.depose(elected);
+      this.elect();
+    }
+  }
+
+  private depose({ process, id }: Master): void {
+    const { world } = this;
+    const end = (): void => {
+      world.note(id, "notices that it no longer leads, and exits");
+      process.kill();
+    };
+    process.after(0, () => process.after(world.random.period(0.1, 30), end));
+  }
+
+  private elect(): void {
+    const candidates = this.machines.filter(
+      (one) => this.hasMajority(one) && this.leaderOn(one) === undefined,
+    );
+    if (candidates.length === 0) return;
+    this.elected = new Master(`M${++this.terms}`, this.world.random.pick(candidates), this);
+    this.leaders.push(this.elected);
+    this.world.stir();
+    this.vacantSec = 0;
+    this.world.note(this.elected.id, `is elected on ${this.elected.machine.name}`);
+  }
+}

@@ -1,0 +1,53 @@
+import type { Mutation } from "./seeds";
+
+export interface PlantedFault extends Mutation {
+  readonly name: string;
+  /** How the violation begins that it must cause. */
+  readonly violation: string;
+  /** The search begins at this seed. It goes on if a change of the launcher has made this one harmless. */
+  readonly seed: number;
+}
+
+/** Faults that the simulation must find if they are put into the launcher. */
+export const PLANTED_FAULTS: readonly PlantedFault[] = [
+  {
+    name: "does not ask the agent whether a volume is free",
+    file: "services/volumes.ts",
+    from: "volumesUser(state, needed, replica);",
+    to: "undefined;",
+    violation: "two writers",
+    seed: 27,
+  },
+  {
+    name: "does not ask the agents for their runs after an election",
+    file: "jobs/census.ts",
+    from: "if (this.lacks === undefined) return;",
+    to: "return void (this.lacks = undefined);",
+    violation: "run twice",
+    seed: 11,
+  },
+  {
+    name: "updates all replicas at once",
+    file: "services/decide.ts",
+    from: "awaited = awaitedReplicas(stages);",
+    to: "",
+    violation: "too many taken away",
+    seed: 4,
+  },
+  {
+    name: "subscribes without a failover timeout",
+    file: "model/framework-info.ts",
+    from: "failover_timeout: FAILOVER_SEC,",
+    to: "",
+    violation: "needless end",
+    seed: 1,
+  },
+  {
+    name: "does not wait for the agents of a new leader",
+    file: "services/decide.ts",
+    from: "if (!isSettled) return",
+    to: "if (false) return",
+    violation: "needless start",
+    seed: 5,
+  },
+];

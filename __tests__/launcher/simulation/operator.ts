@@ -1,0 +1,125 @@
+import { generationAt } from "../../../launcher/model/ids";
+import type { Judge } from "./judge";
+import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
+import type { Agent } from "./mesos/agent";
+import type { Cluster } from "./mesos/cluster";
+import { type JobSpec, jobUpload, type ServiceSpec, serviceUpload } from "./workload";
+import { EPOCH, type World } from "./world/world";
+
+const START_TIMEOUT_SEC = 45;
+
+/** Calls the commands of the masters as Terraform's provisioners do. */
+export class Operator {
+  /** The chance that a call does not reach a master, or is killed on the way. */
+  public clumsiness = 0;
+  private readonly world: World;
+  private lastDeploy = 0;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly masters: readonly LauncherMachine[],
+    private readonly judge: Judge,
+  ) {
+    this.world = cluster.world;
+  }
+
+  /** Installs a service, waits for it, and goes back to the previous version if it does not start. */
+  public async deploy(spec: ServiceSpec, isInterrupted: boolean): Promise<void> {
+    const { name } = spec;
+    const generation = this.nextGeneration();
+    await this.install(spec, generation);
+    if (isInterrupted) return;
+    const { code } = await this.onLeader("wait-service", [name, String(START_TIMEOUT_SEC)]);
+    if (code !== 1) return;
+    const versions = await this.onAll((master) => master.run("previous-version", [name, generation]));
+    const previous = versions.find(({ stdout }) => stdout !== "")?.stdout;
+    if (previous !== undefined)
+      await this.onAll((master) => master.run("roll-back", [name, generation], previous));
+  }
+
+  public install(spec: ServiceSpec, generation = this.nextGeneration()): Promise<Outcome[]> {
+    this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
+    this.judge.declare(spec);
+    return this.upload("install-service", spec.name, serviceUpload(spec), generation);
+  }
+
+  public remove(name: string): Promise<Outcome[]> {
+    this.judge.undeclare(name);
+    return this.onAll((master) => master.run("stop-service", [name]));
+  }
+
+  public installJob(spec: JobSpec): Promise<Outcome[]> {
+    this.judge.jobs.set(spec.name, spec);
+    return this.upload("install-job", spec.name, jobUpload(spec), this.nextGeneration());
+  }
+
+  public async askRun(job: string): Promise<void> {
+    const { code, stdout } = await this.onLeader("ask-run", [job]);
+    if (code !== 0) return;
+    this.judge.asked.set(job, Math.max(Number(stdout), this.judge.asked.get(job) ?? 0));
+    await this.repeatAsk(job);
+  }
+
+  /** Lets all masters know of the last run that was asked for. */
+  public async repeatAsk(job: string): Promise<Outcome[]> {
+    const time = this.judge.asked.get(job);
+    return time === undefined ? [] : this.onAll((master) => master.run("ask-run", [job, String(time)]));
+  }
+
+  /** Drains an agent and destroys it. A new machine gets its volumes. */
+  public async replace(agent: Agent): Promise<void> {
+    const { agents } = this.cluster;
+    await this.insist("drain-agent", agent);
+    this.world.note("operator", `replaces ${agent.id}`);
+    agent.switchOff();
+    agents.splice(agents.indexOf(agent), 1);
+    this.cluster.addAgent(agent.resources);
+  }
+
+  /** Moves the tasks of an agent as before its reboot, and then uses it again. */
+  public async relieve(agent: Agent): Promise<void> {
+    await this.onLeader("relieve-agent", [agent.machine.address]);
+    while (this.cluster.registry.deactivated.has(agent)) await this.insist("reuse-agent", agent);
+  }
+
+  private async insist(command: string, { machine }: Agent): Promise<void> {
+    do await this.world.sleep(3);
+    while ((await this.onLeader(command, [machine.address])).code !== 0);
+  }
+
+  /** Two seconds apart, as a roll-back takes the generation after that of its deploy. */
+  private nextGeneration(): string {
+    this.lastDeploy = Math.max(this.lastDeploy + 2, Math.floor(EPOCH + this.world.time));
+    return String(generationAt(this.lastDeploy));
+  }
+
+  private upload(command: string, name: string, text: string, generation: string): Promise<Outcome[]> {
+    const path = `/home/admin/${name}.json`;
+    return this.onAll((master) => {
+      master.disk.put(path, text);
+      return master.run(command, [name, path, generation]);
+    });
+  }
+
+  private onAll(call: (master: LauncherMachine) => Promise<Outcome>): Promise<Outcome[]> {
+    const { random } = this.world;
+    const calls = this.masters.map(async (master) => {
+      await this.world.sleep(random.period(0.1, 3));
+      if (random.chance(this.clumsiness)) return UNREACHED;
+      const outcome = call(master);
+      if (random.chance(this.clumsiness)) master.killCommandAfter(Math.floor(random.between(0, 10)));
+      return outcome;
+    });
+    return Promise.all(calls);
+  }
+
+  /** Asks the leading master, and the others if that is not reached. */
+  private async onLeader(command: string, args: readonly string[]): Promise<Outcome> {
+    const leads = ({ machine }: LauncherMachine): number => Number(machine === this.cluster.elected?.machine);
+    for (const master of [...this.masters].sort((a, b) => leads(b) - leads(a))) {
+      const outcome = await master.run(command, args);
+      if (outcome.code !== UNREACHED.code) return outcome;
+    }
+    return UNREACHED;
+  }
+}

@@ -1,0 +1,109 @@
+import { askRun, deploy, type Fault, HARMFUL, HARMLESS, type Scene } from "./faults";
+import { Judge } from "./judge";
+import { LauncherMachine, type Outcome } from "./launcher-machine";
+import { Cluster } from "./mesos/cluster";
+import { Operator } from "./operator";
+import { AGENTS, workloadOf } from "./workload";
+import { World } from "./world/world";
+
+/** Enough for the longest back-off, after Mesos has waited ten minutes for an agent. */
+const RECOVERY_SEC = 1500;
+/** For how long all must stay as declared. */
+const STEADY_SEC = 8;
+
+export interface Result {
+  readonly seed: number;
+  /** The rule that was broken. */
+  readonly violation?: string;
+  readonly trace: readonly string[];
+  readonly simulatedSec: number;
+}
+
+/** Plays one seed: a first deploy, then faults, and then a last deploy that reaches all masters. */
+export async function play(seed: number): Promise<Result> {
+  const world = new World(seed);
+  const crash = (error: unknown): void => world.fail(`crash: ${(error as Error).stack}`);
+  process.on("unhandledRejection", crash);
+  await world.run(story(world)).catch(crash);
+  // Node reports rejected promises only now.
+  await new Promise((done) => setImmediate(done));
+  process.off("unhandledRejection", crash);
+  return { seed, violation: world.violation, trace: world.trace, simulatedSec: world.time };
+}
+
+async function story(world: World): Promise<void> {
+  const { random } = world;
+  const judge = new Judge(world);
+  const cluster = new Cluster(world, random.pick([1, 1, 3, 3, 3, 5]), judge);
+  for (const resources of AGENTS) cluster.addAgent(resources);
+  const masters = cluster.machines.map((machine) => new LauncherMachine(cluster, machine));
+  const operator = new Operator(cluster, masters, judge);
+  const workload = workloadOf(random);
+  const scene: Scene = { world, cluster, masters, operator, workload, busy: new Set() };
+  world.note("operator", `has ${masters.length} masters for ${JSON.stringify(workload)}`);
+
+  await Promise.all([
+    ...workload.services.map((one) => operator.install(one)),
+    ...workload.jobs.map((one) => operator.installJob(one)),
+  ]);
+  const isCalm = random.chance(0.15);
+  if (isCalm || random.chance(0.7)) await recovery(scene, judge, 0);
+  judge.expectsCalm = isCalm;
+  await storm(scene, isCalm);
+  world.note("operator", "the faults have ended");
+  world.after(RECOVERY_SEC, () =>
+    world.fail(`no recovery: ${judge.lacks(cluster) ?? "the last deploy does not succeed"}`),
+  );
+  if (!isCalm) await lastDeploy(scene, judge);
+  await Promise.all(workload.jobs.map(({ name }) => insist(world, () => operator.repeatAsk(name))));
+  await recovery(scene, judge, STEADY_SEC);
+}
+
+/** Each seed has only some kinds of faults, so that rare ones meet each other too. */
+async function storm(scene: Scene, isCalm: boolean): Promise<void> {
+  const { world, operator, masters } = scene;
+  const { random } = world;
+  const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
+  const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy])];
+  const going: unknown[] = [];
+  operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
+  for (let left = random.between(5, 16); left > 0; left--) {
+    going.push(random.pick(random.chance(0.35) ? work : faults)(scene));
+    const lurks = random.chance(0.6);
+    if (lurks) await world.lurk(random.between(3, 20));
+    await world.sleep(lurks ? random.period(0.02, 2) : random.period(0.2, 25));
+  }
+  operator.clumsiness = 0;
+  const cancel = world.after(RECOVERY_SEC, () => world.fail("no recovery: a command does not end"));
+  await Promise.all(going);
+  cancel();
+  for (const { daemon } of masters) if (daemon !== undefined) daemon.changesLeft = Infinity;
+}
+
+/** Declares a good version of each service again, which is often the one that was deployed last. */
+function lastDeploy({ world, cluster, operator, workload }: Scene, judge: Judge): Promise<unknown> {
+  const deploys = workload.services.map(async ({ name, version }) => {
+    const spec = judge.services.get(name);
+    // A removal waits only so long for agents. No launcher looks after a task of an unknown service that one brings back later.
+    while (spec === undefined && !cluster.isWhole) await world.sleep(1);
+    if (spec === undefined) return insist(world, () => operator.remove(name));
+    const good = spec.version.startsWith("good") ? spec.version : world.random.pick([version, "good-99999"]);
+    return insist(world, () => operator.install({ ...spec, version: good }));
+  });
+  return Promise.all(deploys);
+}
+
+async function insist(world: World, call: () => Promise<Outcome[]>): Promise<void> {
+  while ((await call()).some(({ code }) => code !== 0)) await world.sleep(10);
+}
+
+async function recovery({ world, cluster }: Scene, judge: Judge, steadySec: number): Promise<void> {
+  const deadline = world.time + RECOVERY_SEC;
+  for (let goodSec = -1; goodSec < steadySec;) {
+    await world.sleep(1);
+    const lack = judge.lacks(cluster);
+    goodSec = lack === undefined ? goodSec + 1 : -1;
+    if (lack !== undefined && world.time > deadline) world.fail(`no recovery: ${lack}`);
+  }
+}

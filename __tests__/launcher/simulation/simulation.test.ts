@@ -1,0 +1,43 @@
+import { PLANTED_FAULTS } from "./mutations";
+import type { Result } from "./play";
+import { playSeeds, report, seedsFrom } from "./seeds";
+
+/** `npm run seeds` plays many more. */
+const SEEDS = [...seedsFrom(1, 30), /* these have found faults */ 3531, 3966];
+
+describe("the launchers against a model of Mesos", () => {
+  let results: Result[];
+  beforeAll(async () => {
+    results = await playSeeds([...SEEDS, ...SEEDS.slice(0, 3)], { keepsTraces: true });
+  });
+
+  it("break no rule, and recover from all faults", () => {
+    const failed = results.filter(({ violation }) => violation !== undefined);
+    expect(failed.map((result) => report(result)).join("\n\n")).toBe("");
+  });
+
+  it("have played with 1, 3 and 5 masters", () => {
+    const counts = results.map(({ trace }) => /has (\d) masters/.exec(trace[0] ?? "")?.[1]);
+    expect(new Set(counts)).toEqual(new Set(["1", "3", "5"]));
+  });
+
+  it.each(SEEDS.slice(0, 3))("replay seed %i exactly, whatever was played before", (seed) => {
+    const [first, second] = results.filter((result) => result.seed === seed);
+    expect(first?.trace.length).toBeGreaterThan(20);
+    expect(second?.trace).toEqual(first?.trace);
+  });
+});
+
+describe("the simulation", () => {
+  it.each(PLANTED_FAULTS)("finds a launcher that $name", async (fault) => {
+    const isFound = ({ violation }: Result): boolean => violation?.startsWith(fault.violation) ?? false;
+    const results = await playSeeds(seedsFrom(fault.seed, 600), { mutation: fault, until: isFound });
+    const reports = results.filter(isFound).map((result) => report(result));
+    expect(reports).toEqual([expect.stringMatching(/VIOLATION[^]*SEED=\d+ npm run seeds$/)]);
+  });
+
+  it("refuses a fault whose code is no longer in the launcher", async () => {
+    const mutation = { file: "services/decide.ts", from: "no such code", to: "" };
+    await expect(playSeeds([1], { mutation })).rejects.toThrow("must contain this once");
+  });
+});

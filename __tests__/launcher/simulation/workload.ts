@@ -1,0 +1,105 @@
+/** The services and jobs that a simulation deploys. */
+import { LABELS, type Ranges, type Scalar, type TaskInfo } from "../../../launcher/model/definition";
+import { definitionOf } from "../support/mesos-state";
+import type { Random } from "./world/random";
+
+export const SCHEDULE_SEC = 60;
+
+export interface ServiceSpec {
+  readonly name: string;
+  readonly replicas: number;
+  /** The tag of its image; see `Task.version`. */
+  readonly version: string;
+  readonly update: "START_FIRST" | "STOP_FIRST";
+  readonly isChecked: boolean;
+  readonly isSpread?: boolean;
+  readonly volume?: string;
+}
+
+export interface JobSpec {
+  readonly name: string;
+  readonly tries: number;
+  readonly isScheduled: boolean;
+  readonly volume?: string;
+}
+
+export interface Workload {
+  readonly services: readonly ServiceSpec[];
+  readonly jobs: readonly JobSpec[];
+}
+
+/** The service that deploys also remove. */
+export const REMOVABLE = "cache";
+
+const TIME_LIMIT_SEC = 60;
+
+/** The resources of the agents. Three hold all services during an update, and two without one. */
+export const AGENTS = [["volume-db"], ["volume-files"], []].map((volumes) => ({
+  ...{ cpus: 8, mem: 8192, spread: "[0-999999]" },
+  ...Object.fromEntries(volumes.map((name) => [name, 1])),
+}));
+
+/** Few tasks, so that faults meet them often. */
+export function workloadOf(random: Random): Workload {
+  const common = () => ({ version: "good-0", isChecked: random.chance(0.7), replicas: random.pick([2, 3]) });
+  const services: ServiceSpec[] = [
+    { ...common(), name: "web", update: "START_FIRST", isSpread: random.chance(0.5) },
+    { ...common(), name: "queue", update: "STOP_FIRST" },
+    { ...common(), name: "db", update: "STOP_FIRST", replicas: 1, volume: "volume-db" },
+    { ...common(), name: REMOVABLE, update: "START_FIRST", replicas: 1 },
+  ];
+  const volume = random.chance(0.4) ? "volume-files" : undefined;
+  const jobs: JobSpec[] = [
+    { name: "migrate", tries: random.pick([1, 2]), isScheduled: false, volume },
+    { name: "report", tries: 1, isScheduled: true, volume: random.chance(0.5) ? volume : undefined },
+  ];
+  return {
+    services: random.shuffled(services).slice(0, random.pick([1, 2, 3])),
+    jobs: random.shuffled(jobs).slice(0, random.pick([0, 1, 1, 2])),
+  };
+}
+
+/** What a deploy uploads: a definition for each replica. */
+export function serviceUpload(spec: ServiceSpec): string {
+  const { name, version, isSpread, isChecked } = spec;
+  const number = Number(version.split("-")[1]);
+  const spread: Ranges = {
+    name: "spread",
+    type: "RANGES",
+    ranges: { range: [{ begin: number, end: number }] },
+  };
+  const info = infoOf(name, version, { [LABELS.update]: spec.update }, spec.volume);
+  const lines = Array.from({ length: spec.replicas }, (_, index) => ({
+    ...info,
+    task_id: { value: `${name}-${index + 1}` },
+    resources: isSpread ? [...info.resources, spread] : info.resources,
+    health_check: isChecked ? { type: "TCP", delay_seconds: 0 } : undefined,
+  }));
+  return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+}
+
+export function jobUpload({ name, tries, isScheduled, volume }: JobSpec): string {
+  const settings = `${tries} ${TIME_LIMIT_SEC} 3600 UTC${isScheduled ? " *-*-* *:*:00" : ""}`;
+  const info = infoOf(name, "good-0", { [LABELS.update]: "START_FIRST", [LABELS.job]: settings }, volume);
+  return `${JSON.stringify({ ...info, max_completion_time: { nanoseconds: TIME_LIMIT_SEC * 1e9 } })}\n`;
+}
+
+function infoOf(name: string, version: string, labels: Record<string, string>, volume?: string): TaskInfo {
+  const scalar = (resource: string, value: number): Scalar => ({
+    name: resource,
+    type: "SCALAR",
+    scalar: { value },
+  });
+  return definitionOf(name, undefined, {
+    resources: [scalar("cpus", 1), scalar("mem", 256), ...(volume === undefined ? [] : [scalar(volume, 1)])],
+    container: {
+      type: "MESOS",
+      mesos: { image: { type: "DOCKER", cached: true, docker: { name: `${name}:${version}` } } },
+      volumes:
+        volume === undefined
+          ? undefined
+          : [{ container_path: "/data", host_path: `/srv/${volume}/data`, mode: "RW" }],
+    },
+    labels: { labels: Object.entries(labels).map(([key, value]) => ({ key, value })) },
+  });
+}

@@ -1,0 +1,93 @@
+import type { Command, Context } from "../../../launcher/commands/command";
+import { runCommand } from "../../../launcher/commands/run-command";
+import { labelOf, type TaskInfo } from "../../../launcher/model/definition";
+import { parseTaskId } from "../../../launcher/model/ids";
+import type { MasterState } from "../../../launcher/model/mesos-json";
+import { pathsOf } from "../../../launcher/model/paths";
+import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
+import { withoutLauncher } from "../../../launcher/system/control-socket";
+import type { Host, Mesos, Processes } from "../../../launcher/system/ports";
+import { MemoryFiles } from "./memory-files";
+import { masterState, OWN_ADDRESS } from "./mesos-state";
+import { SimulatedClock } from "./simulated-clock";
+
+/** One of three masters, in simulated time. A test changes `state`, and replaces the functions of `mesos` and `processes` that it needs. */
+export class TestHost implements Host {
+  public readonly clock = new SimulatedClock();
+  public readonly files = new MemoryFiles(this.clock);
+  public readonly paths = pathsOf("/opt/cdktf-mesos/launcher");
+  public readonly periods = { ...DEFAULT_PERIODS };
+  public readonly address = OWN_ADDRESS;
+  public readonly logged: string[] = [];
+  /** The answer of the leading master, if one answers. */
+  public state: MasterState | undefined = masterState();
+  /** The frameworks that were torn down. They leave `state`. */
+  public readonly tornDown: string[] = [];
+  /** The names that commands have had the launcher read again. */
+  public readonly reloaded: (string | undefined)[] = [];
+
+  public readonly mesos: Mesos = {
+    masters: () => ["10.0.0.1:5050", "10.0.0.2:5050", "10.0.0.3:5050"],
+    state: async () => this.state,
+    tasks: async () => this.state && {},
+    agentState: async () => undefined,
+    agentTasks: async () => undefined,
+    read: async () => undefined,
+    tearDown: async (_, framework) => {
+      const { state } = this;
+      if (state === undefined) return false;
+      this.tornDown.push(framework);
+      this.state = { ...state, frameworks: state.frameworks?.filter(({ id }) => id !== framework) };
+      return true;
+    },
+    changeAgent: async () => this.state !== undefined,
+    subscribe: () => ({ call: async () => true, close: () => undefined }),
+  };
+
+  public readonly processes: Processes = {
+    run: async () => ({ code: 127, stdout: "", stderr: "" }),
+    start: () => ({ kill: () => undefined }),
+    find: () => [],
+  };
+
+  constructor() {
+    this.files.put(`${this.paths.root}/etc/launchers`, "3\n");
+    this.files.put(`${this.paths.root}/etc/master`, "zk://10.0.0.1:2181,10.0.0.2:2181,10.0.0.3:2181/mesos");
+    this.files.makeFolder(this.paths.tasks, 0o700);
+  }
+
+  public log = (line: string): void => void this.logged.push(line);
+
+  /** Installs a definition, as the wanted one of its replica or as an earlier one. */
+  public install(definition: TaskInfo, isWanted = true): void {
+    const { id, replica, generation } = parseTaskId(definition.task_id.value) ?? {};
+    this.files.put(`${this.paths.tasks}/${id}.json`, `${JSON.stringify(definition)}\n`);
+    const line = `${id} ${labelOf(definition, "definition")} ${generation}\n`;
+    if (isWanted) this.files.put(`${this.paths.tasks}/${replica}.wanted`, line);
+  }
+
+  /**
+   * Runs a command to its end, while the launcher's process does not run.
+   *
+   * @param options `inputSec` is for how long standard input stays open
+   */
+  public async run(name: string, command: Command, args: string[], { input = "", inputSec = 0 } = {}) {
+    const output = { stdout: "", stderr: "" };
+    const client = withoutLauncher(this);
+    const closesAt = this.clock.elapsed() + inputSec;
+    const context: Context = {
+      ...(this as Host),
+      log: (line) => (output.stderr += `${name}: ${line}\n`),
+      launcher: {
+        view: client.view,
+        reload: (service, forget) => (this.reloaded.push(service), client.reload(service, forget)),
+      },
+      print: (text) => (output.stdout += text),
+      printError: (text) => (output.stderr += text),
+      input: async () => input,
+      pause: (seconds) => this.clock.sleep(seconds).then(() => this.clock.elapsed() < closesAt),
+    };
+    const code = await this.clock.until(runCommand(name, command, context, args));
+    return { code, ...output };
+  }
+}

@@ -1,0 +1,108 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { cpSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
+import { sha256 } from "../../../lib/private/hash";
+import { MASTER_PORT } from "../../../tools/simulated-mesos/http/mesos-release";
+import { extractCommit } from "../../package/extract-commit";
+import { GENERATION } from "../large-cluster";
+import { type BenchMesos, MASTER } from "./bench-mesos";
+
+/** The last release whose launcher was a script for each task. */
+export const SCRIPTS_RELEASE = "c8bdaba4";
+
+/** After this long, a task that ends has not failed quickly. The default is a minute, for which no measurement needs to wait. */
+export const STEADY_SEC = 5;
+
+const SCRIPTS = "lib/mesos/launcher";
+
+/** A folder with a launcher and all its files. */
+export class LauncherMachine {
+  /** The launcher's processes that run, without their children. */
+  readonly processes = new Set<ChildProcess>();
+  private readonly root: string;
+
+  /** @param names the services, each with one replica */
+  constructor(
+    private readonly folder: string,
+    private readonly mesos: BenchMesos,
+    private readonly names: readonly string[],
+  ) {
+    this.root = join(folder, SCRIPTS);
+    this.write(`${SCRIPTS}/etc/master`, `${MASTER}:${MASTER_PORT}`);
+    this.write(`${SCRIPTS}/etc/launchers`, "1\n");
+    this.write(`${SCRIPTS}/etc/periods`, `STEADY_SEC=${STEADY_SEC}\n`);
+    this.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${MASTER}"\n`);
+    mkdirSync(join(folder, "run/cdktf-mesos"), { recursive: true });
+    for (const name of names) this.declare(name);
+  }
+
+  /** The end of what the launcher has printed. */
+  get log(): string {
+    return readFileSync(join(this.folder, "log"), "utf8").slice(-2000);
+  }
+
+  /** Installs this clone's launcher. Returns a function that starts it, with the command of its unit. */
+  installOurs(): () => void {
+    cpSync(launcherFolder(), this.root, { recursive: true });
+    const words = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
+    const args = words.map((word) => word.replace("@LAUNCHER_ROOT@", this.root));
+    return () => void this.start(process.execPath, args);
+  }
+
+  /** The same for the launcher of `SCRIPTS_RELEASE`. Like systemd, this restarts each of its units after a pause. */
+  installScripts(): () => void {
+    extractCommit(join(__dirname, "../../.."), SCRIPTS_RELEASE, [SCRIPTS], this.folder);
+    for (const file of readdirSync(join(this.root, "lib")).map((name) => `${SCRIPTS}/lib/${name}`)) {
+      const script = readFileSync(join(this.folder, file), "utf8");
+      this.write(file, script.replace(/\/(?:etc|run)\/(?:cdktf-mesos|mesos-routes)/g, `${this.folder}$&`));
+    }
+    const restartMs = Number(this.setting("systemd/mesos-task@.service", "RestartSec")) * 1000;
+    const startUnit = (name: string): void => {
+      const unit = this.start(join(this.root, "bin/run-task"), [taskOf(name)]);
+      unit.on("exit", () => setTimeout(() => startUnit(name), restartMs));
+    };
+    return () => this.names.forEach(startUnit);
+  }
+
+  private start(program: string, args: readonly string[]): ChildProcess {
+    const env = { ...this.mesos.environment, CDKTF_MESOS_SYSTEM_FOLDER: this.folder };
+    const log = openSync(join(this.folder, "log"), "a");
+    const child = spawn(program, args, { env, stdio: ["ignore", log, log] });
+    this.processes.add(child);
+    return child.on("exit", () => this.processes.delete(child));
+  }
+
+  /** Writes the files that `install-service` would. */
+  private declare(name: string): void {
+    const [task, hash] = [taskOf(name), sha256(name)];
+    const amounts = Object.entries({ cpus: 0.05, mem: 32 });
+    const labels = [
+      { key: LABELS.update, value: "START_FIRST" },
+      { key: LABELS.definition, value: hash },
+    ];
+    const definition = {
+      ...{ name, task_id: { value: task }, agent_id: { value: "" }, labels: { labels } },
+      resources: amounts.map(([kind, value]) => ({ name: kind, type: "SCALAR", scalar: { value } })),
+      ...this.mesos.programOf(name),
+    };
+    this.write(`${SCRIPTS}/tasks/${task}.json`, `${JSON.stringify(definition)}\n`);
+    this.write(`${SCRIPTS}/tasks/${name}-1.wanted`, `${task} ${hash} ${GENERATION}\n`);
+  }
+
+  private setting(unit: string, name: string): string {
+    const value = new RegExp(`^${name}=(.+)$`, "m").exec(readFileSync(join(this.root, unit), "utf8"))?.[1];
+    if (value === undefined) throw new Error(`${unit} must set ${name}`);
+    return value;
+  }
+
+  private write(name: string, content: string): void {
+    mkdirSync(dirname(join(this.folder, name)), { recursive: true });
+    writeFileSync(join(this.folder, name), content);
+  }
+}
+
+function taskOf(name: string): string {
+  return `${name}-1-${GENERATION}`;
+}

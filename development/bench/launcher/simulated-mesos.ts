@@ -1,0 +1,120 @@
+import { randomUUID } from "node:crypto";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { createServer as createSocketServer, type Socket } from "node:net";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+import { readCommandLine } from "../../../tools/simulated-mesos/execute/command-line";
+import { ExecuteSession } from "../../../tools/simulated-mesos/execute/session";
+import { fileText } from "../../../tools/simulated-mesos/file-text";
+import { BAD_HABITS } from "../../../tools/simulated-mesos/habits";
+import { sendAnswer } from "../../../tools/simulated-mesos/http/answer";
+import { answerAsMaster } from "../../../tools/simulated-mesos/http/master-api";
+import { MASTER_PORT } from "../../../tools/simulated-mesos/http/mesos-release";
+import { serveSubscription, STREAM_HEADER } from "../../../tools/simulated-mesos/http/scheduler-api";
+import { parseResources } from "../../../tools/simulated-mesos/resources";
+import {
+  type AgentOrder,
+  agentTimeoutSec,
+  REFUSE_SEC,
+  RunningCluster,
+} from "../../../tools/simulated-mesos/running-cluster";
+import { terminalUpdate } from "../../../tools/simulated-mesos/status-update";
+import { type BenchMesos, MASTER } from "./bench-mesos";
+
+/** The same as in `bin/mesos-execute`. */
+const EXECUTE_PORT = 5049;
+const TASKS_PER_AGENT = 20;
+
+/** The simulated Mesos in this process. Its tasks are records, which run as soon as they are launched. */
+export class SimulatedMesos extends RunningCluster implements BenchMesos {
+  readonly environment = { PATH: `${join(__dirname, "bin")}:${process.env.PATH}` };
+
+  constructor(tasks: number) {
+    const periods = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC };
+    super({ habits: BAD_HABITS, masters: [MASTER], quorum: 1, ...periods });
+    this.happen({ kind: "masterUp", address: MASTER, id: randomUUID() });
+    const total = parseResources("cpus:4;mem:6144;disk:20000;ports:[31000-32000]");
+    for (let agent = 1; agent <= Math.ceil(tasks / TASKS_PER_AGENT); agent++)
+      this.happen({ kind: "agentUp", machine: `agent-${agent}`, address: `10.0.0.${agent}`, total });
+    createServer((request, response) => void this.answer(request, response)).listen(MASTER_PORT);
+    createSocketServer({ noDelay: true }, (socket) => {
+      createInterface(socket)
+        .on("error", () => socket.destroy())
+        .once("line", (line) => this.execute(line.split(" "), socket));
+    }).listen(EXECUTE_PORT);
+  }
+
+  /** A container like those of `MesosTask`, so that `/state` has its usual size. */
+  programOf(name: string): object {
+    const image = { type: "DOCKER", docker: { name: `example/${name}:1.0.0` } };
+    return {
+      command: { shell: false },
+      container: { type: "MESOS", hostname: name, mesos: { image }, network_infos: [{ name: "weave" }] },
+      discovery: { visibility: "EXTERNAL", name, ports: { ports: [{ number: 3000, protocol: "tcp" }] } },
+    };
+  }
+
+  running(): Promise<Map<string, string>> {
+    const tasks = this.tasks().filter(({ state }) => state === "TASK_RUNNING");
+    return Promise.resolve(new Map(tasks.map(({ info, framework }) => [info.name, framework])));
+  }
+
+  kill(name: string): void {
+    const update = terminalUpdate({ signal: "SIGKILL" }, false);
+    for (const { framework, info } of this.tasks().filter((task) => task.info.name === name))
+      this.happen({ kind: "status", framework, task: info.task_id.value, update });
+  }
+
+  protected override order(order: AgentOrder): void {
+    if (order.kind !== "launch") return;
+    const about = { kind: "status", framework: order.framework, task: order.task.task_id.value } as const;
+    const container = { address: "10.32.0.1", network: "weave", pid: 1 };
+    for (const state of ["TASK_STARTING", "TASK_RUNNING"] as const)
+      setImmediate(() => this.happen({ ...about, update: { state, source: "SOURCE_EXECUTOR", container } }));
+  }
+
+  protected override changed(): void {
+    // nothing here follows the state
+  }
+
+  private tasks() {
+    return this.state.frameworks.flatMap(({ tasks }) => tasks);
+  }
+
+  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method = "GET", url = "/", headers } = request;
+    const [contentType, stream] = [headers["content-type"], headers[STREAM_HEADER]?.toString()];
+    const asked = { method, url, contentType, stream, body: await text(request).catch(() => "") };
+    const answer = answerAsMaster(asked, { state: this.state, address: MASTER, now: Date.now() / 1000 });
+    if (answer.event) this.happen(answer.event);
+    if (answer.subscription === undefined) sendAnswer(response, answer);
+    else serveSubscription(this, answer.subscription, response);
+  }
+
+  private execute(args: readonly string[], socket: Socket): void {
+    const print = (lines: string) => void (socket.writable && socket.write(`${lines}\n`));
+    const terminal = { readFile: fileText, print, complain: print, log: () => undefined };
+    const read = readCommandLine(args, terminal);
+    if (typeof read === "number") return print(`exit ${read}`);
+    const process = this.connect((message) => session.hear(message));
+    const session: ExecuteSession = new ExecuteSession(read.flags, read.task, {
+      ...terminal,
+      detect: () => `${MASTER}:${MASTER_PORT}`,
+      subscribe: (framework, info) => {
+        this.happen({ kind: "subscribe", process, framework, info });
+        return true;
+      },
+      // The leader refuses its calls once the launcher has subscribed in its place.
+      call: (event) => {
+        if (this.state.frameworks.some((framework) => framework.process === process)) this.happen(event);
+      },
+      finish: (code) => print(`exit ${code}`),
+    });
+    socket.on("close", () => {
+      session.close();
+      this.disconnect(process);
+    });
+    session.start(MASTER);
+  }
+}

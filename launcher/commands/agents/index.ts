@@ -1,0 +1,18 @@
+import type { Command, Context } from "../command";
+import { drainAgent } from "./drain-agent";
+import { relieveAgent } from "./relieve-agent";
+import { reuseAgent } from "./reuse-agent";
+
+function forAddress(run: (context: Context, address: string) => Promise<void>): Command {
+  return {
+    usage: "ADDRESS",
+    accepts: (args) => args.length === 1,
+    run: (context, [address = ""]) => run(context, address),
+  };
+}
+
+export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
+  "drain-agent": forAddress(drainAgent),
+  "relieve-agent": forAddress(relieveAgent),
+  "reuse-agent": forAddress(reuseAgent),
+};

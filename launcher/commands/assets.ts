@@ -1,0 +1,47 @@
+/** Has the Mesos master on this host serve files at `/assets`, where agents can reach them in every setup. It asks for no password there. */
+import { dirname } from "path";
+import { parseJson } from "../model/definition";
+import type { Host } from "../system/ports";
+
+export const MASTER_PORT = 5050;
+
+/** Lists the links in the folder of the web UI, and the folders that were made for them, the deepest first: a package may lack the web UI. */
+const listOf = ({ paths }: Host): string => `${paths.root}/etc/assets`;
+
+function madeOn(host: Host): string[] {
+  return (host.files.read(listOf(host)) ?? "").split("\n").filter((path) => path !== "");
+}
+
+const isLinkOf = (name: string) => (path: string) => path.endsWith(`/assets/${name}`);
+
+/** Serves a file or a folder. The result is false if the master does not answer, or the link cannot be made. */
+export async function linkAsset(host: Host, name: string, path: string): Promise<boolean> {
+  const { files } = host;
+  if (madeOn(host).some((one) => isLinkOf(name)(one) && files.exists(one))) return true;
+  const answer = await host.mesos.read(`${host.address}:${MASTER_PORT}`, "/flags");
+  const webUi = parseJson<{ flags?: { webui_dir?: string } }>(answer)?.flags?.webui_dir ?? "";
+  if (!/^\/./.test(webUi)) return false;
+
+  const assets = `${webUi}/assets`;
+  const link = `${assets}/${name}`;
+  const made = [link];
+  for (let folder = assets; !files.exists(folder); folder = dirname(folder)) made.push(folder);
+  try {
+    files.makeFolder(assets, 0o755);
+  } catch (error) {
+    host.log((error as Error).message);
+    return false;
+  }
+  const known = madeOn(host);
+  for (const one of made) if (!known.includes(one)) files.append(listOf(host), `${one}\n`);
+  const { code } = await host.processes.run("ln", ["--symbolic", "--force", "--no-dereference", path, link]);
+  return code === 0;
+}
+
+/** Removes a link, and the folders that nothing needs then. */
+export async function unlinkAsset(host: Host, name: string): Promise<void> {
+  const made = madeOn(host);
+  for (const link of made.filter(isLinkOf(name))) host.files.remove(link);
+  // It refuses the links of other assets, and folders that are not empty.
+  if (made.length > 0) await host.processes.run("rmdir", ["--", ...made]);
+}

@@ -1,0 +1,81 @@
+import { isName } from "../model/ids";
+import { serviceLock } from "../model/paths";
+import type { View } from "../model/view";
+import type { Host } from "../system/ports";
+
+/** An entry point in `bin`. Terraform's provisioners and the commands of all releases call these by their names. */
+export interface Command {
+  /** Its arguments, such as `NAME TIMEOUT_SEC`. */
+  readonly usage: string;
+  /** Whether the arguments fit. If not, it prints its usage and exits with 2. */
+  accepts(args: readonly string[]): boolean;
+  /** Ends with exit code 0, or throws a `Failure`. */
+  run(context: Context, args: readonly string[]): Promise<void>;
+}
+
+export interface Context extends Host {
+  readonly launcher: LauncherClient;
+  /** Writes to standard output. */
+  print(text: string): void;
+  /** Writes to standard error, without the name of the command. */
+  printError(text: string): void;
+  /** Reads standard input to its end, or until what has come matches a pattern. */
+  input(until?: RegExp): Promise<string>;
+  /** Waits, and tells whether standard input is still open. Once it has ended, nobody reads the output any more. */
+  pause(seconds: number): Promise<boolean>;
+}
+
+/** The launcher's process on this host. The files are the truth, so commands also work while it does not run. */
+export interface LauncherClient {
+  /**
+   * What the leading master knows, from the launcher or else from Mesos.
+   *
+   * @param maxAgeSec with 0, the leader is asked after this call
+   * @param service leaves out the tasks and frameworks of others, which is quicker on a large cluster
+   */
+  view(maxAgeSec: number, service?: string): Promise<View>;
+  /**
+   * Has the launcher read the files of a service or job again, or those of all. Afterwards, it starts nothing that they do not declare.
+   *
+   * @param forget tasks that need not wait for their last failures
+   */
+  reload(name?: string, forget?: readonly string[]): Promise<void>;
+}
+
+/** Ends a command with an exit code. A message is logged, unless it is empty. */
+export class Failure extends Error {
+  constructor(
+    message: string,
+    public readonly code = 1,
+  ) {
+    super(message);
+  }
+}
+
+export function requireName(name = ""): string {
+  if (!isName(name)) throw new Failure(`a task's name is a DNS label, got '${name}'`);
+  return name;
+}
+
+const LOCK_SEC = 900;
+
+/** Allows one change at a time of a service or job. A command keeps running when its client is gone, so the next one may meet it. */
+export function changing<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+  return locked(host, serviceLock(host.paths, name), name, change);
+}
+
+/** The same for something that all services share, such as `images`. */
+export function holding<T>(host: Host, name: string, change: () => Promise<T>): Promise<T> {
+  return locked(host, `${host.paths.run}/${name}.lock`, name, change);
+}
+
+async function locked<T>(host: Host, file: string, name: string, change: () => Promise<T>): Promise<T> {
+  host.files.makeFolder(host.paths.run, 0o755);
+  const release = await host.files.lock(file, LOCK_SEC);
+  if (release === undefined) throw new Failure(`another change of ${name} has been running for 15 minutes`);
+  try {
+    return await change();
+  } finally {
+    release();
+  }
+}

@@ -1,0 +1,19 @@
+import { AGENT_COMMANDS } from "./agents";
+import type { Command } from "./command";
+import { IMAGE_COMMANDS } from "./images";
+import { installCommands } from "./install";
+import { JOB_COMMANDS } from "./jobs";
+import { REPORT_COMMANDS } from "./reports";
+import { ROUTE_COMMANDS } from "./routes";
+import { SERVICE_COMMANDS } from "./services";
+
+/** All entry points by their names in `bin`. None may ever go: stored destroy steps and older commands call them. */
+export const COMMANDS: Readonly<Record<string, Command>> = {
+  ...SERVICE_COMMANDS,
+  ...JOB_COMMANDS,
+  ...REPORT_COMMANDS,
+  ...ROUTE_COMMANDS,
+  ...AGENT_COMMANDS,
+  ...IMAGE_COMMANDS,
+  ...installCommands(() => Object.keys(COMMANDS)),
+};

@@ -1,0 +1,110 @@
+import type { Host } from "../../system/ports";
+import { type Command, type Context, Failure } from "../command";
+import { runInstalled, systemctl } from "./programs";
+import { clearFailedUnits, delayFirstChecks, endOldLauncher, hasOldLauncher, notePaused } from "./takeover";
+import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
+
+const LOCK_SEC = 300;
+const START_SEC = 60;
+const START_POLL_SEC = 0.1;
+const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
+const LIBRARIES = ["lib/aws-signature.sh", "lib/launcher.sh", "lib/mesos.sh", "lib/sandbox.sh"];
+
+interface Installation {
+  /** The folder that the deploy has uploaded. */
+  readonly upload: string;
+  /** The path of Node. */
+  readonly node: string;
+  /** The number of masters that have a launcher. */
+  readonly launchers: string;
+  readonly commands: readonly string[];
+}
+
+/** Runs from the uploaded folder, and installs that in another one. The script of the same name there finds Node first. */
+export function installLauncher(names: () => readonly string[]): Command {
+  return {
+    usage: "DIRECTORY LAUNCHERS NODE",
+    accepts: (args) => args.length === 3,
+    async run(context, [root = "", launchers = "", node = ""]) {
+      const paths = { ...context.paths, root, tasks: `${root}/tasks`, jobs: `${root}/jobs` };
+      const commands = names().filter((name) => name !== "install-launcher");
+      const release = await context.files.lock(installLock(context), LOCK_SEC);
+      if (release === undefined) throw new Failure("another installation has been running for 5 minutes");
+      try {
+        await install({ ...context, paths }, { upload: context.paths.root, node, launchers, commands });
+      } finally {
+        release();
+      }
+      context.log(`installed in ${root}`);
+    },
+  };
+}
+
+async function install(context: Context, installation: Installation): Promise<void> {
+  const { upload, node } = installation;
+  const { root } = context.paths;
+  const isTakeover = hasOldLauncher(context);
+  installProgram(context, installation);
+  notePaused(context);
+  const unit = uploaded(context, `${upload}/lib/${LAUNCHER_UNIT}`)
+    .replace("@NODE@", () => node)
+    .replace("@LAUNCHER_ROOT@", root);
+  const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
+  // From here on, a reboot starts the new launcher and nothing of the old one.
+  await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
+  if (isTakeover) await endOldLauncher(context);
+  else if (needsReload) await systemctl(context, "daemon-reload");
+  await clearFailedUnits(context);
+  installCommands(context, installation);
+  delayFirstChecks(context);
+  await restart(context, node);
+  await runInstalled(context, "amend-services", `${upload}/etc/amendments`);
+}
+
+/** Installs all that the process needs, and nothing that an earlier launcher would notice. */
+function installProgram(host: Host, { upload, launchers }: Installation): void {
+  const { files, paths } = host;
+  for (const folder of ["bin", "lib", "etc"]) files.makeFolder(`${paths.root}/${folder}`, 0o755);
+  files.makeFolder(paths.tasks, 0o700);
+  files.makeFolder(paths.run, 0o755);
+  files.write(`${paths.root}/launcher.js`, uploaded(host, `${upload}/launcher.js`), 0o644);
+  files.write(`${paths.root}/etc/master`, uploaded(host, `${upload}/etc/master`));
+  files.write(`${paths.root}/etc/launchers`, `${launchers}\n`, 0o644);
+}
+
+/** Fills `bin` and `lib`, and removes what only an earlier release has there. */
+function installCommands(host: Host, { upload, node, commands }: Installation): void {
+  const { files, paths } = host;
+  const texts = new Map(
+    [...SCRIPTS, ...LIBRARIES].map((file) => [file, uploaded(host, `${upload}/${file}`)]),
+  );
+  for (const name of commands)
+    texts.set(`bin/${name}`, `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`);
+  for (const [file, text] of texts)
+    files.write(`${paths.root}/${file}`, text, file.startsWith("bin/") ? 0o755 : 0o644);
+  for (const folder of ["bin", "lib"])
+    for (const name of files.list(`${paths.root}/${folder}`))
+      if (!texts.has(`${folder}/${name}`)) files.remove(`${paths.root}/${folder}/${name}`);
+}
+
+function uploaded({ files }: Host, path: string): string {
+  const text = files.read(path);
+  if (text === undefined)
+    throw new Failure(`${path} is gone, because another deploy is uploading; deploy again`);
+  return text;
+}
+
+async function restart(host: Host, node: string): Promise<void> {
+  const { clock, processes, paths } = host;
+  await systemctl(host, "restart", LAUNCHER_UNIT);
+  const deadline = clock.elapsed() + START_SEC;
+  while ((await processes.run(node, [`${paths.root}/launcher.js`, "ping"])).code !== 0) {
+    if (clock.elapsed() >= deadline) {
+      const { stdout } = await processes.run("journalctl", ["-u", LAUNCHER_UNIT, "-n", "20", "--no-pager"]);
+      throw new Failure(
+        `${LAUNCHER_UNIT} has not answered within ${START_SEC}s; its log ends with:\n${stdout.trim()}`,
+      );
+    }
+    await clock.sleep(START_POLL_SEC);
+  }
+}

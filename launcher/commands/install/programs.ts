@@ -1,0 +1,20 @@
+import type { Host } from "../../system/ports";
+import { type Context, Failure } from "../command";
+
+/** Runs systemctl, and returns its output. */
+export async function systemctl({ processes }: Host, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await processes.run("systemctl", args);
+  if (code === 0) return stdout;
+  throw new Failure(`'systemctl ${args.slice(0, 5).join(" ")}' has failed with ${code}: ${stderr.trim()}`);
+}
+
+/** Runs a command of the installed launcher, and passes on its messages and its failure. */
+export async function runInstalled(
+  context: Context,
+  name: string,
+  ...args: readonly string[]
+): Promise<void> {
+  const { code, stderr } = await context.processes.run(`${context.paths.root}/bin/${name}`, args);
+  context.printError(stderr);
+  if (code !== 0) throw new Failure(stderr === "" ? `${name} has failed with ${code}` : "", code);
+}

@@ -1,0 +1,55 @@
+import { readServices } from "../../model/declared";
+import { uninstallRoutes } from "../../routes/service-routes";
+import type { Host } from "../../system/ports";
+import type { Command, Context } from "../command";
+import { awaitAllGone, stillRuns } from "../ending";
+import { removeJob } from "../jobs/remove-job";
+import { runInstalled } from "./programs";
+import { installLock, removeUnits } from "./units";
+
+/** Stops what is left of the named services and jobs, or of all if none is named, and removes the launcher unless others use it. */
+export const uninstallLauncher: Command = {
+  usage: "[NAME]...",
+  accepts: () => true,
+  async run(context, args) {
+    await stop(context, args.length > 0 ? args : declaredNames(context));
+    const others = declaredNames(context);
+    if (others.length === 0) return remove(context);
+    context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
+  },
+};
+
+function jobNames({ files, paths }: Host): string[] {
+  return files.list(paths.jobs).flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? []);
+}
+
+function declaredNames(host: Host): string[] {
+  return [...new Set([...readServices(host).keys(), ...jobNames(host)])].sort();
+}
+
+async function stop(context: Context, names: readonly string[]): Promise<void> {
+  for (const job of jobNames(context).filter((name) => names.includes(name))) await removeJob(context, job);
+  const services = readServices(context);
+  const tasks = names.flatMap((name) => services.get(name)?.installed ?? []).map(({ id }) => id);
+  if (tasks.length === 0) return;
+  await runInstalled(context, "stop-task", ...tasks);
+  // That ends them only on the host that leads, which may be a new one without these definitions.
+  const left = await awaitAllGone(
+    context,
+    names.filter((name) => services.has(name)),
+  );
+  if (left === undefined) context.log("no leading master answers, so tasks may go on");
+  for (const { service, framework } of left ?? []) context.log(stillRuns(service, [framework]));
+}
+
+async function remove(context: Context): Promise<void> {
+  const { files, paths } = context;
+  // First, or the process would publish routes again.
+  await removeUnits(context);
+  await uninstallRoutes(context);
+  if (files.exists(`${paths.root}/images`)) await runInstalled(context, "keep-images", "remove");
+  for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
+  const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));
+  await context.processes.run("rmdir", ["--ignore-fail-on-non-empty", parent]);
+  context.log(`removed ${paths.root}`);
+}

@@ -1,0 +1,45 @@
+import { type Job, jobFile, statusFiles } from "../../jobs/job-files";
+import { Planner } from "../../jobs/planner";
+import { generationAt } from "../../model/ids";
+import type { Host } from "../../system/ports";
+import { changing, type Command } from "../command";
+import { isTime, requireJob } from "./planned";
+
+/**
+ * Asks for a run of a job, and prints its time.
+ *
+ * Ask one master without a time, and then the others with it: whichever leads starts the run, once. With `once`, a run of the installed
+ * definition is enough that has succeeded or is not over, so a deploy goes on with the run of an interrupted one.
+ */
+export const ASK_RUN: Command = {
+  usage: "JOB [once | TIME]",
+  accepts: (args) => args.length === 1 || (args.length === 2 && (args[1] === "once" || isTime(args[1]))),
+  async run(context, [given, which]) {
+    const { name } = requireJob(context, given);
+    await changing(context, name, async () => {
+      const job = requireJob(context, name);
+      const named =
+        which === "once" ? earlierRun(context, job) : which === undefined ? undefined : Number(which);
+      // A second ahead, so that it is later than a run that is being started.
+      const time = named ?? generationAt(context.clock.now() + 1);
+      if (time > job.asked) {
+        context.files.write(jobFile(context, name, "asked"), `${time}\n`);
+        context.files.remove(statusFiles(context).refusal(name));
+      }
+      await context.launcher.reload(name);
+      context.print(`${time}\n`);
+    });
+  },
+};
+
+/** The time of a run of the installed definition that has succeeded or is not over. The schedule has no part in that. */
+function earlierRun(host: Host, job: Job): number | undefined {
+  const { running, due } = new Planner(host).plan(job);
+  const earlier = job.runs.find(
+    (run) =>
+      run.hash === job.hash &&
+      (run.state === "TASK_FINISHED" || run === running || run.task.generation === due?.task.generation),
+  );
+  if (earlier !== undefined) return earlier.task.generation;
+  return due?.task.number === 1 && due.task.generation === job.asked ? job.asked : undefined;
+}

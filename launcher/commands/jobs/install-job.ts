@@ -1,0 +1,72 @@
+import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
+import { jobFile, parseSettings, type Settings, statusFiles } from "../../jobs/job-files";
+import { readService } from "../../model/declared";
+import { labelOf, LABELS, parseJson, type TaskInfo } from "../../model/definition";
+import { asksForLatest, runsAs } from "../../model/docker-rules";
+import { secondsOf } from "../../model/ids";
+import type { Host } from "../../system/ports";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { noteJobVersion } from "../images/versions";
+import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
+import { serveMetrics } from "./metrics-asset";
+import { isTime } from "./planned";
+
+/** Installs the uploaded definition of a job on this master. A run of the old definition goes on. */
+export const INSTALL_JOB: Command = {
+  usage: "JOB DEFINITION GENERATION",
+  accepts: (args) => args.length === 3 && isTime(args[2]),
+  async run(context, [name, path = "", generation = ""]) {
+    const job = requireName(name);
+    const upload = claimUpload(context, job, path);
+    await changing(context, job, () => install(context, job, upload, generation));
+  },
+};
+
+async function install(context: Context, job: string, upload: Upload, generation: string): Promise<void> {
+  const { files, paths } = context;
+  if (readService(context, job).installed.length > 0)
+    throw new Failure(
+      `${job} is a service on this cluster; remove it and deploy, or give the job another name`,
+    );
+  const uploaded = parseJson<TaskInfo>(upload.definition);
+  const label = labelOf(uploaded, "job");
+  if (uploaded === undefined || label === undefined)
+    throw new Failure(`${job}: the upload is not the definition of a job; deploy again`);
+  const settings = parseSettings(label);
+  if (settings.schedule !== "") await requireSchedule(context, job, settings);
+  // With the generation, a job that was removed and is declared again does not take the runs of the old one for its own.
+  const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
+  const adapted = asksForLatest(runsAs(uploaded, ""));
+  const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
+  const definition = withSecrets({ ...adapted, labels: { labels } }, upload);
+
+  files.makeFolder(paths.jobs, 0o700);
+  await noteJobVersion(context, job);
+  files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
+  files.write(jobFile(context, job, "job"), `${hash} ${secondsOf(Number(generation))} ${label}\n`);
+  files.remove(statusFiles(context).refusal(job));
+  await serveMetrics(context).finally(() => context.launcher.reload(job));
+}
+
+/** Fails if a schedule cannot work on this host. */
+async function requireSchedule(host: Host, job: string, { schedule, zone }: Settings): Promise<void> {
+  const { processes, files, clock } = host;
+  const verdict = await checkSchedule(processes, schedule);
+  if (verdict === "no-systemd")
+    throw new Failure(`${job}: a schedule needs systemd-analyze; install the package systemd`);
+  const zoneFile = `/usr/share/zoneinfo/${zone}`;
+  // A name such as Europe is a folder there.
+  if (zone !== "UTC" && (!files.exists(zoneFile) || files.list(zoneFile).length > 0)) {
+    throw new Failure(
+      `${job}: 'timeZone' must be known to the masters, got "${zone}"; use a name in /usr/share/zoneinfo, or install tzdata there`,
+    );
+  }
+  if (verdict === "invalid") {
+    throw new Failure(
+      `${job}: 'schedule' must be a calendar event of systemd without a time zone, like "Mon..Fri 03:00", got "${schedule}"`,
+    );
+  }
+  const next = await nextTime(processes, schedule, zone, Math.floor(clock.now()));
+  if (next === undefined) host.log(`warning: ${job} will never be due by its schedule "${schedule}"`);
+  else host.log(`${job} is due next at ${await localText(processes, zone, next)}`);
+}

@@ -1,0 +1,35 @@
+import { jobFile, statusFiles } from "../../jobs/job-files";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { awaitGone } from "../ending";
+import { removeUnits } from "../install/units";
+import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
+
+/** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */
+export const REMOVE_JOB: Command = {
+  usage: "JOB | --unit",
+  accepts: (args) => args.length === 1,
+  run: (context, [name]) =>
+    name === "--unit"
+      ? removeUnits(context).then(() => removeMetrics(context))
+      : removeJob(context, requireName(name)),
+};
+
+/** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */
+export function removeJob(context: Context, job: string): Promise<void> {
+  const { files } = context;
+  return changing(context, job, async () => {
+    files.remove(jobFile(context, job, "job"));
+    await context.launcher.reload(job);
+    const left = await awaitGone(context, job);
+    if (left === undefined)
+      throw new Failure(
+        `${job} starts no more runs here, but no leading master answers, so one may go on; destroy again when one does`,
+      );
+    if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
+    files.remove(statusFiles(context).folderOf(job));
+    // The definition goes last: if this fails, the next try finds the job by it.
+    for (const kind of ["asked", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
+    await removeMetricsWithoutJobs(context);
+    context.log(`${job} is removed`);
+  });
+}

@@ -1,0 +1,18 @@
+import type { Command } from "../command";
+import { events } from "./events";
+import { isLeading } from "./is-leading";
+import { status } from "./status";
+import { taskLog } from "./task-log";
+import { tellStatus } from "./tell-status";
+import { unitLog } from "./unit-log";
+import { waitService } from "./wait-service";
+
+export const REPORT_COMMANDS: Readonly<Record<string, Command>> = {
+  events,
+  "is-leading": isLeading,
+  status,
+  "task-log": taskLog,
+  "tell-status": tellStatus,
+  "unit-log": unitLog,
+  "wait-service": waitService,
+};

@@ -1,0 +1,12 @@
+import { type Command, Failure } from "../command";
+
+/** Tells by its exit code whether this master leads. The leading master starts tasks, so it knows why one does not start. */
+export const isLeading: Command = {
+  usage: "",
+  accepts: () => true,
+  async run({ launcher, periods, address }) {
+    // No service has an empty name, so this view comes without tasks.
+    const { leader } = await launcher.view(periods.VIEW_SEC, "");
+    if (leader?.address !== address) throw new Failure("");
+  },
+};

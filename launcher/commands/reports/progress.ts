@@ -1,0 +1,83 @@
+/** When a service counts as started. */
+import type { Wanted } from "../../model/declared";
+import type { Periods } from "../../model/periods";
+import { groupBy, isSettled, type Task, type View } from "../../model/view";
+
+export const NOT_RUNNING = "is not running";
+
+/** How far the tasks of a service are from what is wanted. */
+export interface Progress {
+  /** What is wrong, by replica. */
+  readonly lacks: ReadonlyMap<string, string>;
+  /** Names what runs; empty while anything is lacking. */
+  readonly runs: string;
+  /** When the last of it entered its state. */
+  readonly since: number;
+  /** Whether each wanted replica has a healthy task. */
+  readonly isNear: boolean;
+  /** The tasks of replicas that are not wanted any more. */
+  readonly surplus: readonly Task[];
+}
+
+/** @param view has the tasks of this service only */
+export function progressOf(wanted: readonly Wanted[], view: View, now: number, periods: Periods): Progress {
+  const { leader } = view;
+  const lacks = new Map<string, string>();
+  if (leader !== undefined && !isSettled(view, now, periods))
+    lacks.set(
+      "the leading master",
+      `lacks ${leader.lacking} agents, which may come back with tasks it does not know`,
+    );
+  const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
+  const tasksOf = groupBy(live, ({ replica }) => replica);
+  const healthy: Task[] = [];
+  for (const { replica, hash } of wanted) {
+    const tasks = tasksOf.get(replica) ?? [];
+    tasksOf.delete(replica);
+    const declared = tasks.filter((task) => task.hash === hash);
+    const found = declared.find(({ isHealthy }) => isHealthy) ?? declared.pop();
+    if (found?.isHealthy) healthy.push(found);
+    const lack = leader === undefined ? "is unknown, as no leading master answers" : lackOf(found, tasks);
+    if (lack !== undefined) lacks.set(replica, lack);
+  }
+  for (const replica of tasksOf.keys()) lacks.set(replica, "is still there, and not wanted");
+  return {
+    lacks,
+    runs:
+      lacks.size > 0
+        ? ""
+        : healthy.map(({ framework, id, since }) => `${framework}/${id}/${since}`).join(" "),
+    since: healthy.reduce((last, { since }) => Math.max(last, since), 0),
+    isNear: healthy.length === wanted.length,
+    surplus: [...tasksOf.values()].flat(),
+  };
+}
+
+function lackOf(found: Task | undefined, all: readonly Task[]): string | undefined {
+  if (found === undefined) return NOT_RUNNING;
+  if (!found.isHealthy) return `is ${found.state}${found.state === "TASK_RUNNING" ? " and not healthy" : ""}`;
+  const other = all.find((task) => task !== found);
+  return other && `runs, but ${other.id} is still there`;
+}
+
+export type Verdict = "done" | "late" | "again";
+
+/** Decides whether a wait is over. The same tasks must run for some seconds. If they began before the deadline, they get that time. */
+export class Stability {
+  private runs = "";
+  private stableAt = 0;
+
+  constructor(private readonly stableSec: number) {}
+
+  /** @param ageSec for how long they have been running by their agents' clocks, which may be ahead */
+  public verdict(now: number, deadline: number, runs: string, ageSec: number): Verdict {
+    const hasChanged = runs !== this.runs;
+    if (hasChanged) [this.runs, this.stableAt] = [runs, now - Math.max(ageSec, 0) + this.stableSec];
+    if (now >= deadline && (hasChanged || runs === "")) return "late";
+    return this.secondsLeft(now) <= 0 ? "done" : "again";
+  }
+
+  public secondsLeft(now: number): number {
+    return this.runs === "" ? Infinity : this.stableAt - now;
+  }
+}

@@ -1,0 +1,117 @@
+/** Reports why a replica of a service does not start. */
+import { type Attempt, attemptsIn } from "../../model/attempts";
+import { readDefinition, type Wanted } from "../../model/declared";
+import { readRecord, type TaskRecord } from "../../model/record";
+import type { View } from "../../model/view";
+import type { Host } from "../../system/ports";
+import { freeLines, hintsOnAttempts, hintsOnRoom } from "./agent-hints";
+import { SandboxFile, type Stream, STREAMS } from "./sandbox";
+
+const WRITTEN_LINES = 15;
+const STREAM_NAMES = { stdout: "standard output", stderr: "standard error" };
+
+/** A report on a wanted task, and on what Mesos ran of its definition. */
+export async function reportOn(host: Host, view: View, { id, replica, hash }: Wanted): Promise<string> {
+  const attempts = await lastAttempts(host, hash);
+  const record = readRecord(host, id);
+  const output = outputOf(record);
+  const lines = [
+    ...part(`last attempts to run ${replica}:`, attempts.map(attemptLine)),
+    // Another master may run the replica. Then this one has no record.
+    ...(record.history.length > 0 ? part(`last states of ${id}:`, record.history.slice(-12)) : []),
+    ...(output.length > 0 ? part(`last output of mesos-execute for ${id}:`, output) : []),
+    // There are no attempts without an offer.
+    ...(attempts.length > 0
+      ? [...(await written(host, view, replica, attempts)), ...(await hintsOnAttempts(host, view, attempts))]
+      : [
+          ...part("what is free on the agents:", freeLines(view)),
+          ...hintsOnRoom(view, replica, readDefinition(host, id)?.resources ?? []),
+        ]),
+    ...(/^wait .*its volumes/.test(record.decision)
+      ? [record.decision.replace("wait", `${replica} waits:`)]
+      : []),
+    `to see more, on the master at ${view.leader?.address ?? "the address that leads"}: sudo journalctl -u mesos-launcher`,
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/** Why the last failed run of a definition has not found its user, if it has not. The agent's mesos-containerizer writes that. */
+export async function unknownUser(host: Host, view: View, hash: string): Promise<string | undefined> {
+  const failed = (await lastAttempts(host, hash)).filter((one) => stateOf(one) === "TASK_FAILED").pop();
+  const lines = failed === undefined ? [] : await lastLines(fileOf(host, view, failed, "stderr"));
+  const cause = lines.find((line) => /^the image has no '.*' in \/etc\/(passwd|group)$/.test(line));
+  return cause && `${cause}; correct 'user', or give its number`;
+}
+
+/** The last three runs of a definition, the newest last. */
+async function lastAttempts({ mesos }: Host, hash: string): Promise<Attempt[]> {
+  return attemptsIn(await mesos.tasks())
+    .filter((attempt) => attempt.hash === hash)
+    .slice(-3);
+}
+
+function stateOf({ status, state }: Attempt): string {
+  return status?.state ?? state;
+}
+
+function attemptLine(attempt: Attempt): string {
+  const { reason, message } = attempt.status ?? {};
+  const words = [stateOf(attempt), reason, message?.replace(/\n/g, "\\n")];
+  return `${attempt.task}: ${words.filter(Boolean).join(", ")}`;
+}
+
+function part(heading: string, lines: readonly string[]): string[] {
+  return [heading, ...(lines.length > 0 ? lines : ["(nothing is known)"]).map((line) => `  ${line}`)];
+}
+
+/** The output of the last try, after that of the try before it if the last one has not ended. */
+function outputOf({ earlier, output }: TaskRecord): string[] {
+  return [...(earlier.length > 0 ? [...endsOf(earlier), "the next try has begun:"] : []), ...endsOf(output)];
+}
+
+/** `mesos-execute` reports a wrong argument first, before a page of usage, and all else last. */
+function endsOf(lines: readonly string[]): readonly string[] {
+  return lines.length <= 18 ? lines : [...lines.slice(0, 3), "...", ...lines.slice(-14)];
+}
+
+/**
+ * The end of what the last attempt with any output wrote. An attempt that has just begun has none yet, and one without a container
+ * never will. Many services write errors to standard output.
+ */
+async function written(
+  host: Host,
+  view: View,
+  replica: string,
+  attempts: readonly Attempt[],
+): Promise<string[]> {
+  const report: string[] = [];
+  for (const attempt of [...attempts].reverse()) {
+    let hasWritten = false;
+    for (const stream of STREAMS) {
+      const lines = await lastLines(fileOf(host, view, attempt, stream));
+      if (lines.length === 0) continue;
+      hasWritten = true;
+      report.push(...part(`end of what ${replica} wrote to its ${STREAM_NAMES[stream]}:`, lines));
+    }
+    const errors = fileOf(host, view, attempt, "stderr");
+    const check = await errors?.failedCheck((await errors.size()) ?? 0);
+    if (check !== undefined) report.push(...part(`last failed health check of ${replica}:`, [check]));
+    if (hasWritten) return report;
+  }
+  return [...report, `${replica} has written nothing`];
+}
+
+function fileOf(
+  { mesos }: Host,
+  { agents }: View,
+  attempt: Attempt,
+  stream: Stream,
+): SandboxFile | undefined {
+  const agent = agents.find(({ id }) => id === attempt.agent);
+  return agent && new SandboxFile(mesos, agent.endpoint, attempt, stream);
+}
+
+async function lastLines(file: SandboxFile | undefined): Promise<string[]> {
+  const text = (await file?.tail((await file.size()) ?? 0, WRITTEN_LINES))?.replace(/\n+$/, "") ?? "";
+  return text === "" ? [] : text.split("\n");
+}

@@ -1,0 +1,112 @@
+/** Reads the output of tasks from their sandboxes on the agents. */
+import { parseJson } from "../../model/definition";
+import type { Mesos } from "../../system/ports";
+
+/** One run of a task: the ids of the task, its framework and its agent. */
+export interface Run {
+  readonly task: string;
+  readonly framework: string;
+  readonly agent: string;
+}
+
+export const STREAMS = ["stdout", "stderr"] as const;
+export type Stream = (typeof STREAMS)[number];
+
+/** The most that Mesos returns at once, in bytes. */
+export const PART_BYTES = 65_536;
+/** How far from the end to look for the last lines of a service, in bytes. Health checks write 2 MB a day. */
+const FAR_BYTES = 256 * PART_BYTES;
+
+const logLine = (sources: string): RegExp =>
+  new RegExp(`[IW]\\d{4,8} [\\d:.]+ +\\d+ (?:${sources})\\.cpp:\\d+\\] [^]*`);
+
+/**
+ * Lines that Mesos' executor writes to a task's standard error at each health check; no setting stops it.
+ *
+ * @see https://github.com/apache/mesos/blob/master/src/checks/checker_process.cpp
+ */
+const CHECK = logLine("health_checker|checker_process");
+/** Lines that the executor writes there when it starts and ends a task. They would be most of the output of a short job. */
+const EXECUTOR = logLine("exec|executor|logging|openssl|process");
+const START =
+  /^(?:Overwriting environment variable '.*'|Preparing rootfs at '.*'|Marked '.' as rslave|Changing root to .*.rootfses..*)$/;
+
+/** Removes the output of health checks, and that of the executor with the trees of processes that it kills. */
+export function ownLines(lines: readonly string[], hideExecutor = false): string[] {
+  const unchecked = without(lines, CHECK);
+  if (!hideExecutor) return unchecked;
+  let isInTree = false;
+  const outsideTrees = unchecked.filter((line) => {
+    const wasInTree = isInTree;
+    isInTree = wasInTree
+      ? line !== "]"
+      : line.endsWith(" following process trees:") && line.search(EXECUTOR) === 0;
+    return !wasInTree && !START.test(line);
+  });
+  return without(outsideTrees, EXECUTOR);
+}
+
+/** A service's own text can be before that of Mesos on the same line. */
+function without(lines: readonly string[], pattern: RegExp): string[] {
+  return lines.flatMap((line) => {
+    const at = line.search(pattern);
+    return at === 0 ? [] : at < 0 ? line : line.slice(0, at);
+  });
+}
+
+/** A file in the sandbox of a run. A result is undefined if the agent does not answer, or has no such file. */
+export class SandboxFile {
+  private readonly path: string;
+
+  constructor(
+    private readonly mesos: Mesos,
+    private readonly endpoint: string,
+    { task, framework }: Run,
+    stream: Stream,
+  ) {
+    this.path = `/files/read?path=/frameworks/${framework}/executors/${task}/runs/latest/${stream}`;
+  }
+
+  public async size(): Promise<number | undefined> {
+    return (await this.ask("offset=-1"))?.offset;
+  }
+
+  /** The text between two offsets. */
+  public async read(from: number, to: number): Promise<string | undefined> {
+    let text = "";
+    for (let at = from; at < to; at += PART_BYTES) {
+      const part = (await this.ask(`offset=${at}&length=${Math.min(PART_BYTES, to - at)}`))?.data;
+      if (part === undefined) return undefined;
+      text += part.split("\0").join("");
+    }
+    return text;
+  }
+
+  /** The last lines that the service itself wrote before an offset. The last one may have no end. */
+  public async tail(size: number, count: number, hideExecutor = false): Promise<string | undefined> {
+    if (count === 0) return "";
+    for (let span = PART_BYTES; ; span *= 16) {
+      const lines = await this.linesBefore(size, span);
+      if (lines === undefined) return undefined;
+      const unfinished = ownLines(lines.splice(-1), hideExecutor).filter((line) => line !== "");
+      const own = [...ownLines(lines, hideExecutor).map((line) => `${line}\n`), ...unfinished];
+      if (own.length >= count || span >= Math.min(size, FAR_BYTES)) return own.slice(-count).join("");
+    }
+  }
+
+  /** Why a health check failed last, if the last part before an offset says so. */
+  public async failedCheck(size: number): Promise<string | undefined> {
+    const lines = (await this.linesBefore(size, PART_BYTES)) ?? [];
+    return lines.flatMap((line) => / health_checker\.cpp:\d+\] (.* failed: .*)/.exec(line)?.[1] ?? []).pop();
+  }
+
+  /** Leaves out the line that the beginning of the span cuts. */
+  private async linesBefore(size: number, span: number): Promise<string[] | undefined> {
+    const from = Math.max(0, size - span);
+    return (await this.read(from, size))?.split("\n").slice(from > 0 ? 1 : 0);
+  }
+
+  private async ask(query: string): Promise<{ offset?: number; data?: string } | undefined> {
+    return parseJson(await this.mesos.read(this.endpoint, `${this.path}&${query}`));
+  }
+}

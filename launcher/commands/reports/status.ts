@@ -1,0 +1,153 @@
+import { type Attempt, attemptsIn } from "../../model/attempts";
+import { type Installed, leads, readDefinition, readServices, type Service } from "../../model/declared";
+import { imageOf, labelOf } from "../../model/definition";
+import type { MasterState } from "../../model/mesos-json";
+import { readRecord, type TaskRecord } from "../../model/record";
+import { groupBy, type View, viewOf } from "../../model/view";
+import type { Host } from "../../system/ports";
+import { type Command, Failure } from "../command";
+import { type Absence, absenceOf } from "./absence";
+
+/** A definition on this host, and what Mesos runs of the same replica. Commands of all releases read these keys. */
+export interface ReplicaStatus extends Partial<Absence> {
+  readonly task: string;
+  readonly service: string;
+  readonly image: string | null;
+  /** `inactive` if it was stopped by hand, `failed` if Mesos has refused it. Earlier releases had a unit for each task. */
+  readonly unit: "active" | "inactive" | "failed";
+  readonly restarts: number;
+  readonly state: string;
+  readonly decision: string;
+  /** Only present if the launcher's process does not run on this host. The three values above are then old. */
+  readonly launcher_down?: true;
+  readonly routed?: true;
+  readonly volumes?: readonly { readonly name?: string; readonly path: string }[];
+  readonly mesos: readonly TaskStatus[];
+}
+
+export interface TaskStatus {
+  readonly task: string;
+  readonly framework: string;
+  readonly connected: boolean;
+  readonly state: string;
+  /** Whether it has the definition that this host wants of the replica. */
+  readonly declared: boolean;
+  readonly healthy: boolean | null;
+  readonly agent: string | null;
+  /** Whether its agent answers. */
+  readonly reachable: boolean;
+  readonly address: string | null;
+  /** Only if it is not as declared. */
+  readonly image?: string;
+  /** Whether it is declared and healthy. */
+  readonly well: boolean;
+}
+
+/** Prints the tasks of this launcher as a JSON array. Without `--must-answer`, nothing seems to run if no leading master answers. */
+export const status: Command = {
+  usage: "[--must-answer]",
+  accepts: () => true,
+  async run(context, [option]) {
+    const state = await context.mesos.state();
+    if (state?.leader === undefined && option === "--must-answer") {
+      context.printError("no leading Mesos master answers, so nobody knows what runs\n");
+      throw new Failure("");
+    }
+    const replicas = await statusOf(context, [...readServices(context).values()], state);
+    context.print(`${JSON.stringify(replicas, undefined, 2)}\n`);
+  },
+};
+
+/** The exit code of `systemctl is-active` for a unit that is not. */
+const NOT_ACTIVE = 3;
+const NO_LAUNCHER = "the launcher of the leading master does not run";
+
+export async function statusOf(
+  host: Host,
+  services: readonly Service[],
+  state: MasterState | undefined,
+): Promise<ReplicaStatus[]> {
+  const view = viewOf(state, host.clock.now());
+  const tasksOf = tasksByReplica(services, state, view);
+  const { code } = await host.processes.run("systemctl", ["is-active", "--quiet", "mesos-launcher.service"]);
+  const isDown = code === NOT_ACTIVE;
+  let attempts: Map<string, Attempt[]> | undefined;
+  const replicas: ReplicaStatus[] = [];
+  for (const service of services) {
+    for (const task of service.installed) {
+      const record = readRecord(host, task.id);
+      const mesos = tasksOf.get(task.replica) ?? [];
+      let absence: Absence | undefined;
+      if (view.leader !== undefined && mesos.length === 0 && !service.isPaused) {
+        attempts ??= groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task);
+        absence = absenceOf(task, record, attempts, view.agents);
+        if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };
+      }
+      replicas.push({
+        ...knownHere(host, service, task, record),
+        launcher_down: isDown || undefined,
+        mesos,
+        ...absence,
+      });
+    }
+  }
+  return replicas;
+}
+
+function knownHere(
+  host: Host,
+  service: Service,
+  task: Installed,
+  record: TaskRecord,
+): Omit<ReplicaStatus, "mesos"> {
+  const definition = readDefinition(host, task.id);
+  return {
+    task: task.id,
+    service: service.name,
+    image: imageOf(definition) ?? null,
+    unit: service.isPaused ? "inactive" : record.isGivenUp ? "failed" : "active",
+    restarts: Math.max(0, record.tries - 1),
+    state: record.state,
+    decision: record.decision,
+    routed: labelOf(definition, "routes") !== undefined || undefined,
+    volumes: definition?.container?.volumes?.map((volume) => ({
+      name: volume.host_path?.split("/").slice(-2)[0],
+      path: volume.container_path,
+    })),
+  };
+}
+
+function tasksByReplica(
+  services: readonly Service[],
+  state: MasterState | undefined,
+  view: View,
+): Map<string, TaskStatus[]> {
+  const hashes = new Map(
+    services.flatMap(({ wanted }) => wanted).map(({ replica, hash }) => [replica, hash]),
+  );
+  const agents = new Map(view.agents.map((agent) => [agent.id, agent]));
+  const frameworks = new Map(state?.frameworks?.map((framework) => [framework.id, framework]));
+  const tasks = view.tasks.flatMap((task): TaskStatus[] => {
+    const framework = frameworks.get(task.framework);
+    const json = framework?.tasks?.find(({ id }) => id === task.id);
+    // A task that Mesos lists as unreachable runs nowhere that it knows.
+    if (framework === undefined || json === undefined || task.isFill) return [];
+    const declared = (hashes.get(task.replica) ?? task.hash) === task.hash;
+    const agent = agents.get(task.agent);
+    const seen = {
+      task: task.id,
+      framework: task.framework,
+      connected: framework.connected,
+      state: task.state,
+      declared,
+      healthy: task.checkPassed ?? null,
+      agent: agent?.hostname ?? null,
+      reachable: agent?.isReachable ?? true,
+      address: task.address ?? null,
+      image: declared ? undefined : json.container?.mesos?.image?.docker?.name,
+      well: declared && task.isHealthy,
+    };
+    return [seen];
+  });
+  return groupBy(tasks, ({ task }) => task.replace(/-\d{14}$/, ""));
+}

@@ -1,0 +1,36 @@
+import { type Attempt, attemptsIn } from "../../model/attempts";
+import { parseTaskId } from "../../model/ids";
+import type { GetTasks } from "../../model/mesos-json";
+import { type Command, Failure, requireName } from "../command";
+import { TaskOutput } from "./output";
+
+/** Prints the last lines that the replicas of a service wrote. With `follow`, also prints new ones until its standard input ends. */
+export const taskLog: Command = {
+  usage: "NAME LINES [follow]",
+  accepts: ([, lines = "", follow = "follow"]) => /^\d+$/.test(lines) && follow === "follow",
+  async run(context, [given, lines, follow]) {
+    const name = requireName(given);
+    const output = new TaskOutput(context);
+    let known = await context.mesos.tasks();
+    if (known === undefined)
+      throw new Failure(`no leading master answers, so it is unknown where ${name} runs`);
+    for (const run of lastRuns(known, name)) await output.print(run, Number(lines));
+    while (follow !== undefined && (await context.pause(1))) {
+      // While the leader changes, the replicas that were known last are followed.
+      known = (await context.mesos.tasks()) ?? known;
+      for (const run of lastRuns(known, name)) await output.print(run);
+    }
+    output.flush();
+  },
+};
+
+/** The last run of each replica. One that has not ended is preferred. */
+function lastRuns(answer: GetTasks, name: string): Attempt[] {
+  const last = new Map<number, Attempt>();
+  for (const attempt of attemptsIn(answer)) {
+    const id = parseTaskId(attempt.task);
+    if (id?.service !== name || id.isFill) continue;
+    if (attempt.isCurrent || last.get(id.number)?.isCurrent !== true) last.set(id.number, attempt);
+  }
+  return [...last].sort(([a], [b]) => a - b).map(([, attempt]) => attempt);
+}

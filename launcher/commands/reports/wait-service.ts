@@ -1,0 +1,147 @@
+import { readDefinition, readService, type Wanted } from "../../model/declared";
+import { readRecord } from "../../model/record";
+import type { Task, View } from "../../model/view";
+import { type Command, type Context, Failure, requireName } from "../command";
+import { endFrameworks } from "../ending";
+import { awaitRoutes } from "../routes/await-routes";
+import { NOT_RUNNING, progressOf, Stability } from "./progress";
+import { reportOn, unknownUser } from "./report";
+
+const QUEUED = "waits for its turn";
+
+/**
+ * How often to look, and how old a view may be. A deploy waits for many services at once. Until all replicas are healthy, a late
+ * view costs no time, because they must then stay so for longer than this.
+ */
+const FAR_SEC = 0.5;
+const NEAR_SEC = 0.2;
+
+/**
+ * Waits until every replica of one service runs as this host wants it, whichever master launched it, or says why it does not.
+ * The time limit begins again with each further replica that does.
+ */
+export const waitService: Command = {
+  usage: "NAME TIMEOUT_SEC",
+  accepts: (args) => args.length === 2 && /^\d+$/.test(args[1] ?? ""),
+  async run(context, args) {
+    const name = requireName(args[0]);
+    const { wanted } = readService(context, name);
+    if (wanted.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
+    await new Wait(context, name, wanted, Number(args[1])).untilStarted();
+    if (context.files.exists(`${context.paths.tasks}/${name}.routes`)) await awaitRoutes(context, name);
+  },
+};
+
+class Wait {
+  private readonly stableSec: number;
+  /** The last state that was logged, by replica. */
+  private readonly logged = new Map<string, string>();
+  /** When the output of a failed task may be searched for its cause again. That asks the agent, so it is done less often. */
+  private searchAt = 0;
+
+  constructor(
+    private readonly context: Context,
+    private readonly name: string,
+    private readonly wanted: readonly Wanted[],
+    private readonly timeoutSec: number,
+  ) {
+    const { CHECKED_SEC, STABLE_SEC } = context.periods;
+    const haveChecks = wanted.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
+    this.stableSec = haveChecks ? Math.min(CHECKED_SEC, STABLE_SEC) : STABLE_SEC;
+  }
+
+  public async untilStarted(): Promise<void> {
+    const { context, name, wanted } = this;
+    const { clock, launcher } = context;
+    const stability = new Stability(this.stableSec);
+    let deadline = clock.elapsed() + this.timeoutSec;
+    let mostRunning = 0;
+    // An older view may show tasks that have been stopped since.
+    let view = await launcher.view(0, name);
+    for (let isFirst = true; ; isFirst = false) {
+      const progress = progressOf(wanted, view, clock.now(), context.periods);
+      const lacking = wanted.filter(({ replica }) => progress.lacks.has(replica));
+      const running = wanted.length - lacking.length;
+      if (running > mostRunning && lacking.length > 0)
+        [mostRunning, deadline] = [running, clock.elapsed() + this.timeoutSec];
+      const lacks = this.withQueued(progress.lacks, lacking);
+      const verdict = stability.verdict(
+        clock.elapsed(),
+        deadline,
+        progress.runs,
+        clock.now() - progress.since,
+      );
+      this.logChanges(lacks, isFirst ? "runs as declared" : "is TASK_RUNNING");
+      // There is nothing more to say about a service that ran from the start.
+      if (verdict === "done" && !isFirst)
+        context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
+      if (verdict === "done") return;
+      await this.endSurplus(progress.surplus);
+      await this.failIfRefused(view, lacking);
+      if (verdict === "late") return this.failLate(view, lacks);
+      const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
+      await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
+      view = await launcher.view(pause, name);
+    }
+  }
+
+  /** Tells apart the replicas to which the update has not come yet. */
+  private withQueued(lacks: ReadonlyMap<string, string>, lacking: readonly Wanted[]): Map<string, string> {
+    const marked = new Map(lacks);
+    for (const { id, replica } of lacking.filter((one) => lacks.get(one.replica) === NOT_RUNNING))
+      if (/^wait .* must be updated first$/.test(readRecord(this.context, id).decision))
+        marked.set(replica, QUEUED);
+    return marked;
+  }
+
+  private logChanges(lacks: ReadonlyMap<string, string>, otherwise: string): void {
+    for (const { replica } of this.wanted) {
+      const state = lacks.get(replica) ?? otherwise;
+      if (state !== this.logged.get(replica)) this.context.log(`${replica} ${state}`);
+      this.logged.set(replica, state);
+    }
+  }
+
+  /** No launcher ends a replica of which it has no definition. One from a later deploy, which this wait does not know, must stay. */
+  private async endSurplus(surplus: readonly Task[]): Promise<void> {
+    const declaredAt = Math.max(...this.wanted.map((one) => one.declaredAt));
+    const frameworks = surplus
+      .filter(({ generation }) => generation <= declaredAt)
+      .map((task) => task.framework);
+    if (frameworks.length > 0) await endFrameworks(this.context, this.name, frameworks);
+  }
+
+  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image a user. */
+  private async failIfRefused(view: View, lacking: readonly Wanted[]): Promise<void> {
+    const { context } = this;
+    for (const want of lacking) {
+      const { refusal, failures } = readRecord(context, want.id);
+      if (refusal !== undefined) return this.fail(view, want, refusal);
+      if (failures === 0 || context.clock.elapsed() < this.searchAt) continue;
+      this.searchAt = context.clock.elapsed() + context.periods.TICK_SEC;
+      const why = await unknownUser(context, view, want.hash);
+      if (why !== undefined) return this.fail(view, want, why);
+    }
+  }
+
+  /** Fails with all that is wrong, and a report on the first replica that is not as it should be. */
+  private failLate(view: View, lacks: ReadonlyMap<string, string>): Promise<never> {
+    const shown = this.wanted.find(({ replica }) => (lacks.get(replica) ?? QUEUED) !== QUEUED);
+    const what = [...lacks]
+      .filter(([, lack]) => lack !== QUEUED)
+      .sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }))
+      .map((words) => words.join(" "))
+      .join(", ");
+    const goal = `wanted TASK_RUNNING and well for ${this.stableSec}s`;
+    return this.fail(
+      view,
+      shown ?? this.wanted[0],
+      `${what || "it does not stay well"} after ${this.timeoutSec}s, ${goal}`,
+    );
+  }
+
+  private async fail(view: View, shown: Wanted | undefined, why: string): Promise<never> {
+    if (shown !== undefined) this.context.printError(await reportOn(this.context, view, shown));
+    throw new Failure(`${this.name}: ${why}`);
+  }
+}

@@ -1,0 +1,91 @@
+import { parseJson } from "../../model/definition";
+import { callRouter, queryRoutes, readShared } from "../../routes/router";
+import { routesFile } from "../../routes/service-routes";
+import { type Context, Failure } from "../command";
+
+/** Not 1, because the task itself runs: its previous version would not help. */
+const NOT_SERVED = 5;
+/** On a large cluster, some routers stand for all. */
+const ASKED_ROUTERS = 20;
+
+interface RouterStatus {
+  readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
+}
+
+/** Waits until the routers serve the routes and replicas of a service, and reports on its certificates. */
+export async function awaitRoutes(context: Context, name: string): Promise<void> {
+  await awaitRouters(context, name);
+  const line = context.files.read(routesFile(context, name)) ?? "";
+  const titles = await queryRoutes(context, line, ".[] | title");
+  report(context, `the routers serve ${name} at ${titles.join(", ")}`);
+  if (readShared(context, "names")?.trim())
+    await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"));
+}
+
+/** The lines have the same name before them when `wait-service` prints them. */
+function report(context: Context, line: string): void {
+  context.printError(`await-routes: ${line}\n`);
+}
+
+async function awaitRouters(context: Context, name: string): Promise<void> {
+  const { clock, periods } = context;
+  const [time, begin] = [Math.floor(clock.now()), clock.elapsed()];
+  for (let late = await behind(context, time); late.length > 0; late = await behind(context, time)) {
+    if (clock.elapsed() - begin >= periods.ROUTERS_SEC) {
+      const after = `after ${periods.ROUTERS_SEC}s the routers of these agents do not serve it`;
+      report(context, `${name} runs, but ${after}: ${late.join(" ")}`);
+      report(
+        context,
+        "another program may use port 80 or 443; to see why, run there: sudo journalctl -n 20 -u 'mesos-router*'",
+      );
+      throw new Failure("", NOT_SERVED);
+    }
+    await clock.sleep(1);
+  }
+}
+
+/** The routers that have not applied an index of this time or a later one. */
+async function behind(context: Context, time: number): Promise<string[]> {
+  const { files, paths, launcher, periods } = context;
+  const { leader, agents } = await launcher.view(periods.VIEW_SEC);
+  if (leader === undefined) return ["any agent"];
+  const settings = parseJson<{ scaledGroups?: string[] }>(
+    files.read(`${paths.routerSettings}/settings.json`),
+  );
+  // Agents that are lost have no router that answers, and those that AWS scales have none at all.
+  const routers = agents
+    .filter(({ isActive, resources }) => isActive && !settings?.scaledGroups?.some((one) => one in resources))
+    .slice(0, ASKED_ROUTERS)
+    .map(({ hostname }) => hostname);
+  const answers = await Promise.all(routers.map((router) => callRouter(context, ["router_ask", router])));
+  const applied = answers.map(({ stdout }) => Number(/^router \S+ (\d+)\b/.exec(stdout)?.[1] ?? 0));
+  return routers.filter((_, index) => (applied[index] ?? 0) < time);
+}
+
+/** A name may point elsewhere for days, so a missing certificate fails nothing. */
+async function reportCertificates(context: Context, hosts: readonly string[]): Promise<void> {
+  const { clock, periods } = context;
+  const begin = clock.elapsed();
+  let lacking = await uncertified(context, hosts);
+  while (clock.elapsed() - begin < patienceFor(lacking.join("\n"), periods.CERTIFICATE_SEC)) {
+    await clock.sleep(2);
+    lacking = await uncertified(context, hosts);
+  }
+  if (lacking.length === 0) return;
+  for (const line of lacking) report(context, line);
+  report(context, "the masters keep trying, and HTTP works meanwhile; for news, run: npx cdktf-mesos status");
+}
+
+function patienceFor(reasons: string, orderSec: number): number {
+  if (reasons.includes("being ordered")) return orderSec;
+  // The leading master may have asked before the routers served the name.
+  return reasons.includes("at this name yet") ? orderSec / 3 : 0;
+}
+
+/** Those of these names that lack a certificate, each with the reason. */
+async function uncertified({ processes, paths }: Context, hosts: readonly string[]): Promise<string[]> {
+  const { stdout } = await processes.run(`${paths.router}/bin/router-status`, []);
+  return (parseJson<RouterStatus>(stdout)?.uncertified ?? [])
+    .filter(({ host }) => hosts.includes(host))
+    .map(({ host, reason }) => `${host} has no certificate yet: ${reason}`);
+}

@@ -1,0 +1,64 @@
+/** The commands by which people stop, start and restart a service. Each runs on all masters. */
+import { readService } from "../../model/declared";
+import { changing, type Command, Failure, requireName } from "../command";
+import { awaitGone, endIfLeading, stillRuns } from "../ending";
+import { pausedFile } from "./service-files";
+import { mayStillRun } from "./stop-service";
+import { startTasks } from "./wanted";
+
+const unknown = (what: string): Failure =>
+  new Failure(`${what}: this master has no definition of it; deploy it`);
+
+/** Stops every replica of one service, until `resume-service` or a deploy starts it. A reboot does not. */
+export const pauseService: Command = {
+  usage: "NAME",
+  accepts: (args) => args.length === 1,
+  async run(context, [given]) {
+    const name = requireName(given);
+    await changing(context, name, async () => {
+      if (readService(context, name).installed.length > 0) {
+        context.files.write(pausedFile(context, name), "");
+        await context.launcher.reload(name);
+      }
+      const left = await awaitGone(context, name);
+      if (left === undefined) throw new Failure(mayStillRun(name));
+      if (left.length > 0) throw new Failure(stillRuns(name, left));
+    });
+  },
+};
+
+/** Starts a service again, after `pause-service` or after Mesos refused its definition. */
+export const resumeService: Command = {
+  usage: "NAME",
+  accepts: (args) => args.length === 1,
+  async run(context, [given]) {
+    const name = requireName(given);
+    await changing(context, name, async () => {
+      const tasks = readService(context, name).installed.map(({ id }) => id);
+      if (tasks.length === 0) throw unknown(name);
+      await startTasks(context, name, tasks);
+    });
+  },
+};
+
+/** Ends one replica of a service if this host leads, so that it restarts only once. The launcher starts it again. */
+export const restartCopy: Command = {
+  usage: "COPY",
+  accepts: (args) => args.length === 1,
+  async run(context, [given]) {
+    const replica = requireName(given);
+    const name = replica.replace(/-[^-]*$/, "");
+    await changing(context, name, async () => {
+      const own = readService(context, name).installed.filter((one) => one.replica === replica);
+      if (own.length === 0) throw unknown(replica);
+      const { leader } = await endIfLeading(context, name, (task) => task.replica === replica);
+      if (leader === undefined)
+        context.log(`no leading master answers, so this master has not ended ${replica}`);
+      // The launcher has seen the end by now, which must not count as a failure.
+      await context.launcher.reload(
+        name,
+        own.map(({ id }) => id),
+      );
+    });
+  },
+};

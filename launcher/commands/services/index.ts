@@ -1,0 +1,19 @@
+import type { Command } from "../command";
+import { amendServices } from "./amend-services";
+import { pauseService, restartCopy, resumeService } from "./by-hand";
+import { installService } from "./install-service";
+import { previousVersion, rollBack } from "./roll-back";
+import { stopService } from "./stop-service";
+import { stopTask } from "./stop-task";
+
+export const SERVICE_COMMANDS: Readonly<Record<string, Command>> = {
+  "amend-services": amendServices,
+  "install-service": installService,
+  "pause-service": pauseService,
+  "previous-version": previousVersion,
+  "restart-copy": restartCopy,
+  "resume-service": resumeService,
+  "roll-back": rollBack,
+  "stop-service": stopService,
+  "stop-task": stopTask,
+};

@@ -1,0 +1,127 @@
+import { readService, type Service } from "../../model/declared";
+import { parseJson, LABELS, type TaskInfo } from "../../model/definition";
+import { asksForLatest, runsAs } from "../../model/docker-rules";
+import { parseTaskId } from "../../model/ids";
+import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { noteVersion } from "../images/versions";
+import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
+import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
+import { keepPrevious, readPrevious } from "./previous";
+import { askForRuns, ranAsRoot, type Runs } from "./root-tasks";
+import { isJob } from "./service-files";
+import { logStopped } from "./stop-task";
+import { installWanted, startTasks, taskFinder, type Wish } from "./wanted";
+
+/** The first health check would mostly fail if it came at once, and the next one is seconds away. */
+const FIRST_CHECK_SEC = 2;
+
+/**
+ * Installs the uploaded definitions of one service on this master. Replicas that run as declared continue. The launcher then updates
+ * one replica after another.
+ */
+export const installService: Command = {
+  usage: "NAME DEFINITIONS GENERATION",
+  accepts: (args) => args.length === 3 && /^\d{14}$/.test(args[2] ?? ""),
+  async run(context, [given, path = "", generation]) {
+    const name = requireName(given);
+    const upload = claimUpload(context, name, path);
+    await changing(context, name, () => install(context, name, upload, Number(generation)));
+  },
+};
+
+async function install(context: Context, name: string, upload: Upload, generation: number): Promise<void> {
+  if (isJob(context, name))
+    throw new Failure(
+      `${name} is a job on this cluster; remove it and deploy, or give the task another name`,
+    );
+  const service = readService(context, name);
+  const wishes = await wishesOf(context, service, upload, generation);
+  const routes = await prepareRoutes(context, name, upload);
+  if (isUpdate(service, wishes)) {
+    keepPrevious(context, service, await context.launcher.view(0, name));
+    const [served] = readPrevious(context, name);
+    if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
+  }
+  logStopped(context, await installWanted(context, service, wishes, generation));
+  await installRoutes(context, name, routes);
+  await startTasks(
+    context,
+    name,
+    wishes.map(({ task }) => task),
+  );
+}
+
+async function wishesOf(
+  context: Context,
+  service: Service,
+  upload: Upload,
+  generation: number,
+): Promise<Wish[]> {
+  const { name } = service;
+  const installedTask = taskFinder(service);
+  const newest = new Map(service.installed.map((one) => [one.replica, one]));
+  const amendment = parseAmendment(name, amendmentText(context, name));
+  const wishes: Wish[] = [];
+  let runs: Runs | undefined;
+  for (const line of upload.definition.replace(/\n$/, "").split("\n")) {
+    const { replica, uploaded } = parseLine(name, line, generation);
+    const hash = sha256(line);
+    const found = installedTask(replica, hash);
+    if (found !== undefined) {
+      wishes.push({ replica, task: found, hash });
+      continue;
+    }
+    // All launchers take the newest task of a replica for the wanted one.
+    const [task, rival] = [`${replica}-${generation}`, newest.get(replica)];
+    if (rival !== undefined && rival.generation >= generation)
+      throw new Failure(
+        `${name}: ${rival.id} is installed and as new as ${task} or newer; ` +
+          "correct the clock of the machine that runs Terraform, and deploy again",
+      );
+    runs ??= await askForRuns(context, service);
+    const isRoot = ranAsRoot(runs, name, replica, line);
+    const definition = withSecrets(completed(uploaded, { task, hash, amendment, isRoot }), upload);
+    wishes.push({ replica, task, hash, definition: JSON.stringify(definition) });
+  }
+  return wishes;
+}
+
+function parseLine(name: string, line: string, generation: number): { replica: string; uploaded: TaskInfo } {
+  const uploaded = parseJson<TaskInfo>(line);
+  if (uploaded === undefined) throw new Failure(`${name}: the uploaded definition is damaged; deploy again`);
+  const replica = requireName(uploaded.task_id?.value);
+  const id = parseTaskId(`${replica}-${generation}`);
+  if (id?.service !== name || id.isFill)
+    throw new Failure(`${name}: the upload has a definition of ${replica}; deploy again`);
+  return { replica, uploaded };
+}
+
+interface Additions {
+  readonly task: string;
+  readonly hash: string;
+  readonly amendment: Amendment;
+  /** Whether it stays as an earlier release has started it. */
+  readonly isRoot: boolean;
+}
+
+/** Adds the id of the task, the hash, and all that the hash does not cover, apart from secrets. */
+function completed(uploaded: TaskInfo, { task, hash, amendment, isRoot }: Additions): TaskInfo {
+  const named = { ...amended(uploaded, amendment), task_id: { value: task } };
+  const definition = isRoot ? named : asksForLatest(runsAs(named, amendment.user ?? ""));
+  const { labels, health_check } = definition;
+  return {
+    ...definition,
+    labels: { ...labels, labels: [...labels.labels, { key: LABELS.definition, value: hash }] },
+    ...(health_check?.delay_seconds === 0 && {
+      health_check: { ...health_check, delay_seconds: FIRST_CHECK_SEC },
+    }),
+  };
+}
+
+/** Whether the first replica gets another definition than the one that this host wants. */
+function isUpdate({ name, wanted }: Service, wishes: readonly Wish[]): boolean {
+  const isFirst = ({ replica }: { replica: string }): boolean => replica === `${name}-1`;
+  const [old, wished] = [wanted.find(isFirst), wishes.find(isFirst)];
+  return old !== undefined && wished !== undefined && old.hash !== wished.hash;
+}

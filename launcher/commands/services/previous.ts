@@ -1,0 +1,35 @@
+/**
+ * The version of a service to which a failed update returns.
+ *
+ * `NAME.previous` has the definition of each replica on a line, with its secrets. It exists from the beginning of an update until all
+ * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
+ */
+import type { Service } from "../../model/declared";
+import { parseJson, type TaskInfo } from "../../model/definition";
+import { isSteady, type Task, type View } from "../../model/view";
+import { areAllDone, stagesOf } from "../../services/turn";
+import type { Host } from "../../system/ports";
+import { definitionFile, previousFile } from "./service-files";
+
+/** Keeps the wanted version before another one is installed, unless none of its replicas serves. */
+export function keepPrevious(host: Host, service: Service, view: View): void {
+  // A deploy counts a checked task as started after this time.
+  const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
+  const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);
+  const mayServe = view.leader?.lacking !== 0 || [...stages.values()].includes("done");
+  if (!(service.hasPrevious ? areAllDone(stages) : mayServe)) return;
+  // This master has missed a deploy and given up a replica. To return to what it has left would remove that replica.
+  const isGivenUp = (task: Task): boolean =>
+    !stages.has(task.replica) &&
+    isSteady(task, host.clock.now(), stableSec) &&
+    service.wanted.every(({ declaredAt }) => task.generation > declaredAt);
+  if (view.tasks.some(isGivenUp)) return;
+  const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
+  if (!lines.includes("")) host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
+}
+
+/** The definitions of that version that are not damaged. */
+export function readPrevious(host: Host, name: string): TaskInfo[] {
+  const lines = host.files.read(previousFile(host, name))?.split("\n") ?? [];
+  return lines.flatMap((line) => parseJson<TaskInfo>(line) ?? []);
+}

@@ -1,0 +1,89 @@
+import { readService, type Service } from "../../model/declared";
+import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
+import { parseTaskId } from "../../model/ids";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { readPrevious } from "./previous";
+import { previousFile } from "./service-files";
+import { installWanted, isChangedAfter, startTasks, taskFinder, type Wish } from "./wanted";
+
+/** Exit code if that version is not going to run: the service was stopped, removed or deployed again meanwhile. */
+const NOT_STARTED = 3;
+
+const hasNameAndGeneration = (args: readonly string[]): boolean =>
+  args.length === 2 && /^\d{14}$/.test(args[1] ?? "");
+
+/** Prints the version of a service that served before an update, for `roll-back`, or nothing if this master has none. It contains secrets. */
+export const previousVersion: Command = {
+  usage: "NAME GENERATION",
+  accepts: hasNameAndGeneration,
+  async run(context, [given, generation]) {
+    const name = requireName(given);
+    await changing(context, name, async () => {
+      const service = readService(context, name);
+      if (isChangedAfter(service, Number(generation))) return;
+      // The deploy itself may have returned to that version.
+      const hash = service.wanted.find(({ number }) => number === 1)?.hash ?? "none";
+      if (readPrevious(context, name).some((one) => labelOf(one, "definition") === hash)) return;
+      context.print(context.files.read(previousFile(context, name)) ?? "");
+    });
+  },
+};
+
+/**
+ * Undoes the update of a service that a deploy has begun. The version on standard input, which `previous-version` has printed on any
+ * master, is wanted again. Replicas that still run it continue.
+ */
+export const rollBack: Command = {
+  usage: "NAME GENERATION <DEFINITIONS",
+  accepts: hasNameAndGeneration,
+  async run(context, [given, update]) {
+    const name = requireName(given);
+    // All masters take the same generation. It is newer than that of the update, and older than that of the next deploy.
+    const generation = Number(update) + 1;
+    const lines = (await context.input()).split("\n").filter((line) => line !== "");
+    await changing(context, name, async () => {
+      const service = readService(context, name);
+      if (isChangedAfter(service, generation)) throw new Failure("", NOT_STARTED);
+      const definitions = lines.map((line) => parseJson<TaskInfo>(line));
+      await switchTo(context, service, definitions, generation);
+      if (service.isPaused) throw new Failure("", NOT_STARTED);
+    });
+  },
+};
+
+/** Makes complete definitions the wanted ones, with no version to return to. A service that was stopped by hand stays stopped. */
+export async function switchTo(
+  context: Context,
+  service: Service,
+  definitions: readonly (TaskInfo | undefined)[],
+  generation: number,
+): Promise<void> {
+  const { name } = service;
+  const wishes = wishesOf(service, definitions, generation);
+  if (!wishes.some(({ replica }) => replica === `${name}-1`))
+    throw new Failure(`${name}: no version was given`);
+  context.files.remove(previousFile(context, name));
+  // It does not log the tasks that it stops: most have never run, and each master would list them all.
+  await installWanted(context, service, wishes, generation);
+  const tasks = wishes.map(({ task }) => task);
+  await (service.isPaused ? context.launcher.reload(name) : startTasks(context, name, tasks));
+}
+
+function wishesOf(
+  service: Service,
+  definitions: readonly (TaskInfo | undefined)[],
+  generation: number,
+): Wish[] {
+  const installedTask = taskFinder(service);
+  return definitions.map((definition) => {
+    const old = parseTaskId(definition?.task_id?.value ?? "");
+    const hash = labelOf(definition, "definition");
+    if (old?.service !== service.name || old.isFill || hash === undefined)
+      throw new Failure(`${service.name}: the previous version is damaged; deploy a good one`);
+    const { replica } = old;
+    const found = installedTask(replica, hash);
+    if (found !== undefined) return { replica, task: found, hash };
+    const task = `${replica}-${generation}`;
+    return { replica, task, hash, definition: JSON.stringify({ ...definition, task_id: { value: task } }) };
+  });
+}

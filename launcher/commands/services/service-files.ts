@@ -1,0 +1,17 @@
+/** The paths of the files that model/declared.ts describes. */
+import type { Host } from "../../system/ports";
+
+export const definitionFile = ({ paths }: Host, task: string): string => `${paths.tasks}/${task}.json`;
+export const wantedFile = ({ paths }: Host, replica: string): string => `${paths.tasks}/${replica}.wanted`;
+export const pausedFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.paused`;
+export const previousFile = ({ paths }: Host, name: string): string => `${paths.tasks}/${name}.previous`;
+
+/** The replicas of a service that have a `.wanted` file, even a damaged one. */
+export function wantedReplicas({ files, paths }: Host, name: string): string[] {
+  const pattern = new RegExp(`^(${name}-\\d+)\\.wanted$`);
+  return files.list(paths.tasks).flatMap((file) => pattern.exec(file)?.[1] ?? []);
+}
+
+export function isJob({ files, paths }: Host, name: string): boolean {
+  return files.exists(`${paths.jobs}/${name}.job`);
+}

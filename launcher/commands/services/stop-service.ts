@@ -1,0 +1,85 @@
+import { readService } from "../../model/declared";
+import { groupBy } from "../../model/view";
+import { installRoutes } from "../../routes/service-routes";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { awaitAllGone, stillRuns } from "../ending";
+import { removeJob } from "../jobs/remove-job";
+import { amendmentFile } from "./amendments";
+import { pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
+import { logStopped, removeDefinitions } from "./stop-task";
+
+/**
+ * Stops every replica of services, and removes their files here. Succeeds if nothing of them is left. A failure with one does not keep
+ * the others from being removed.
+ */
+export const stopService: Command = {
+  usage: "NAME...",
+  accepts: (args) => args.length >= 1,
+  async run(context, args) {
+    // Sorted, so that two of these commands never wait for each other's locks.
+    const names = [...new Set(args.map((name) => requireName(name)))].sort();
+    // Terraform removes both kinds by one resource.
+    const jobs = names.filter((name) => context.files.exists(`${context.paths.jobs}/${name}.json`));
+    const services = names.filter((name) => !jobs.includes(name));
+    const results = await Promise.allSettled([
+      ...jobs.map((job) => removeJob(context, job)),
+      changingAll(context, services, () => stopServices(context, services)),
+    ]);
+    const errors = results.flatMap((result) =>
+      result.status === "rejected" ? [result.reason as Error] : [],
+    );
+    failWith(context, errors);
+  },
+};
+
+function changingAll(context: Context, names: readonly string[], change: () => Promise<void>): Promise<void> {
+  return names.reduceRight((inner, name) => () => changing(context, name, inner), change)();
+}
+
+async function stopServices(context: Context, names: readonly string[]): Promise<void> {
+  if (names.length === 0) return;
+  const stopped: string[] = [];
+  for (const name of names) {
+    const tasks = readService(context, name).installed.map(({ id }) => id);
+    await removeDefinitions(context, name, tasks);
+    stopped.push(...tasks);
+  }
+  const left = await awaitAllGone(context, names);
+  logStopped(context, stopped);
+
+  const leftOf = groupBy(left ?? [], ({ service }) => service);
+  const errors: Failure[] = [];
+  for (const name of names) {
+    const frameworks = leftOf.get(name)?.map(({ framework }) => framework);
+    if (frameworks !== undefined) errors.push(new Failure(stillRuns(name, frameworks)));
+    else if (left === undefined && wantedReplicas(context, name).length > 0)
+      errors.push(new Failure(`${mayStillRun(name)}; destroy again when one does`));
+    else {
+      if (left === undefined)
+        context.log(
+          `${name} was not installed on this master, and no leading master answers, so it may run elsewhere`,
+        );
+      await forget(context, name);
+    }
+  }
+  failWith(context, errors);
+}
+
+export function mayStillRun(name: string): string {
+  return `${name} was stopped on this master, but no leading master answers, so it may still run elsewhere`;
+}
+
+/** These files go last: after a failure, the next try sees that the service was wanted here. */
+async function forget(context: Context, name: string): Promise<void> {
+  for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
+  await installRoutes(context, name);
+  for (const fileOf of [amendmentFile, previousFile, pausedFile]) context.files.remove(fileOf(context, name));
+  await context.launcher.reload(name);
+}
+
+/** Logs all errors but the last, which it throws. */
+function failWith(context: Context, errors: readonly Error[]): void {
+  for (const { message } of errors.slice(0, -1)) context.log(message);
+  const last = errors[errors.length - 1];
+  if (last !== undefined) throw last;
+}

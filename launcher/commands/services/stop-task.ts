@@ -1,0 +1,68 @@
+import { leads, readService, type Service } from "../../model/declared";
+import { fillId, parseTaskId } from "../../model/ids";
+import { recordFile } from "../../model/record";
+import { groupBy, type Task } from "../../model/view";
+import { leaveRoutes } from "../../routes/leaving";
+import { type Command, type Context, requireName } from "../command";
+import { endIfLeading } from "../ending";
+import { definitionFile } from "./service-files";
+
+/**
+ * Removes the files of tasks, and ends them if this host leads. Succeeds if they are gone already.
+ *
+ * It takes no lock, because the scripts of earlier releases call it while they hold the service's.
+ */
+export const stopTask: Command = {
+  usage: "TASK...",
+  accepts: (args) => args.length >= 1,
+  async run(context, args) {
+    const tasks = args.map((task) => requireName(task));
+    for (const [name, own] of groupBy(tasks, (task) => parseTaskId(task)?.service ?? task)) {
+      await stopTasks(context, readService(context, name), own);
+      logStopped(context, own);
+    }
+  },
+};
+
+export function logStopped(context: Context, tasks: readonly string[]): void {
+  for (const task of tasks) context.printError(`stop-task: ${task} is stopped\n`);
+}
+
+/** @param selects says whether to end a task of the service, given whether it runs one of these definitions */
+export async function stopTasks(
+  context: Context,
+  service: Service,
+  tasks: readonly string[],
+  selects: (task: Task, isRun: boolean) => boolean = (_, isRun) => isRun,
+): Promise<void> {
+  const isRun = runsOf(service, tasks);
+  const isMeant = (task: Task): boolean => task.service === service.name && selects(task, isRun(task));
+  // While the definitions are still here: this takes long, and the next try must find them if it is interrupted.
+  const view = await context.launcher.view(context.periods.VIEW_SEC, service.name);
+  if (leads(context, view)) await leaveRoutes(context, isMeant);
+  await removeDefinitions(context, service.name, tasks);
+  await endIfLeading(context, service.name, isMeant);
+}
+
+/** Afterwards, the launcher does not start these tasks any more. */
+export async function removeDefinitions(
+  context: Context,
+  name: string,
+  tasks: readonly string[],
+): Promise<void> {
+  for (const task of tasks) context.files.remove(definitionFile(context, task));
+  await context.launcher.reload(name);
+  // Until the reload, the launcher may write a record again.
+  for (const task of tasks) context.files.remove(recordFile(context, task));
+}
+
+/** A master that was replaced has the same definition under a later id than the task that runs it. */
+function runsOf({ installed }: Service, tasks: readonly string[]): (task: Task) => boolean {
+  const ids = new Set(tasks);
+  const keyOf = ({ replica, hash }: Pick<Task, "replica" | "hash">): string => `${replica} ${hash}`;
+  const going = installed.filter(({ id }) => ids.has(id));
+  const definitions = new Set(going.filter(({ hash }) => hash !== "-").map(keyOf));
+  for (const other of installed) if (!ids.has(other.id)) definitions.delete(keyOf(other));
+  const fills = new Set(going.map(fillId));
+  return (task) => ids.has(task.id) || fills.has(task.id) || definitions.has(keyOf(task));
+}

@@ -1,0 +1,85 @@
+/** Changes what this host wants of a service. The caller holds the service's lock. */
+import { type Installed, leads, readService, type Service } from "../../model/declared";
+import { isSettled, type Task, type View } from "../../model/view";
+import type { Context } from "../command";
+import { readPrevious } from "./previous";
+import { definitionFile, pausedFile, wantedFile, wantedReplicas } from "./service-files";
+import { stopTasks } from "./stop-task";
+
+/** The task that is to run a replica. */
+export interface Wish {
+  readonly replica: string;
+  readonly task: string;
+  readonly hash: string;
+  /** The definition as JSON, unless this host has it already. */
+  readonly definition?: string;
+}
+
+/** Returns a function that finds the newest task of a replica that this host has with a definition of that hash. */
+export function taskFinder({ installed }: Service): (replica: string, hash: string) => string | undefined {
+  const tasks = new Map(installed.map(({ replica, hash, id }) => [`${replica} ${hash}`, id]));
+  return (replica, hash) => tasks.get(`${replica} ${hash}`);
+}
+
+/** Whether a deploy with a later generation has changed the service, or it was removed. */
+export function isChangedAfter({ wanted, hasPrevious }: Service, generation: number): boolean {
+  // A launcher also gives up what it wants when other masters run something newer.
+  return wanted.length === 0 ? !hasPrevious : wanted.some(({ declaredAt }) => declaredAt > generation);
+}
+
+/**
+ * Installs the wishes, and stops what is not needed any more. The caller has the launcher reload the service afterwards.
+ *
+ * @returns the tasks that it has stopped
+ */
+export async function installWanted(
+  context: Context,
+  before: Service,
+  wishes: readonly Wish[],
+  generation: number,
+): Promise<string[]> {
+  const { files } = context;
+  const wanted = new Map(wishes.map(({ replica, task }) => [replica, task]));
+  // The launcher ignores a new definition until it is wanted, so this may be interrupted anywhere.
+  for (const { task, definition } of wishes)
+    if (definition !== undefined) files.write(definitionFile(context, task), `${definition}\n`);
+  for (const { replica, task, hash } of wishes)
+    files.write(wantedFile(context, replica), `${task} ${hash} ${generation}\n`);
+  for (const replica of wantedReplicas(context, before.name))
+    if (!wanted.has(replica)) files.remove(wantedFile(context, replica));
+  if (before.installed.length === 0) return [];
+
+  const others = before.installed.filter(({ id, replica }) => wanted.get(replica) !== id);
+  const view = await context.launcher.view(others.length > 0 ? 0 : context.periods.VIEW_SEC, before.name);
+  const stays = keptForNow(context, before, view);
+  const stopped = others.filter((one) => !wanted.has(one.replica) || !stays(one)).map(({ id }) => id);
+  // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
+  const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
+  // A task that has become healthy since that view stays until the update comes to it.
+  const ends = (task: Task, isRun: boolean): boolean =>
+    isSurplus(task) || (isRun && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
+  if (stopped.length > 0 || view.tasks.some(isSurplus))
+    await stopTasks(context, readService(context, before.name), stopped, ends);
+  return stopped;
+}
+
+/** An earlier task stays until the update comes to its replica: if it serves, or if this host may have to start it again meanwhile. */
+function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
+  if (service.isPaused) return () => false;
+  if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
+  // The tasks of an agent that does not answer may well serve, as while its process restarts.
+  const silent = new Set(view.agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
+  const healthy = view.tasks.filter(
+    ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill,
+  );
+  const serving = new Set(healthy.map(({ replica, hash }) => `${replica} ${hash}`));
+  const previous = leads(context, view) ? [] : readPrevious(context, service.name);
+  const spare = new Set(previous.map(({ task_id }) => task_id?.value));
+  return ({ id, replica, hash }) => serving.has(`${replica} ${hash}`) || spare.has(id);
+}
+
+/** Has the launcher start these tasks, also if the service was stopped by hand. They do not wait for their last failures. */
+export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
+  context.files.remove(pausedFile(context, name));
+  await context.launcher.reload(name, tasks);
+}

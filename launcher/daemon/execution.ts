@@ -1,0 +1,150 @@
+import { isLive } from "../model/mesos-json";
+import type { View } from "../model/view";
+import type { Host, RunningProcess } from "../system/ports";
+import { continuesUpdate, isNoise, parseUpdate, SUBMITTED, SUBSCRIBED, UPDATE } from "./execute-output";
+import type { LaunchRequest, LaunchResult, Update } from "./part";
+
+/** The lines of an update come at once, and nothing marks their end. */
+const UPDATE_END_SEC = 0.01;
+
+/** The last update has the reason of a failure, which must not be cut off on a busy machine. The process exits right after it. */
+const LAST_UPDATE_END_SEC = 1;
+
+export interface ExecutionListener {
+  /** Called once: it no longer looks for an offer. */
+  result(result: LaunchResult): void;
+  update(update: Update): void;
+  /** The process has ended, normally because the launcher has taken its framework over. */
+  ended(): void;
+}
+
+/** The folder of the definitions that `mesos-execute` reads. They have secrets, so each is removed once it has been read. */
+export function startsFolder({ paths }: Pick<Host, "paths">): string {
+  return `${paths.run}/starts`;
+}
+
+/** The variables with which Mesos' programs use TLS, in the format of systemd. A deploy can turn it on or off while the launcher runs. */
+function tlsSettings({ files, paths }: Host): Record<string, string> {
+  const lines = (files.read(`${paths.secrets}/tls.env`) ?? "").matchAll(
+    /^[ \t]*(\w+)[ \t]*=[ \t]*(["']?)(.*?)\2[ \t]*$/gm,
+  );
+  return Object.fromEntries([...lines].map(([, name = "", , value = ""]) => [name, value]));
+}
+
+/** One process of `mesos-execute`, from its start until the launcher takes its framework over. */
+export class Execution {
+  private readonly file: string;
+  private readonly process: RunningProcess;
+  private framework?: string;
+  private isDecided = false;
+  /** When the leader last knew its task, or it was submitted. */
+  private knownAt?: number;
+  private cancelLimit: () => void;
+  private update: string[] = [];
+  private lastLine = "";
+
+  constructor(
+    private readonly host: Host,
+    private readonly request: LaunchRequest,
+    private readonly to: ExecutionListener,
+  ) {
+    const { files, paths, periods, processes } = host;
+    const secret = `${paths.secrets}/launcher-secret`;
+    this.file = `${startsFolder(host)}/${request.task.id}.json`;
+    files.makeFolder(startsFolder(host), 0o700);
+    files.write(this.file, request.definition);
+    // It gets the leader's address, not ZooKeeper's. If this machine is paused, it then cannot start what a later leader has started.
+    const args = [
+      ...[`--master=${request.leader.endpoint}`, `--task=file://${this.file}`],
+      ...["--checkpoint", "--no-partition_aware"],
+      ...(files.exists(secret) ? ["--principal=launcher", `--secret=file://${secret}`] : []),
+    ];
+    // Nobody connects to it. By default, it would wait for a random time before it connects to the master.
+    const environment = {
+      ...tlsSettings(host),
+      LIBPROCESS_IP: "127.0.0.1",
+      MESOS_CONNECTION_DELAY_MAX: "1ms",
+    };
+    const listener = { line: (text: string) => this.read(text), ended: (code: number) => this.finish(code) };
+    this.process = processes.start("mesos-execute", args, { environment }, listener);
+    this.cancelLimit = this.limit(periods.MASTER_SEC, "no-master");
+  }
+
+  /** Ends the process if it has no purpose any more. It would look for a lost leader, or wait for a lost task, forever. */
+  public step({ leader, frameworks }: View): void {
+    const { clock, periods } = this.host;
+    if (leader !== undefined && leader.id !== this.request.leader.id) return this.giveUp("cancelled");
+    // The view may list the task before this has read that it is submitted.
+    if (frameworks.some(({ id, service }) => id === this.framework && service !== undefined)) {
+      this.knownAt = clock.elapsed();
+    } else if (this.knownAt === undefined) {
+      if (!this.isDecided && !this.request.isStillWanted()) this.giveUpUnlessSubmitted("cancelled");
+    } else if (leader !== undefined && clock.elapsed() - this.knownAt >= periods.UNLISTED_SEC)
+      this.process.kill();
+  }
+
+  private limit(seconds: number, kind: "no-master" | "no-offer"): () => void {
+    return this.host.clock.after(seconds, () => this.giveUpUnlessSubmitted(kind));
+  }
+
+  /** After a pause of the launcher, its timers come before the unread output. The task may have run by then, and a job would run again. */
+  private giveUpUnlessSubmitted(kind: "no-master" | "no-offer" | "cancelled"): void {
+    this.host.clock.after(UPDATE_END_SEC, () => this.isDecided || this.giveUp(kind));
+  }
+
+  private giveUp(kind: "no-master" | "no-offer" | "cancelled"): void {
+    this.process.kill();
+    this.decide({ kind });
+  }
+
+  private decide(result: LaunchResult): void {
+    if (this.isDecided) return;
+    this.isDecided = true;
+    this.cancelLimit();
+    this.host.files.remove(this.file);
+    this.to.result(result);
+  }
+
+  private read(line: string): void {
+    if (this.update.length > 0 && continuesUpdate(this.update, line)) return void this.update.push(line);
+    this.flush();
+    if (UPDATE.test(line)) {
+      const lines = (this.update = [line]);
+      const seconds = isLive(parseUpdate(lines).state) ? UPDATE_END_SEC : LAST_UPDATE_END_SEC;
+      this.host.clock.after(seconds, () => this.update === lines && this.flush());
+    } else if (!isNoise(line)) {
+      this.lastLine = line;
+      this.request.line?.(line);
+      if (!this.isDecided) this.follow(line);
+    }
+  }
+
+  private follow(line: string): void {
+    const [framework, agent] = [SUBSCRIBED.exec(line)?.[1], SUBMITTED.exec(line)?.[1]];
+    if (framework !== undefined) {
+      // The master at that address may have been restarted. The id of a framework begins with that of the master where it first subscribed.
+      const isSame = this.framework === undefined && framework.startsWith(`${this.request.leader.id}-`);
+      if (!isSame) return this.giveUp("cancelled");
+      this.framework = framework;
+      this.host.files.remove(this.file);
+      this.cancelLimit();
+      this.cancelLimit = this.limit(this.host.periods.OFFER_SEC, "no-offer");
+    } else if (agent !== undefined && this.framework !== undefined) {
+      this.knownAt = this.host.clock.elapsed();
+      this.decide({ kind: "submitted", framework: this.framework, agent });
+    }
+  }
+
+  private flush(): void {
+    if (this.update.length === 0 || this.framework === undefined) return;
+    const status = parseUpdate(this.update);
+    this.update = [];
+    this.to.update({ ...this.request.task, framework: this.framework, ...status });
+  }
+
+  private finish(code: number): void {
+    this.flush();
+    this.decide({ kind: "ended", code, lastLine: this.lastLine });
+    this.to.ended();
+  }
+}

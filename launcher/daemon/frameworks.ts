@@ -1,0 +1,148 @@
+import { subscribeCall } from "../model/framework-info";
+import { parseTaskId } from "../model/ids";
+import { isLive, type StatusV1 } from "../model/mesos-json";
+import { isSettled, type Leader } from "../model/view";
+import type { Host, Subscription } from "../system/ports";
+import { custodyOf } from "./custody";
+import type { Update } from "./part";
+import type { Watcher } from "./watcher";
+
+/** So many subscriptions may wait for an answer. With TLS, a thousand at once would all run out of time. */
+const PENDING_MOST = 25;
+
+/** Times are by `Clock.elapsed`. */
+interface Held {
+  readonly subscription: Subscription;
+  readonly leader: Leader;
+  subscribedAt?: number;
+  heardAt: number;
+}
+
+export interface FrameworkListener {
+  update(update: Update): void;
+  wake(): void;
+}
+
+/** Holds a connection for each framework, acknowledges the updates of its task, and ends it when that task has ended. */
+export class Frameworks {
+  private readonly held = new Map<string, Held>();
+  private readonly lostAt = new Map<string, number>();
+  private aloneSince = new Map<string, number>();
+  /** Frameworks that are being torn down, and when Mesos has answered. */
+  private readonly ending = new Map<string, number>();
+  private pending = 0;
+
+  constructor(
+    private readonly host: Host,
+    private readonly watcher: Watcher,
+    private readonly to: FrameworkListener,
+  ) {}
+
+  public step(leads: boolean, hasLeftovers: boolean, owns: (name: string) => boolean): void {
+    const { view, askedAt } = this.watcher;
+    const { clock, periods } = this.host;
+    this.dropDead(view.leader);
+    if (view.leader === undefined) return;
+    const knowsAll = isSettled(view, clock.now(), periods);
+    const listed = new Set(view.tasks.map((task) => task.framework));
+    const alone = view.frameworks.filter((framework) => !framework.isConnected);
+    this.aloneSince = new Map(alone.map(({ id }) => [id, this.aloneSince.get(id) ?? askedAt]));
+    for (const framework of view.frameworks) {
+      const { id, service } = framework;
+      const held = this.held.get(id);
+      if (held !== undefined && framework.hasLiveTask) continue;
+      const facts = {
+        leads,
+        hasLeftovers,
+        isSettled: knowsAll,
+        isOwn: service !== undefined && owns(service),
+        isListed: listed.has(id),
+        heldSec: held && askedAt - (held.subscribedAt ?? askedAt),
+        lostSec: askedAt - (this.lostAt.get(id) ?? -Infinity),
+        aloneSec: askedAt - (this.aloneSince.get(id) ?? askedAt),
+      };
+      const action = custodyOf(framework, facts, periods);
+      if (action === "end") this.end(id, view.leader);
+      if (action === "take" && this.pending < PENDING_MOST) this.take(id, view.leader, framework.isMoving);
+    }
+    for (const [id, at] of this.lostAt) if (askedAt - at > periods.TICK_SEC) this.lostAt.delete(id);
+    for (const [id, at] of this.ending) if (askedAt > at) this.ending.delete(id);
+  }
+
+  /** Subscribes in the place of whoever is, unless this launcher is. */
+  public take(framework: string, leader: Leader, isMoving = false): void {
+    if (this.held.has(framework) || this.ending.has(framework)) return;
+    const { clock, files, mesos, paths } = this.host;
+    const hasPrincipal = files.exists(`${paths.secrets}/launcher-secret`);
+    const subscription = mesos.subscribe(
+      leader.endpoint,
+      subscribeCall({ framework, hasPrincipal, isMoving }),
+      {
+        event: ({ type, update }) => {
+          if (this.held.get(framework) !== held) return;
+          held.heardAt = clock.elapsed();
+          if (type === "SUBSCRIBED" && held.subscribedAt === undefined) this.confirm(held);
+          if (type === "ERROR") this.drop(framework, held);
+          if (update !== undefined) void this.receive(framework, held, update.status);
+        },
+        closed: () => this.drop(framework, held),
+      },
+    );
+    const held: Held = { subscription, leader, heardAt: clock.elapsed() };
+    this.held.set(framework, held);
+    this.pending++;
+  }
+
+  /** Tears a framework down, and tells whether that is new. If Mesos does not answer, a call after the next view tries again. */
+  public end(framework: string, leader: Leader): boolean {
+    if (this.ending.has(framework)) return false;
+    this.ending.set(framework, Infinity);
+    void this.host.mesos.tearDown(leader.endpoint, framework).then((isDone) => {
+      this.ending.set(framework, this.host.clock.elapsed());
+      if (isDone) void this.watcher.refresh();
+    });
+    return true;
+  }
+
+  private confirm(held: Held): void {
+    held.subscribedAt = held.heardAt;
+    this.pending--;
+    this.to.wake();
+  }
+
+  private async receive(framework: string, held: Held, status: StatusV1): Promise<void> {
+    const { agent_id, task_id, uuid, state, reason, message, healthy } = status;
+    const id = parseTaskId(task_id.value);
+    const limits = status.limitation?.resources?.map(({ name, scalar }) => `${name}:${scalar?.value}`);
+    if (id)
+      this.to.update({ ...id, framework, state, reason, message, healthy, limitation: limits?.join("; ") });
+    if (uuid !== undefined) {
+      const acknowledge = { agent_id, task_id, uuid };
+      await held.subscription.call({ type: "ACKNOWLEDGE", framework_id: { value: framework }, acknowledge });
+    }
+    // An end that only the master has concluded is undone when the agent comes back, and this process may have been paused since.
+    if (isLive(state) || uuid === undefined) void this.watcher.refresh();
+    else this.end(framework, held.leader);
+  }
+
+  /** A leader that is paused or cut off closes no connection. */
+  private dropDead(leader: Leader | undefined): void {
+    const { clock, periods } = this.host;
+    const now = clock.elapsed();
+    for (const [framework, held] of this.held) {
+      const patience = held.subscribedAt === undefined ? periods.ANSWER_SEC : periods.SILENT_SEC;
+      const isDeposed = leader !== undefined && leader.id !== held.leader.id;
+      if (isDeposed || now - held.heardAt > patience) this.drop(framework, held);
+    }
+  }
+
+  private drop(framework: string, held: Held): void {
+    if (this.held.get(framework) !== held) return;
+    held.subscription.close();
+    this.held.delete(framework);
+    this.lostAt.set(framework, this.host.clock.elapsed());
+    // Somebody has ended or taken the framework, or the leader is gone. After a refusal, there is no hurry.
+    if (held.subscribedAt === undefined) this.pending--;
+    else void this.watcher.refresh();
+  }
+}

@@ -1,0 +1,91 @@
+/** How the parts of the launcher's process work together: services, jobs, routes and events. */
+import type { Service } from "../model/declared";
+import type { TaskId } from "../model/ids";
+import type { Leader, Task, View } from "../model/view";
+import type { Host } from "../system/ports";
+
+/** A status update of a task that this launcher has started or holds. The same update may come more than once. */
+export interface Update extends TaskId {
+  readonly framework: string;
+  readonly state: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly healthy?: boolean;
+  /** The resources whose limit the task has exceeded, in words. */
+  readonly limitation?: string;
+}
+
+export interface LaunchRequest {
+  /** The definition as JSON, with the task's id and the values of its secrets. */
+  readonly definition: string;
+  readonly task: TaskId;
+  /** The leader by whose view the task is started. No other one gets it. */
+  readonly leader: Leader;
+  /** Asked when the request's turn has come, which may take long, and at each step until the task is submitted. */
+  isStillWanted(): boolean;
+  /** Gets each line of `mesos-execute` that is not part of an update. */
+  line?(text: string): void;
+}
+
+export type LaunchResult =
+  /** `mesos-execute` has sent the task to Mesos, which may still refuse or lose it. */
+  | { readonly kind: "submitted"; readonly framework: string; readonly agent: string }
+  /** It is no longer wanted, or the leader has changed. */
+  | { readonly kind: "cancelled" }
+  | { readonly kind: "no-master" | "no-offer" }
+  | { readonly kind: "ended"; readonly code: number; readonly lastLine: string };
+
+export type RunResult =
+  | Exclude<LaunchResult, { kind: "submitted" }>
+  /** It has ended with this update, in whatever state. */
+  | { readonly kind: "finished"; readonly update: Update }
+  /** Its time is over, or it has vanished. Its framework is ended. */
+  | { readonly kind: "late" };
+
+/** What the process offers to its parts. */
+export interface Launcher {
+  readonly host: Host;
+  /** The latest view. */
+  readonly view: View;
+  /** Whether this host may start and end tasks now: it leads by a recent view, and no `mesos-execute` of an earlier process is left. */
+  readonly leads: boolean;
+  readonly services: ReadonlyMap<string, Service>;
+  /** A view for which the leader was asked after this call. */
+  refresh(): Promise<View>;
+  /** Has all parts take a step soon. */
+  wake(): void;
+  /** Reads the files of a service or job again. */
+  reload(name: string): void;
+  /** Starts a task by `mesos-execute`. One looks for an offer at a time, in the order of the calls. */
+  launch(request: LaunchRequest): Promise<LaunchResult>;
+  /** The same, and waits until the task has ended. */
+  runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult>;
+  /** Tells all parts why a task does not start, if Mesos never sees that. */
+  hinder(task: TaskId, why: string): void;
+  /** Ends a task with its framework at once, unless that is under way. Call it at each step until the task has left the view. */
+  end(task: Task, why: string): void;
+}
+
+export interface Part {
+  /**
+   * Applies the part's rules. It is called after each new view and each event, so it must be quick, and start slow work in the background.
+   *
+   * @returns within how many seconds it needs the next step and the next view, if that is sooner than usual
+   */
+  step(): Haste | undefined;
+  /** The files of a service or job have changed; of all, if there is no name. */
+  reload?(name?: string): void;
+  /** Whether frameworks with tasks of this name are the part's business. Only those are taken over. */
+  owns?(name: string): boolean;
+  /** An update has come. It is acknowledged afterwards. */
+  update?(update: Update): void;
+  /** This launcher ends a task. */
+  ending?(task: Task, why: string): void;
+  /** A task cannot start, for a reason that Mesos never sees. It is called once for each change of the reason. */
+  hindered?(task: TaskId, why: string): void;
+}
+
+export interface Haste {
+  readonly stepSec?: number;
+  readonly viewSec?: number;
+}

@@ -1,0 +1,154 @@
+import { leads, readService, readServices, type Service } from "../model/declared";
+import type { TaskId } from "../model/ids";
+import type { Task, View } from "../model/view";
+import type { Host } from "../system/ports";
+import { Frameworks } from "./frameworks";
+import { Launches } from "./launches";
+import { Leftovers } from "./leftovers";
+import type { Haste, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
+import { Watcher } from "./watcher";
+
+/** How long the leader may take to answer, before its view is too old to act on. */
+const ANSWER_SEC = 5;
+
+/** While the leader is missing or lacks agents, it is asked at least this often, in seconds. */
+const UNSETTLED_VIEW_SEC = 1;
+
+/** After each step, the process waits this many times as long before the next, so that a burst of events costs few steps. */
+const REST = { factor: 3, mostSec: 0.2 };
+
+/** The launcher's process: it watches the leading master, holds the frameworks, and has its parts take a step after each event. */
+export class LauncherProcess implements Launcher {
+  public services = new Map<string, Service>();
+  public readonly watcher: Watcher;
+  private readonly frameworks: Frameworks;
+  private readonly launches: Launches;
+  private readonly leftovers: Leftovers;
+  private parts: readonly Part[] = [];
+  /** Whether the view says that this host leads. */
+  private isLeader = false;
+  private next?: { readonly at: number; readonly cancel: () => void };
+  private restsUntil = 0;
+
+  constructor(public readonly host: Host) {
+    host.files.makeFolder(host.paths.run, 0o755);
+    this.watcher = new Watcher(host, () => {
+      this.isLeader = leads(host, this.view);
+      this.step();
+    });
+    this.frameworks = new Frameworks(host, this.watcher, {
+      update: (one) => this.publish(one),
+      wake: () => this.wake(),
+    });
+    this.launches = new Launches(host, this, this.frameworks);
+    this.leftovers = new Leftovers(host, this.watcher);
+  }
+
+  public start(parts: readonly Part[]): void {
+    this.parts = parts;
+    // A moment later, commands can reach the process. One that changes a file until then cannot say so.
+    this.host.clock.after(0, () => {
+      this.reload();
+      void this.refresh();
+    });
+  }
+
+  public get view(): View {
+    return this.watcher.view;
+  }
+
+  public get leads(): boolean {
+    return this.isLeader && this.isRecent && !this.leftovers.exist;
+  }
+
+  public refresh(): Promise<View> {
+    return this.watcher.refresh();
+  }
+
+  public wake(): void {
+    this.stepWithin(0);
+  }
+
+  public reload(name?: string): void {
+    if (name === undefined) this.services = readServices(this.host);
+    else {
+      const service = readService(this.host, name);
+      if (service.installed.length > 0) this.services.set(name, service);
+      else this.services.delete(name);
+    }
+    this.tell((part) => part.reload?.(name));
+    this.launches.step();
+    this.wake();
+  }
+
+  public launch(request: LaunchRequest): Promise<LaunchResult> {
+    return this.launches.launch(request);
+  }
+
+  public runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult> {
+    return this.launches.runToEnd(request, limitSec);
+  }
+
+  public end(task: Task, why: string): void {
+    const { leader } = this.view;
+    if (leader === undefined || !this.frameworks.end(task.framework, leader)) return;
+    this.host.log(`${task.id}: ending framework ${task.framework}: ${why}`);
+    this.tell((part) => part.ending?.(task, why));
+  }
+
+  public hinder(task: TaskId, why: string): void {
+    this.tell((part) => part.hindered?.(task, why));
+  }
+
+  /** Passes an update on to all who care. */
+  public publish(update: Update): void {
+    this.tell((part) => part.update?.(update));
+    this.launches.update(update);
+    this.wake();
+  }
+
+  /** This process, or its machine, may have been paused since the leader was asked. */
+  private get isRecent(): boolean {
+    return this.watcher.age <= this.host.periods.VIEW_SEC + ANSWER_SEC;
+  }
+
+  private stepWithin(seconds: number): void {
+    const { clock } = this.host;
+    const at = Math.max(clock.elapsed() + seconds, this.restsUntil);
+    if (this.next !== undefined && this.next.at <= at) return;
+    this.next?.cancel();
+    this.next = { at, cancel: clock.after(at - clock.elapsed(), () => this.step()) };
+  }
+
+  private step(): void {
+    const { clock, periods } = this.host;
+    const began = clock.elapsed();
+    this.next?.cancel();
+    this.next = undefined;
+    const owns = (name: string): boolean => this.parts.some((part) => part.owns?.(name));
+    if (this.isRecent) this.frameworks.step(this.isLeader, this.leftovers.exist, owns);
+    this.leftovers.step(owns);
+    const isUnsettled = this.view.leader?.lacking !== 0 || this.leftovers.exist;
+    const hastes: Haste[] = [{ viewSec: isUnsettled ? UNSETTLED_VIEW_SEC : undefined }];
+    this.tell((part) => hastes.push(part.step() ?? {}));
+    this.launches.step();
+    this.restsUntil = clock.elapsed() + Math.min(REST.factor * (clock.elapsed() - began), REST.mostSec);
+    const least = (key: keyof Haste, usual: number): number =>
+      Math.min(usual, ...hastes.map((one) => one[key] ?? usual));
+    this.watcher.keepYoungerThan(least("viewSec", periods.VIEW_SEC));
+    // Each view brings a step, so at rest there are no others.
+    const stepSec = least("stepSec", periods.TICK_SEC);
+    this.stepWithin(stepSec < periods.VIEW_SEC ? stepSec : 2 * stepSec);
+  }
+
+  /** A part that fails, as on a full disk, does not stop the others. */
+  private tell(message: (part: Part) => unknown): void {
+    for (const part of this.parts) {
+      try {
+        message(part);
+      } catch (error) {
+        this.host.log(`unexpected error: ${(error as Error).stack}`);
+      }
+    }
+  }
+}

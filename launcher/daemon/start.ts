@@ -1,0 +1,32 @@
+import type { LauncherClient } from "../commands/command";
+import { eventsPart } from "../events/recorder";
+import { jobsPart } from "../jobs/job-runner";
+import { onlyService } from "../model/view";
+import { routesPart } from "../routes/publisher";
+import { ServiceRunner } from "../services/service-runner";
+import type { Host } from "../system/ports";
+import { LauncherProcess } from "./process";
+
+/** An answer of the leader that takes longer is not passed on to a command without asking again. */
+const SLOW_ANSWER_SEC = 2;
+
+/** Starts the launcher's process with all its parts, and returns what it offers to commands. */
+export function startLauncher(host: Host): LauncherClient {
+  const launcher = new LauncherProcess(host);
+  const services = new ServiceRunner(launcher);
+  launcher.start([services, jobsPart(launcher), routesPart(launcher), eventsPart(launcher)]);
+  return {
+    async view(maxAgeSec, service) {
+      const { watcher } = launcher;
+      if (maxAgeSec === 0 || watcher.age > maxAgeSec) await watcher.refresh();
+      // This process may have been paused while it asked, and the command may end a task by this view.
+      if (watcher.view.leader !== undefined && watcher.age > maxAgeSec + SLOW_ANSWER_SEC)
+        await watcher.refresh();
+      return onlyService(watcher.view, service);
+    },
+    async reload(name, forget = []) {
+      launcher.reload(name);
+      services.forgetFailures(forget);
+    },
+  };
+}

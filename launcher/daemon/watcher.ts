@@ -1,0 +1,60 @@
+import { type View, viewOf } from "../model/view";
+import type { Host } from "../system/ports";
+
+/** After each answer, the leader gets this many times as long for other work, within these seconds. */
+const REST = { factor: 4, least: 0.02, most: 1 };
+
+/** Asks the leading master for its state, once for all who need it. */
+export class Watcher {
+  public view: View;
+  /** When the leader was asked for that view, by `Clock.elapsed`. */
+  public askedAt = -Infinity;
+  private waiting: ((view: View) => void)[] = [];
+  private isAsking = false;
+  private restsUntil = 0;
+  private next?: { readonly at: number; readonly cancel: () => void };
+
+  constructor(
+    private readonly host: Host,
+    private readonly onView: () => void,
+  ) {
+    this.view = viewOf(undefined, host.clock.now());
+  }
+
+  /** Seconds since the leader was asked for the view. */
+  public get age(): number {
+    return this.host.clock.elapsed() - this.askedAt;
+  }
+
+  /** A view for which the leader is asked after this call. */
+  public refresh(): Promise<View> {
+    return new Promise((done) => {
+      this.waiting.push(done);
+      this.keepYoungerThan(0);
+    });
+  }
+
+  /** Asks again when the view has this age, or earlier if that is planned already. */
+  public keepYoungerThan(seconds: number): void {
+    const { clock } = this.host;
+    const at = Math.max(this.askedAt + seconds, this.restsUntil);
+    if (this.isAsking || (this.next !== undefined && this.next.at <= at)) return;
+    this.next?.cancel();
+    this.next = { at, cancel: clock.after(Math.max(at - clock.elapsed(), 0), () => void this.ask()) };
+  }
+
+  private async ask(): Promise<void> {
+    const { clock, mesos, periods } = this.host;
+    const [began, now, waiting] = [clock.elapsed(), clock.now(), this.waiting.splice(0)];
+    this.next = undefined;
+    this.isAsking = true;
+    this.view = viewOf(await mesos.state(), now);
+    this.askedAt = began;
+    this.isAsking = false;
+    const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);
+    this.restsUntil = clock.elapsed() + rest;
+    this.keepYoungerThan(this.waiting.length > 0 ? 0 : periods.VIEW_SEC);
+    this.onView();
+    for (const done of waiting) done(this.view);
+  }
+}

@@ -1,0 +1,14 @@
+import type { MasterState } from "../model/mesos-json";
+import type { Host } from "../system/ports";
+
+/** The registered agents, and those that have not registered with a new leader yet. */
+export function knownAgents(state: MasterState): { readonly id: string; readonly hostname: string }[] {
+  return [...(state.slaves ?? []), ...(state.recovered_slaves ?? [])];
+}
+
+/** The ids of the agents at an address: one may have come back under another id. Undefined if no leader answers. */
+export async function agentsAt({ mesos }: Host, address: string): Promise<string[] | undefined> {
+  const state = await mesos.state();
+  const agents = state && knownAgents(state);
+  return agents?.filter(({ hostname }) => hostname === address).map(({ id }) => id);
+}

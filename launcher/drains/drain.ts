@@ -1,0 +1,90 @@
+/** Has Mesos end the tasks of an agent, and forget the agent. */
+import { Failure } from "../commands/command";
+import { type AgentState, isLive, type MasterState } from "../model/mesos-json";
+import { viewOf } from "../model/view";
+import type { Host } from "../system/ports";
+import { knownAgents } from "./agents";
+
+const PAUSE_SEC = 0.5;
+
+/** Repeats a call until it has a result, for at most ANSWER_SEC: a busy master may answer too late, and a new one leads after seconds. */
+export async function insist<T>({ clock, periods }: Host, call: () => Promise<T>): Promise<T> {
+  const deadline = clock.elapsed() + periods.ANSWER_SEC;
+  for (;;) {
+    const result = await call();
+    if (result || clock.elapsed() >= deadline) return result;
+    await clock.sleep(PAUSE_SEC);
+  }
+}
+
+export async function removeAgent(host: Host, address: string, agent: string): Promise<void> {
+  // An earlier call may have succeeded though its answer was late.
+  const succeeds = (call: () => Promise<boolean>): Promise<boolean> =>
+    insist(host, async () => (await call()) || isGone(await host.mesos.state(), agent));
+  if (!(await succeeds(() => askToDrain(host, agent))))
+    host.log(`the leading master does not drain ${address}`);
+  else if (await awaitDrained(host, agent)) return;
+  else host.log(`${address} is not empty after ${host.periods.DRAIN_SEC}s`);
+  // An agent that does not answer never gets empty.
+  host.log(`giving up ${address} with what is left on it`);
+  if (!(await succeeds(() => host.mesos.changeAgent("MARK_AGENT_GONE", agent))))
+    throw new Failure(`the leading master does not give up ${address}`);
+}
+
+function askToDrain({ mesos, periods }: Host, agent: string): Promise<boolean> {
+  const fields = { max_grace_period: { seconds: periods.GRACE_SEC }, mark_gone: true };
+  return mesos.changeAgent("DRAIN_AGENT", agent, fields);
+}
+
+function isGone(state: MasterState | undefined, agent: string): boolean {
+  return state !== undefined && !knownAgents(state).some(({ id }) => id === agent);
+}
+
+/**
+ * Mesos forgets a draining agent when the end of its last task is acknowledged. If that task's framework is torn down instead, or its
+ * `mesos-execute` exits first, the agent would drain forever. A second request makes Mesos notice that it is empty.
+ */
+async function awaitDrained(host: Host, agent: string): Promise<boolean> {
+  const { clock, periods, mesos } = host;
+  const begin = clock.elapsed();
+  for (let state = await mesos.state(); !isGone(state, agent); state = await mesos.state()) {
+    const seconds = clock.elapsed() - begin;
+    if (seconds >= periods.DRAIN_SEC) return false;
+    if (state !== undefined && isEmpty(state, agent)) await askToDrain(host, agent);
+    // Until then, a launcher may take the frameworks over, and learn how their tasks have ended.
+    else if (seconds >= periods.ORPHAN_SEC) await endAbandoned(host, state, agent);
+    await clock.sleep(PAUSE_SEC);
+  }
+  return true;
+}
+
+function isEmpty({ frameworks = [] }: MasterState, agent: string): boolean {
+  return !frameworks.some(({ tasks = [] }) => tasks.some((task) => task.slave_id === agent));
+}
+
+/** Mesos counts a task until somebody acknowledges its end. Nobody does that for a framework that no launcher holds. */
+async function endAbandoned(host: Host, state: MasterState | undefined, agent: string): Promise<void> {
+  const { leader, agents, frameworks, tasks } = viewOf(state, host.clock.now());
+  const unheld = new Set(frameworks.filter(({ isConnected }) => !isConnected).map(({ id }) => id));
+  const abandoned = tasks.filter((task) => task.agent === agent && unheld.has(task.framework));
+  const endpoint = agents.find(({ id }) => id === agent)?.endpoint;
+  if (leader === undefined || endpoint === undefined || abandoned.length === 0) return;
+  // The leader may not have heard of the end, as updates wait for the acknowledgement of earlier ones.
+  const ended = endedFrameworks(await host.mesos.agentState(endpoint));
+  for (const { id, framework } of abandoned.filter((task) => !task.isLive || ended.has(task.framework))) {
+    host.log(`ending framework ${framework} of ${id}`);
+    if (!(await host.mesos.tearDown(leader.endpoint, framework)))
+      host.log(`could not end framework ${framework}`);
+  }
+}
+
+/** The frameworks whose task has ended, as its agent knows. */
+function endedFrameworks(state: AgentState | undefined): Set<string> {
+  const all = [...(state?.frameworks ?? []), ...(state?.completed_frameworks ?? [])];
+  const ended = all.filter(({ executors = [], completed_executors = [] }) =>
+    [...executors, ...completed_executors]
+      .flatMap(({ tasks = [], completed_tasks = [] }) => [...tasks, ...completed_tasks])
+      .some((task) => !isLive(task.state)),
+  );
+  return new Set(ended.map(({ id }) => id));
+}

@@ -1,0 +1,80 @@
+import { labelIn } from "../model/definition";
+import { parseTaskId } from "../model/ids";
+import type { AgentJson, Amounts, MasterState, TaskJson } from "../model/mesos-json";
+import { groupBy } from "../model/view";
+
+/** Mesos rounds amounts to three decimals. */
+const ROUNDING = 0.0001;
+
+export interface Movable {
+  readonly replica: string;
+  readonly framework: string;
+  /** Whether Mesos keeps the replicas of its service on different agents. */
+  readonly isApart: boolean;
+}
+
+type Placed = TaskJson & { readonly framework: string };
+
+/** What another agent has left, and the services that it runs. */
+interface Room {
+  readonly free: Map<string, number>;
+  readonly services: Set<string>;
+}
+
+/** The tasks on an agent that may run beside a successor, and for which another agent has room. None if the agent does not answer. */
+export function movableTasks({ slaves = [], frameworks = [] }: MasterState, agent: string): Movable[] {
+  if (!slaves.some(({ id, active, deactivated }) => id === agent && (active || deactivated))) return [];
+  const placed = frameworks
+    .flatMap(({ id, tasks = [] }) => tasks.map((task): Placed => ({ ...task, framework: id })))
+    .filter(({ state }) => /STAGING|STARTING|RUNNING/.test(state));
+  const tasksOn = groupBy(placed, (task) => task.slave_id);
+  const others = slaves.filter(({ id, active }) => active && id !== agent);
+  const rooms = others.map((other) => roomOf(other, tasksOn.get(other.id) ?? []));
+  const own = (tasksOn.get(agent) ?? []).filter(({ labels }) => labelIn(labels, "definition") !== undefined);
+  const movable: Movable[] = [];
+  for (const task of own.sort((a, b) => placeInQueue(a) - placeInQueue(b))) {
+    const room = rooms.find((one) => fits(one, task));
+    if (room === undefined) continue;
+    take(room, task.resources);
+    room.services.add(task.name);
+    const replica = parseTaskId(task.id)?.replica ?? task.id;
+    if (startsFirst(task)) movable.push({ replica, framework: task.framework, isApart: isApart(task) });
+  }
+  return movable;
+}
+
+/** Tasks that must stop first will need their room too, and first replicas matter most. */
+function placeInQueue(task: TaskJson): number {
+  return (startsFirst(task) ? 2 : 0) + (parseTaskId(task.id)?.number === 1 ? 0 : 1);
+}
+
+function startsFirst({ state, labels }: TaskJson): boolean {
+  return state === "TASK_RUNNING" && labelIn(labels, "update") === "START_FIRST";
+}
+
+/** Ports and `spread` are ranges, and the same for all replicas of a service. */
+function isApart({ resources = {} }: TaskJson): boolean {
+  return Object.values(resources).some((amount) => typeof amount === "string");
+}
+
+function numbersIn(amounts: Amounts = {}): [string, number][] {
+  return Object.entries(amounts).filter((entry): entry is [string, number] => typeof entry[1] === "number");
+}
+
+function roomOf(agent: AgentJson, tasks: readonly TaskJson[]): Room {
+  const room = {
+    free: new Map(numbersIn(agent.resources)),
+    services: new Set(tasks.map(({ name }) => name)),
+  };
+  take(room, agent.used_resources);
+  return room;
+}
+
+function take({ free }: Room, amounts: Amounts | undefined): void {
+  for (const [name, amount] of numbersIn(amounts)) free.set(name, (free.get(name) ?? 0) - amount);
+}
+
+function fits({ free, services }: Room, task: TaskJson): boolean {
+  if (isApart(task) && services.has(task.name)) return false;
+  return numbersIn(task.resources).every(([name, amount]) => amount <= (free.get(name) ?? 0) + ROUNDING);
+}

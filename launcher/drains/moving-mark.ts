@@ -1,0 +1,32 @@
+import { subscribeCall } from "../model/framework-info";
+import type { Leader } from "../model/view";
+import type { Host } from "../system/ports";
+
+const SUBSCRIBED_SEC = 5;
+
+/**
+ * Marks a framework as moving, or removes the mark. Only a subscriber can change a framework, so this subscribes and leaves at once. The
+ * task goes on, and the leading launcher takes the framework back.
+ *
+ * @returns whether the leader has confirmed it
+ */
+export function setMoving(
+  host: Host,
+  leader: Leader,
+  framework: string,
+  isMoving: boolean,
+): Promise<boolean> {
+  const hasPrincipal = host.files.exists(`${host.paths.secrets}/launcher-secret`);
+  const call = subscribeCall({ framework, hasPrincipal, isMoving });
+  let answer: (isConfirmed: boolean) => void = () => undefined;
+  const answered = new Promise<boolean>((done) => (answer = done));
+  const cancel = host.clock.after(SUBSCRIBED_SEC, () => answer(false));
+  const subscription = host.mesos.subscribe(leader.endpoint, call, {
+    event: ({ type }) => answer(type === "SUBSCRIBED"),
+    closed: () => answer(false),
+  });
+  return answered.finally(() => {
+    cancel();
+    subscription.close();
+  });
+}

@@ -1,0 +1,70 @@
+/** The events by which a view differs from what is known. */
+import { reasonOf } from "../model/attempts";
+import { parseTaskId } from "../model/ids";
+import type { StatusV1 } from "../model/mesos-json";
+import type { Agent, Leader, Task } from "../model/view";
+import { type ClusterEvent, plainLine, type TaskEventKind } from "./event";
+import type { Known, KnownRun } from "./known";
+
+export function leaderEvents(known: Known, { address, electedAt }: Leader): ClusterEvent[] {
+  return known.leader === `${address} ${electedAt}`
+    ? []
+    : [{ time: electedAt, kind: "leader", machine: address }];
+}
+
+/** @param before the addresses of the agents that should be there. One that is drained leaves on purpose. */
+export function agentEvents(
+  known: Known,
+  before: Iterable<string>,
+  agents: readonly Agent[],
+  time: number,
+): ClusterEvent[] {
+  const reachable = new Set(agents.filter((agent) => agent.isReachable).map(({ hostname }) => hostname));
+  const expected = new Set([...before, ...agents.map(({ hostname }) => hostname)]);
+  return [...expected].flatMap((machine): ClusterEvent[] => {
+    const isLost = !reachable.has(machine);
+    return isLost === known.lostAgents.has(machine)
+      ? []
+      : [{ time, kind: isLost ? "agent-lost" : "agent-back", machine }];
+  });
+}
+
+/** What has happened to a live task, each with its time. That of its agent is the same on all masters. */
+export function changesOf(run: KnownRun, task: Task, now: number): [TaskEventKind, number][] {
+  const changes: [TaskEventKind, number][] = [];
+  if (task.state !== "TASK_RUNNING") return changes;
+  if (run.hasStarted !== true) changes.push(["started", task.startedAt || task.since]);
+  if (task.checkPassed !== undefined && task.checkPassed !== run.checkPassed)
+    changes.push([task.checkPassed ? "healthy" : "unhealthy", task.since]);
+  if (task.isMoving && run.isMoving !== true) changes.push(["moving", now]);
+  return changes;
+}
+
+export function taskEvent(
+  kind: TaskEventKind,
+  time: number,
+  framework: string,
+  { task, machine }: KnownRun,
+): ClusterEvent {
+  return { time: rounded(time), kind, service: parseTaskId(task)?.service, task, framework, machine };
+}
+
+export const rounded = (time: number): number => Math.round(time * 1000) / 1000;
+
+/** As much as is known of the end of a task. */
+export interface End extends Partial<
+  Pick<StatusV1, "state" | "reason" | "message" | "healthy" | "limitation">
+> {
+  /** The reason in our own words, which is better than that of Mesos. */
+  readonly why?: string;
+}
+
+export function endEvent(time: number, framework: string, run: KnownRun, end: End): ClusterEvent {
+  const { state } = end;
+  const isKilledByCheck = state === "TASK_KILLED" && end.healthy === false;
+  const hasFailed =
+    isKilledByCheck || (state !== undefined && state !== "TASK_FINISHED" && state !== "TASK_KILLED");
+  const reason = end.why ?? (isKilledByCheck ? "its health check failed" : reasonOf(end));
+  const event = taskEvent(hasFailed ? "failed" : "ended", time, framework, run);
+  return { ...event, state, reason: plainLine(reason ?? "") || undefined };
+}

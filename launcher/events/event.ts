@@ -1,0 +1,26 @@
+/** A line of the history of a cluster. `cdktf-mesos events` reads these keys. */
+export interface ClusterEvent {
+  /** In seconds since 1970. */
+  readonly time: number;
+  readonly kind: TaskEventKind | "waiting" | "leader" | "agent-lost" | "agent-back";
+  /** The name of the service or the job. */
+  readonly service?: string;
+  readonly task?: string;
+  /** Each start of a task has a framework of its own. */
+  readonly framework?: string;
+  /** The address of the agent, or that of the leader. */
+  readonly machine?: string;
+  /** The state in which a task has ended. */
+  readonly state?: string;
+  readonly reason?: string;
+}
+
+export type TaskEventKind = "started" | "healthy" | "unhealthy" | "moving" | "ended" | "failed";
+
+const MOST_CHARACTERS = 300;
+
+/** One short line without control characters. Tasks and registries have a say in the messages of Mesos. */
+export function plainLine(text: string): string {
+  const line = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ").trim();
+  return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
+}

@@ -1,0 +1,162 @@
+import type { Launcher, Part, Update } from "../daemon/part";
+import { attemptsIn } from "../model/attempts";
+import { parseJson } from "../model/definition";
+import { parseTaskId, type TaskId } from "../model/ids";
+import { isLive, type StatusV1 } from "../model/mesos-json";
+import { isSettled, type Task, type View } from "../model/view";
+import { agentEvents, changesOf, type End, endEvent, leaderEvents, rounded, taskEvent } from "./changes";
+import { type ClusterEvent, plainLine } from "./event";
+import { EventWriter } from "./event-files";
+import type { Known } from "./known";
+
+/** Records what starts, ends, moves or fails. Every master does, so that the history outlasts the loss of one. */
+export function eventsPart(launcher: Launcher): Part {
+  return new Recorder(launcher);
+}
+
+class Recorder implements Part {
+  private readonly writer: EventWriter;
+  private readonly known: Known;
+  private compared?: View;
+  /** The addresses of the agents that took tasks in the last view. */
+  private activeAgents: readonly string[] = [];
+  /** Why this launcher ends tasks, by framework. */
+  private readonly endings = new Map<string, string>();
+  /** Tasks that run by an update, but not yet by a view, by framework. Only a view names the agent. */
+  private readonly starts = new Map<string, { readonly task: string; readonly time: number }>();
+  private isAsking = false;
+
+  constructor(private readonly launcher: Launcher) {
+    this.writer = new EventWriter(launcher.host);
+    this.known = this.writer.known;
+  }
+
+  public step(): undefined {
+    const { view, host } = this.launcher;
+    if (view === this.compared || view.leader === undefined) return undefined;
+    this.compared = view;
+    this.writer.write(leaderEvents(this.known, view.leader));
+    // The tasks of agents that a new leader lacks would seem to have ended.
+    if (isSettled(view, host.clock.now(), host.periods)) this.compare(view, rounded(host.clock.now()));
+    return undefined;
+  }
+
+  /** Views miss a task that runs only for a moment. Health comes from views alone, because they may be older than an update. */
+  public update(update: Update): void {
+    const { id, framework, state } = update;
+    if (this.known.ended.has(framework)) return;
+    const now = this.launcher.host.clock.now();
+    const run = this.known.runs.get(framework) ?? { task: id };
+    if (!isLive(state)) {
+      const why = state === "TASK_KILLED" ? this.endings.get(framework) : undefined;
+      this.end(
+        framework,
+        endEvent(now, framework, run, { ...update, limitation: limitationOf(update), why }),
+      );
+    } else if (state === "TASK_RUNNING" && run.hasStarted !== true && !this.starts.has(framework)) {
+      this.starts.set(framework, { task: id, time: now });
+    }
+  }
+
+  public ending({ framework, isLive: runs }: Task, why: string): void {
+    if (runs && !this.known.ended.has(framework)) this.endings.set(framework, why);
+  }
+
+  public hindered({ id, service }: TaskId, why: string): void {
+    const reason = plainLine(why);
+    if (this.known.waiting.get(id) === reason) return;
+    this.writer.write([
+      { time: rounded(this.launcher.host.clock.now()), kind: "waiting", service, task: id, reason },
+    ]);
+  }
+
+  private compare(view: View, now: number): void {
+    const { runs, ended } = this.known;
+    const events = agentEvents(this.known, this.activeAgents, view.agents, now);
+    this.activeAgents = view.agents.filter(({ isActive }) => isActive).map(({ hostname }) => hostname);
+    const addresses = new Map(view.agents.map(({ id, hostname }) => [id, hostname]));
+    const live = new Set<string>();
+    for (const task of view.tasks) {
+      const { framework } = task;
+      if (ended.has(framework)) continue;
+      let run = runs.get(framework);
+      // A task that is staging has no event yet, but may fail.
+      if (run?.machine === undefined)
+        runs.set(framework, (run = { ...run, task: task.id, machine: addresses.get(task.agent) }));
+      if (task.isLive) live.add(framework);
+      for (const [kind, time] of changesOf(run, task, now))
+        events.push(taskEvent(kind, time, framework, run));
+    }
+    this.writer.write(events);
+    for (const [framework, { task, time }] of this.starts) {
+      const run = runs.get(framework);
+      if (run?.hasStarted) this.starts.delete(framework);
+      // A later view that does not list it means that it has ended.
+      else if (run === undefined && time < view.askedAt) runs.set(framework, { task });
+    }
+    if (runs.size > live.size) this.endVanished(view, live, now);
+  }
+
+  private endVanished(view: View, live: ReadonlySet<string>, now: number): void {
+    const awaited = new Set(view.awaited.map(({ hostname }) => hostname));
+    const unexplained: string[] = [];
+    for (const [framework, run] of this.known.runs) {
+      // A task may come back with its agent.
+      if (live.has(framework) || awaited.has(run.machine ?? "")) continue;
+      const why = this.endings.get(framework);
+      if (why === undefined) unexplained.push(framework);
+      else this.end(framework, endEvent(now, framework, run, { state: "TASK_KILLED", why }));
+    }
+    // While a question is under way, they are left to the next view.
+    if (unexplained.length > 0 && !this.isAsking) void this.askWhy(unexplained, now);
+  }
+
+  /** Only the launcher that holds a framework gets its updates. */
+  private async askWhy(frameworks: readonly string[], noticedAt: number): Promise<void> {
+    this.isAsking = true;
+    const attempts = new Map(
+      attemptsIn(await this.launcher.host.mesos.tasks()).map((one) => [one.framework, one]),
+    );
+    this.isAsking = false;
+    for (const framework of frameworks) {
+      const run = this.known.runs.get(framework);
+      if (run === undefined) continue;
+      const { state, status, changedAt } = attempts.get(framework) ?? {};
+      const hasEnded = state !== undefined && !isLive(state);
+      // After a teardown, the last status is one from when it ran.
+      const end: End =
+        hasEnded && status?.state === state
+          ? status
+          : { state: hasEnded ? state : undefined, why: this.declaredReason(run.task) };
+      this.end(framework, endEvent((hasEnded && changedAt) || noticedAt, framework, run, end));
+    }
+  }
+
+  /** Commands end tasks without telling the launcher why. */
+  private declaredReason(task: string): string | undefined {
+    const id = parseTaskId(task);
+    const service = this.launcher.services.get(id?.service ?? "");
+    if (service === undefined) return undefined;
+    if (service.isPaused) return "the service was stopped";
+    return service.wanted.some(({ replica }) => replica === id?.replica)
+      ? undefined
+      : "the service has fewer replicas now";
+  }
+
+  private end(framework: string, event: ClusterEvent): void {
+    const start = this.starts.get(framework);
+    this.endings.delete(framework);
+    this.starts.delete(framework);
+    const run = { task: start?.task ?? "", machine: event.machine };
+    const time = Math.min(start?.time ?? 0, event.time);
+    this.writer.write(start === undefined ? [event] : [taskEvent("started", time, framework, run), event]);
+  }
+}
+
+/** The limit in an update is like `mem:532`, or the JSON that `mesos-execute` has printed. */
+function limitationOf({ limitation = "" }: Update): StatusV1["limitation"] {
+  const [, name, value] = /^(\w+):([\d.]+)/.exec(limitation) ?? [];
+  return {
+    resources: name === undefined ? parseJson(limitation) : [{ name, scalar: { value: Number(value) } }],
+  };
+}

@@ -1,0 +1,137 @@
+import type { Periods } from "../model/periods";
+import type { Leader, Task } from "../model/view";
+import type { Host } from "../system/ports";
+import { askAgents, Census } from "./census";
+import type { Job } from "./job-files";
+import type { JobStore } from "./job-store";
+import type { ListedRuns } from "./listed-runs";
+import { dueNow } from "./plan";
+import type { Planner } from "./planner";
+import { type Run, runsIn } from "./runs";
+
+/** A run about which only its agent can tell. Its times are those of `Clock.elapsed`. */
+interface Doubt {
+  /** When the doubt arose, or the agent was last asked. */
+  since: number;
+  /** Since when nobody has known the run. */
+  missedSince?: number;
+}
+
+/** Keeps the records up to date while one master leads. */
+export class Follower {
+  public readonly census: Census;
+  /** When the last question that the leader has answered was sent, by `Clock.elapsed`. */
+  public heardAt = -Infinity;
+  /** The runs in the view at that time, as a text that changes with them. */
+  private heardOf?: string;
+  private doubts = new Map<string, Doubt>();
+
+  constructor(
+    private readonly host: Host,
+    public readonly leader: Leader,
+    private readonly store: JobStore,
+    private readonly planner: Planner,
+  ) {
+    this.census = new Census(host, leader);
+  }
+
+  /**
+   * Learns what has happened up to a new view. The leader comes first, because it has a run before the agent does.
+   *
+   * @param mustAsk whether to ask the leader even if the view shows no change
+   */
+  public async follow(listed: ListedRuns, mustAsk: boolean): Promise<void> {
+    const jobs = this.store.all();
+    const tasks = jobs.flatMap(({ name }) => listed.of(name));
+    const text = tasks.map((task) => `${task.id} ${task.state} ${listed.isWatched(task)}`).join();
+    // A short run of another master may be in no view.
+    const isExpected = (job: Job): boolean =>
+      this.isUnclear(job, listed) || dueNow(this.planner.plan(job), this.planner.now()) !== undefined;
+    if ((mustAsk || text !== this.heardOf || jobs.some(isExpected)) && (await this.askLeader()))
+      this.heardOf = text;
+    await this.census.advance(listed.view, (runs) => this.store.learn(runs));
+    await this.followOnAgents(listed);
+  }
+
+  /** Returns whether it has answered. */
+  public async askLeader(): Promise<boolean> {
+    const { clock, mesos } = this.host;
+    const askedAt = clock.elapsed();
+    const tasks = await mesos.tasks();
+    if (tasks === undefined) return false;
+    this.store.learn(runsIn(tasks, "leader", clock.now()));
+    this.heardAt = askedAt;
+    return true;
+  }
+
+  private isUnclear(job: Job, listed: ListedRuns): boolean {
+    const { running, unsureUntil } = this.planner.plan(job);
+    if (running === undefined) return this.planner.now() < unsureUntil;
+    const task = taskOf(running, listed);
+    return task === undefined || !listed.isWatched(task);
+  }
+
+  /** Asks the agents of unclear runs. The first view that lacks a run may be older than the run, so that is not enough. */
+  private async followOnAgents(listed: ListedRuns): Promise<void> {
+    const { clock, periods } = this.host;
+    const now = clock.elapsed();
+    const unclear = this.store
+      .all()
+      .filter((job) => this.isUnclear(job, listed))
+      .flatMap((job) => job.runs.slice(0, 1))
+      .map((run) => ({ run, doubt: this.doubts.get(run.task.id) ?? { since: now } }));
+    this.doubts = new Map(unclear.map(({ run, doubt }) => [run.task.id, doubt]));
+    const ripe = unclear.filter(({ doubt }) => now - doubt.since >= periods.VIEW_SEC / 2);
+    if (ripe.length === 0) return;
+    const ids = new Set(ripe.map(({ run }) => run.agent));
+    const answers = await askAgents(
+      this.host,
+      listed.view.agents.filter(({ id }) => ids.has(id)),
+    );
+    this.store.learn([...answers.values()].flat());
+    for (const { run, doubt } of ripe) {
+      const answer = answers.get(run.agent);
+      doubt.since = now;
+      doubt.missedSince = mayLive(run, answer, listed) ? undefined : (doubt.missedSince ?? now);
+      if (now - (doubt.missedSince ?? now) >= periods.UNLISTED_SEC) this.conclude(run, answer !== undefined);
+    }
+  }
+
+  private conclude(run: Run, hasAgentAnswered: boolean): void {
+    const job = this.store.get(run.task.service);
+    if (job === undefined || (!hasAgentAnswered && run.ended !== 0)) return;
+    const now = this.planner.now();
+    const end = hasAgentAnswered
+      ? endOfForgotten(run, now - run.began - job.limitSec, this.host.periods)
+      : endOfLost(run);
+    this.store.learn([{ ...run, ...end, ended: now }]);
+  }
+}
+
+function taskOf({ task }: Run, listed: ListedRuns): Task | undefined {
+  return listed.of(task.service).find(({ id }) => id === task.id);
+}
+
+/** Whether its agent has a run, or is silent and not given up by Mesos. */
+function mayLive(run: Run, answer: readonly Run[] | undefined, listed: ListedRuns): boolean {
+  const { agents, awaited } = listed.view;
+  if (answer === undefined) return [agents, awaited].some((list) => list.some(({ id }) => id === run.agent));
+  const state = answer.find(({ task }) => task.id === run.task.id)?.state;
+  // A task whose framework was removed before it began stays in the agent's queue for ever, so it counts only while the leader lists it too.
+  return state !== undefined && (state !== "TASK_STAGING" || taskOf(run, listed) !== undefined);
+}
+
+type End = Pick<Run, "state" | "message">;
+
+/** @param overdueSec for how long its time limit has been over */
+function endOfForgotten({ state }: Run, overdueSec: number, periods: Periods): End {
+  if (overdueSec > periods.PULL_SEC + periods.UNLISTED_SEC)
+    return { state: "TASK_UNKNOWN", message: "no agent remembers how it ended" };
+  if (state === "TASK_STAGING") return { state: "TASK_DROPPED", message: "it did not reach its agent" };
+  return { state: "TASK_GONE", message: "its agent no longer has it" };
+}
+
+function endOfLost({ state }: Run): End {
+  const isEarly = state === "TASK_STAGING" || state === "TASK_STARTING";
+  return { state: isEarly ? "TASK_UNREACHABLE_EARLY" : "TASK_UNREACHABLE", message: "its agent was lost" };
+}

@@ -1,0 +1,92 @@
+/**
+ * The jobs that deploys have installed on this master. The folder `jobs` has:
+ *
+ * - `JOB.json`: its definition, with secrets.
+ * - `JOB.job`: `HASH DECLARED TRIES LIMIT_SEC START_SEC ZONE [SCHEDULE]`.
+ * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
+ * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
+ *
+ * For commands, the process also writes why runs do not start: see `statusFiles`.
+ */
+import type { Host } from "../system/ports";
+import { parseRuns, type Run } from "./runs";
+
+/** What the label of a job declares. */
+export interface Settings {
+  readonly tries: number;
+  readonly limitSec: number;
+  /** For how long a run that was asked for may wait. */
+  readonly startSec: number;
+  readonly zone: string;
+  /** Empty if it has none. */
+  readonly schedule: string;
+}
+
+export interface Job extends Settings {
+  readonly name: string;
+  readonly hash: string;
+  /** The time of the deploy that changed it last, in seconds since 1970. */
+  readonly declaredAt: number;
+  /** The time of the last run that was asked for, as in the id of a task, or 0. */
+  readonly asked: number;
+  /** The newest first. */
+  readonly runs: readonly Run[];
+  readonly refusal?: Refusal;
+}
+
+/** When this master could not start a run, and why. */
+export interface Refusal {
+  readonly at: number;
+  readonly why: string;
+}
+
+type Reader = Pick<Host, "files" | "paths">;
+
+export function jobFile({ paths }: Reader, job: string, kind: "json" | "job" | "asked" | "runs"): string {
+  return `${paths.jobs}/${job}.${kind}`;
+}
+
+/** The files about jobs that a reboot removes. */
+export function statusFiles({ paths }: Reader) {
+  const folder = `${paths.run}/jobs`;
+  return {
+    folder,
+    /** Why no run of any job starts, or an empty line. */
+    waits: `${folder}/waits`,
+    metrics: `${folder}/metrics`,
+    folderOf: (job: string) => `${folder}/${job}`,
+    refusal: (job: string) => `${folder}/${job}/refusal`,
+  };
+}
+
+export function jobNames({ files, paths }: Reader): string[] {
+  const names = files.list(paths.jobs).filter((file) => file.endsWith(".job"));
+  return names.map((file) => file.slice(0, -".job".length));
+}
+
+export function parseSettings(text: string): Settings {
+  const [tries, limitSec, startSec, zone = "UTC", ...schedule] = text.trim().split(" ");
+  const numbers = { tries: Number(tries), limitSec: Number(limitSec), startSec: Number(startSec) };
+  return { ...numbers, zone, schedule: schedule.join(" ") };
+}
+
+/**
+ * Undefined if this master has no such job.
+ *
+ * @param runs its record, if the caller has that already
+ */
+export function readJob(host: Reader, name: string, runs?: readonly Run[]): Job | undefined {
+  const line = host.files.read(jobFile(host, name, "job"));
+  if (line === undefined) return undefined;
+  const [hash = "-", declaredAt, ...settings] = line.split(" ");
+  const refusal = /^(\d+) (.*)/.exec(host.files.read(statusFiles(host).refusal(name)) ?? "");
+  return {
+    ...parseSettings(settings.join(" ")),
+    name,
+    hash,
+    declaredAt: Number(declaredAt),
+    asked: Number(host.files.read(jobFile(host, name, "asked"))) || 0,
+    runs: runs ?? parseRuns(host.files.read(jobFile(host, name, "runs"))),
+    refusal: refusal === null ? undefined : { at: Number(refusal[1]), why: refusal[2] ?? "" },
+  };
+}

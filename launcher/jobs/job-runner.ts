@@ -1,0 +1,205 @@
+/**
+ * Starts the runs of all jobs when they are due, and keeps their records.
+ *
+ * Every master follows all runs. Only the leading one starts them, and only once the agents have reported what they run: see census.ts.
+ */
+import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import { leads } from "../model/declared";
+import type { Leader, View } from "../model/view";
+import type { Host } from "../system/ports";
+import { NO_LEADER } from "./census";
+import { Follower } from "./follower";
+import { type Job, jobNames, statusFiles } from "./job-files";
+import { JobStore } from "./job-store";
+import { ListedRuns } from "./listed-runs";
+import { metricsText, type PlannedJob } from "./metrics";
+import { dueNow } from "./plan";
+import { Planner } from "./planner";
+import { Starter } from "./starter";
+
+export function jobsPart(launcher: Launcher): Part {
+  return new JobRunner(launcher);
+}
+
+class JobRunner implements Part {
+  private readonly host: Host;
+  private readonly store: JobStore;
+  private readonly planner: Planner;
+  private readonly starter: Starter;
+  private follower?: Follower;
+  private listed?: ListedRuns;
+  /** When this process first was free to start tasks. This and `lookedAt` are times of `Clock.elapsed`. */
+  private leadsSince?: number;
+  private lookedAt = -Infinity;
+  /** The last view that was followed, and whether an update has come since the last look. */
+  private followed?: View;
+  private hasNews = false;
+  private isLooking = false;
+  private isAskingCalendar = false;
+  /** The texts of the files for commands and agents, by their paths. */
+  private readonly published = new Map<string, string>();
+
+  constructor(private readonly launcher: Launcher) {
+    this.host = launcher.host;
+    this.store = new JobStore(this.host);
+    this.planner = new Planner(this.host);
+    this.starter = new Starter(launcher, this.store, this.planner);
+  }
+
+  public owns(name: string): boolean {
+    return this.store.get(name) !== undefined;
+  }
+
+  public reload(name?: string): void {
+    const names =
+      name === undefined ? [...jobNames(this.host), ...this.store.all().map((job) => job.name)] : [name];
+    const changed = [...new Set(names)].filter((one) => this.read(one));
+    if (changed.length === 0) return;
+    this.published.clear();
+    if (this.store.all().length > 0) return;
+    this.follower = this.listed = this.followed = undefined;
+    // `remove-job` removes the file, unless it fails.
+    const { metrics } = statusFiles(this.host);
+    if (this.host.files.exists(metrics)) this.publish(metrics, metricsText([], this.host.address));
+  }
+
+  public update(update: Update): void {
+    const job = this.store.get(update.service);
+    if (job === undefined || update.isFill) return;
+    // Any other end may be one that the master has only concluded. Its list of tasks shows who has reported it.
+    if (update.state === "TASK_ERROR") this.starter.noteError(job, update);
+    else this.hasNews = true;
+  }
+
+  public step(): Haste | undefined {
+    const follower = this.currentFollower();
+    const jobs = this.store.all().map((job) => ({ job, plan: this.planner.plan(job) }));
+    if (jobs.length === 0) return undefined;
+    const { view } = this.launcher;
+    const listed = this.listed?.view === view ? this.listed : (this.listed = new ListedRuns(view));
+    this.askCalendar(jobs);
+    if (follower !== undefined) for (const planned of jobs) this.tend(planned, follower, listed);
+    const lookSec = follower === undefined ? Infinity : this.look(follower, listed);
+    const status = statusFiles(this.host);
+    this.publish(status.waits, `${follower === undefined ? NO_LEADER : (follower.census.lacks ?? "")}\n`);
+    this.publish(status.metrics, metricsText(jobs, this.host.address));
+    const stepSec = jobs.reduce((least, planned) => Math.min(least, this.secondsUntilDue(planned)), lookSec);
+    return stepSec === Infinity ? undefined : { stepSec };
+  }
+
+  /** Returns whether the name is or was that of a job. */
+  private read(name: string): boolean {
+    const isKnown = this.owns(name);
+    if (this.store.read(name) === undefined) this.planner.forget(name);
+    else if (!isKnown)
+      this.store.learn(this.follower?.census.runs().filter(({ task }) => task.service === name) ?? []);
+    return isKnown || this.owns(name);
+  }
+
+  /** The follower of the master that leads now, if there are jobs. Each has a census of its own. */
+  private currentFollower(): Follower | undefined {
+    const { leader } = this.launcher.view;
+    // Until now, a `mesos-execute` of an earlier process may have submitted a run, which an earlier census lacks.
+    if (this.launcher.leads && this.leadsSince === undefined) {
+      this.leadsSince = this.host.clock.elapsed();
+      this.follower = undefined;
+    }
+    if (leader === undefined || this.store.all().length === 0) return undefined;
+    if (this.follower === undefined || !isSameTerm(this.follower.leader, leader)) {
+      this.follower = new Follower(this.host, leader, this.store, this.planner);
+      this.followed = undefined;
+    }
+    return this.follower;
+  }
+
+  /** Asks about one job after another, because each question starts a process. */
+  private askCalendar(jobs: readonly PlannedJob[]): void {
+    const job = this.isAskingCalendar
+      ? undefined
+      : jobs.find((one) => this.planner.lacksAnswer(one.job))?.job;
+    if (job === undefined) return;
+    this.isAskingCalendar = true;
+    this.inBackground(this.planner.ask(job).finally(() => (this.isAskingCalendar = false)));
+  }
+
+  /** Follows a new view or an update, and returns the seconds until it can, if that is too soon after the last one. */
+  private look(follower: Follower, listed: ListedRuns): number {
+    const { clock, periods } = this.host;
+    const isNew = listed.view !== this.followed;
+    if (this.isLooking || !(isNew || this.hasNews)) return Infinity;
+    const waitSec = this.lookedAt + periods.JOBS_TICK_SEC - clock.elapsed();
+    if (waitSec > 0) return Math.max(waitSec, 0.01);
+    // The first run of this process needs such an answer, and should not have to wait for it.
+    const mustAsk = this.hasNews || follower.heardAt < (this.leadsSince ?? -Infinity) + periods.GAP_SEC;
+    this.isLooking = true;
+    this.hasNews = false;
+    this.lookedAt = clock.elapsed();
+    this.followed = listed.view;
+    const work = isNew
+      ? follower.follow(listed, mustAsk).then(() => this.pass(follower, listed.view))
+      : follower.askLeader();
+    this.inBackground(work.finally(() => (this.isLooking = false)));
+    return Infinity;
+  }
+
+  private tend({ job, plan }: PlannedJob, follower: Follower, listed: ListedRuns): void {
+    const { launcher, leadsSince } = this;
+    if (!launcher.leads || leadsSince === undefined) return;
+    const live = listed.of(job.name).filter(({ isLive }) => isLive);
+    // Mesos would keep the framework of a run whose end it cannot see.
+    for (const task of live)
+      if (!listed.isWatched(task) && hasEnded(job, task.id)) launcher.end(task, "its run is over");
+    const due = dueNow(plan, this.planner.now());
+    if (due === undefined || live.length > 0 || follower.census.lacks !== undefined) return;
+    if (!this.starter.isReady(job, follower, leadsSince)) return;
+    const mayStart = (): boolean => launcher.leads && this.currentFollower() === follower;
+    this.inBackground(this.starter.start(job, due.task, follower, mayStart));
+  }
+
+  /** Takes runs for done that have long been due while another master leads. Otherwise this one would repeat them as soon as it leads. */
+  private pass(follower: Follower, view: View): void {
+    const before = this.planner.now() - this.host.periods.PASSED_SEC;
+    // An old view means that this machine was paused, and may lead by now.
+    const isRecent = this.host.clock.now() - view.askedAt < this.host.periods.UNLISTED_SEC;
+    if (follower.census.lacks !== undefined || !isRecent) return;
+    const passed = this.store.all().flatMap((job) => dueNow(this.planner.plan(job), before - 1) ?? []);
+    if (passed.length === 0 || leads(this.host, view)) return;
+    const unseen = {
+      state: "TASK_UNKNOWN",
+      hash: "-",
+      agent: "-",
+      framework: "-",
+      message: "this master has not seen it",
+    };
+    this.store.learn(passed.map(({ task }) => ({ ...unseen, task, began: before, ended: before })));
+  }
+
+  private secondsUntilDue({ job, plan: { running, due } }: PlannedJob): number {
+    if (running !== undefined || due === undefined) return Infinity;
+    const { clock, periods } = this.host;
+    const at = Math.max(due.at, (job.refusal?.at ?? 0) + periods.AGAIN_SEC);
+    const seconds = Math.ceil(at) - clock.now();
+    return seconds > 0 ? Math.max(seconds, 0.01) : Infinity;
+  }
+
+  private publish(path: string, text: string): void {
+    if (this.published.get(path) === text) return;
+    this.host.files.makeFolder(statusFiles(this.host).folder, 0o755);
+    this.host.files.write(path, text, 0o644);
+    this.published.set(path, text);
+  }
+
+  private inBackground(work: Promise<unknown>): void {
+    void work
+      .catch((error: Error) => this.host.log(`jobs: ${error.message}`))
+      .then(() => this.launcher.wake());
+  }
+}
+
+function isSameTerm(one: Leader, other: Leader): boolean {
+  return one.id === other.id && one.address === other.address && one.electedAt === other.electedAt;
+}
+
+function hasEnded({ runs }: Job, id: string): boolean {
+  return runs.some(({ task, ended }) => task.id === id && ended !== 0);
+}

@@ -1,0 +1,24 @@
+import { groupBy, type Task, type View } from "../model/view";
+
+/** The runs that a view lists. */
+export class ListedRuns {
+  private readonly byName: ReadonlyMap<string, Task[]>;
+  private readonly connected: ReadonlySet<string>;
+
+  constructor(public readonly view: View) {
+    this.byName = groupBy(
+      view.tasks.filter(({ isFill }) => !isFill),
+      ({ service }) => service,
+    );
+    this.connected = new Set(view.frameworks.filter(({ isConnected }) => isConnected).map(({ id }) => id));
+  }
+
+  public of(job: string): readonly Task[] {
+    return this.byName.get(job) ?? [];
+  }
+
+  /** Whether the leader hears what becomes of a task. Updates wait on its agent while its framework is not connected. */
+  public isWatched({ isLive, state, framework }: Task): boolean {
+    return isLive && this.connected.has(framework) && !/^TASK_(UNREACHABLE|UNKNOWN)$/.test(state);
+  }
+}

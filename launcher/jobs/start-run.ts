@@ -1,0 +1,85 @@
+import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
+import { labelOf, parseJson, type TaskInfo } from "../model/definition";
+import { fillId, type TaskId } from "../model/ids";
+import { hasRoom } from "../model/room";
+import type { View } from "../model/view";
+import { withStoredSecrets } from "../services/preparation";
+import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "../services/volumes";
+import { jobFile } from "./job-files";
+
+export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
+
+export type Outcome =
+  | { readonly kind: "submitted"; readonly framework: string; readonly agent: string; readonly hash: string }
+  | { readonly kind: "cancelled" }
+  | { readonly kind: "refused"; readonly why: string };
+
+const NO_ROOM = "no agent has room for it";
+
+/**
+ * Starts one run. Only the leader whose agents were asked gets it: if this machine is paused and another leader starts the run meanwhile,
+ * this one cannot start it a second time.
+ */
+export async function startRun(launcher: Launcher, start: Start): Promise<Outcome> {
+  const { host } = launcher;
+  const { id, service } = start.task;
+  const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
+  if (installed === undefined) return refused("its definition on this master is damaged; deploy again");
+  const definition = { ...installed, task_id: { value: id } };
+  const hasVolumes = (definition.container?.volumes ?? []).length > 0;
+  const obstacle = await (hasVolumes
+    ? prepareVolumes(launcher, start, definition)
+    : checkRoom(launcher, definition));
+  if (obstacle !== undefined) return obstacle;
+  const complete = await withStoredSecrets(host, service, definition);
+  if ("problem" in complete) return refused(complete.problem);
+  const result = await launcher.launch({ ...start, definition: complete.definition });
+  return result.kind === "submitted"
+    ? { ...result, hash: labelOf(definition, "definition") ?? "-" }
+    : outcomeOf(result);
+}
+
+/** A `mesos-execute` that waits for an offer in vain holds up all other starts. */
+async function checkRoom(launcher: Launcher, { resources }: TaskInfo): Promise<Outcome | undefined> {
+  const fits = ({ agents }: View): boolean => agents.some((agent) => hasRoom(agent, resources));
+  if (fits(launcher.view)) return undefined;
+  const view = await launcher.refresh();
+  if (view.leader === undefined) return { kind: "cancelled" };
+  return fits(view) ? undefined : refused(NO_ROOM);
+}
+
+/** Checks that no other task has the volumes, and fills the empty ones, as for a service. */
+async function prepareVolumes(
+  launcher: Launcher,
+  start: Start,
+  definition: TaskInfo,
+): Promise<Outcome | undefined> {
+  const { host } = launcher;
+  const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, definition.resources);
+  if (obstacle !== undefined) return refused(obstacle);
+  // Without the labels, nobody takes it for a run.
+  const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };
+  const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };
+  const result = await launcher.runToEnd(
+    { ...start, task, line: undefined, definition: JSON.stringify(fill) },
+    host.periods.FILL_SEC,
+  );
+  if (result.kind === "late") return refused("its volumes could not be prepared");
+  if (result.kind !== "finished") return outcomeOf(result);
+  const { state, message } = result.update;
+  if (state === "TASK_FINISHED") return undefined;
+  return refused(
+    volumeRefusal(definition, message) ??
+      `its volumes could not be prepared${message ? `: '${message}'` : ""}`,
+  );
+}
+
+function outcomeOf(result: LaunchResult): Outcome {
+  if (result.kind === "ended") return refused(`mesos-execute has ended: ${result.lastLine}`);
+  if (result.kind === "no-master") return refused("the leading master does not answer");
+  return result.kind === "no-offer" ? refused(NO_ROOM) : { kind: "cancelled" };
+}
+
+export function refused(why: string): Outcome {
+  return { kind: "refused", why: why.trim().replace(/\n/g, "; ") };
+}

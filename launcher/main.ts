@@ -1,0 +1,64 @@
+/** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
+import { COMMANDS } from "./commands";
+import type { Context } from "./commands/command";
+import { runCommand } from "./commands/run-command";
+import { startLauncher } from "./daemon/start";
+import { type Paths, pathsOf } from "./model/paths";
+import { isAnswering, serveCommands, socketClient } from "./system/control-socket";
+import { nodeHost } from "./system/node-host";
+
+async function serve(paths: Paths): Promise<void> {
+  const host = await nodeHost(paths, (line) => process.stderr.write(`${line}\n`));
+  serveCommands(host, startLauncher(host));
+}
+
+async function contextOf(name: string, paths: Paths): Promise<Context> {
+  const host = await nodeHost(paths, (line) => process.stderr.write(`${name}: ${line}\n`));
+  let whole: Promise<string> | undefined;
+  const input = (until?: RegExp): Promise<string> =>
+    (whole ??= new Promise((done) => {
+      let text = "";
+      process.stdin.setEncoding("utf8").on("data", (more: string) => {
+        text += more;
+        if (until?.test(text)) done(text);
+      });
+      process.stdin.on("end", () => done(text)).on("error", () => done(text));
+    }));
+  let isOpen = true;
+  return {
+    ...host,
+    launcher: socketClient(host),
+    print: (text) => void process.stdout.write(text),
+    printError: (text) => void process.stderr.write(text),
+    input,
+    async pause(seconds) {
+      if (whole === undefined) void input().then(() => (isOpen = false));
+      await host.clock.sleep(seconds);
+      return isOpen;
+    },
+  };
+}
+
+async function main([name = "", ...args]: string[]): Promise<void> {
+  // Tests keep the files of the system in a folder of their own.
+  const paths = pathsOf(__dirname, process.env.CDKTF_MESOS_SYSTEM_FOLDER);
+  // A command keeps running when the client that started it is gone.
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  if (name === "serve") return serve(paths);
+  if (name === "ping") process.exit((await isAnswering(await contextOf(name, paths))) ? 0 : 1);
+  const command = COMMANDS[name];
+  if (command === undefined) throw new Error(`the launcher has no command '${name}'`);
+  const code = await runCommand(name, command, await contextOf(name, paths), args);
+  // Standard input may still be open, which would keep the process alive.
+  for (const stream of [process.stdout, process.stderr]) await new Promise((done) => stream.write("", done));
+  process.exit(code);
+}
+
+function crash(error: unknown): never {
+  process.stderr.write(`${(error as Error).stack ?? String(error)}\n`);
+  process.exit(1);
+}
+
+// Node 12 would only warn, and go on in an unknown state.
+process.on("unhandledRejection", crash);
+main(process.argv.slice(2)).catch(crash);

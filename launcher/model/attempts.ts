@@ -1,0 +1,47 @@
+/** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
+import { labelIn } from "./definition";
+import type { GetTasks, StatusV1 } from "./mesos-json";
+
+export interface Attempt {
+  /** The ids of the task, its framework and its agent. */
+  readonly task: string;
+  readonly framework: string;
+  readonly agent: string;
+  readonly hash?: string;
+  readonly state: string;
+  /** Whether the leader lists it neither as completed nor as unreachable. */
+  readonly isCurrent: boolean;
+  /** The time of its last status, or 0. */
+  readonly changedAt: number;
+  /** Its last status, apart from the one that the end of its framework adds. */
+  readonly status?: StatusV1;
+}
+
+/** The oldest come first. */
+export function attemptsIn(answer: GetTasks | undefined): Attempt[] {
+  const attempts = ["tasks", "completed_tasks", "unreachable_tasks"].flatMap((list) =>
+    (answer?.[list] ?? []).map(({ statuses = [], ...task }): Attempt => ({
+      task: task.task_id.value,
+      framework: task.framework_id.value,
+      agent: task.agent_id.value,
+      hash: labelIn(task.labels?.labels, "definition"),
+      state: task.state,
+      isCurrent: list === "tasks",
+      changedAt: statuses[statuses.length - 1]?.timestamp ?? 0,
+      status: statuses.filter(({ reason }) => reason !== "REASON_FRAMEWORK_REMOVED").pop(),
+    })),
+  );
+  return attempts.sort((a, b) => a.changedAt - b.changedAt);
+}
+
+const MOST_CHARACTERS = 200;
+
+/** Why a task has ended, in one line. */
+export function reasonOf(status: Pick<StatusV1, "reason" | "message" | "limitation">): string | undefined {
+  if (/^REASON_(AGENT|SLAVE)_/.test(status.reason ?? "")) return "its agent was lost";
+  const limit = status.limitation?.resources?.[0];
+  // With version 2 of control groups, the message has no numbers.
+  if (limit?.name === "mem") return `Memory limit exceeded: ${limit.scalar?.value} MiB`;
+  const line = (status.message ?? status.reason)?.split("\n")[0];
+  return line !== undefined && line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
+}

@@ -1,0 +1,111 @@
+/**
+ * The services that deploys have installed on this master. The folder `tasks` has:
+ *
+ * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
+ * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
+ * - `NAME.paused`: the service was stopped by hand.
+ * - `NAME.previous`: the definitions to which a failed update returns, one a line.
+ * - `NAME.amendment` and `NAME.routes`: what can change without a restart.
+ */
+import type { Host } from "../system/ports";
+import { labelOf, parseJson, type TaskInfo } from "./definition";
+import { parseTaskId, type TaskId } from "./ids";
+import type { View } from "./view";
+
+/** What the rules need to know of a definition. The rest, with its secrets, stays on disk. */
+export interface Installed extends TaskId {
+  /** `-` if the definition is damaged, which `mesos-execute` then reports. */
+  readonly hash: string;
+  /** Whether a replica must never have two tasks. */
+  readonly stopsFirst: boolean;
+  readonly hasVolumes: boolean;
+  readonly resources: TaskInfo["resources"];
+  /** The services that restart each time this one has started. */
+  readonly restarts: readonly string[];
+}
+
+export interface Wanted extends TaskId {
+  readonly hash: string;
+  /** The generation of the deploy that declared it last. */
+  readonly declaredAt: number;
+}
+
+export interface Service {
+  readonly name: string;
+  /** Sorted by replica, and then by generation. */
+  readonly installed: readonly Installed[];
+  /** One for each replica, in their order. */
+  readonly wanted: readonly Wanted[];
+  readonly isPaused: boolean;
+  /** Whether it has a previous version: an update has begun, and is not complete. */
+  readonly hasPrevious: boolean;
+}
+
+type Reader = Pick<Host, "files" | "paths">;
+
+/** Reads one service. Its lists are empty if this master does not have it. */
+export function readService(host: Reader, name: string): Service {
+  const own = host.files.list(host.paths.tasks).filter((file) => serviceOfFile(file) === name);
+  return serviceOf(host, name, own);
+}
+
+/** Reads all services that have a definition, by their names. */
+export function readServices(host: Reader): Map<string, Service> {
+  const filesOf = new Map<string, string[]>();
+  for (const file of host.files.list(host.paths.tasks)) {
+    const name = serviceOfFile(file);
+    if (name !== undefined) filesOf.set(name, (filesOf.get(name) ?? []).concat(file));
+  }
+  const services = [...filesOf].map(([name, files]) => serviceOf(host, name, files));
+  return new Map(services.filter(({ installed }) => installed.length > 0).map((one) => [one.name, one]));
+}
+
+/** Undefined if the file is missing or damaged. */
+export function readDefinition({ files, paths }: Reader, task: string): TaskInfo | undefined {
+  return parseJson<TaskInfo>(files.read(`${paths.tasks}/${task}.json`));
+}
+
+/** Whether this host starts and ends tasks: its master leads, or it is the only launcher, which can be any machine. */
+export function leads({ files, paths, address }: Reader & Pick<Host, "address">, { leader }: View): boolean {
+  if (leader === undefined) return false;
+  return leader.address === address || files.read(`${paths.root}/etc/launchers`)?.trim() === "1";
+}
+
+function serviceOfFile(file: string): string | undefined {
+  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous)$/.exec(file)?.[1];
+}
+
+function serviceOf(host: Reader, name: string, files: readonly string[]): Service {
+  const installed: Installed[] = [];
+  const wanted: Wanted[] = [];
+  for (const file of files) {
+    if (file.endsWith(".json")) {
+      const id = parseTaskId(file.slice(0, -".json".length));
+      if (id !== undefined) installed.push(installedOf(id, readDefinition(host, id.id)));
+    } else if (file.endsWith(".wanted")) {
+      const line = host.files.read(`${host.paths.tasks}/${file}`) ?? "";
+      const [task = "", hash = "-", declaredAt] = line.trim().split(" ");
+      const id = parseTaskId(task);
+      if (id !== undefined) wanted.push({ ...id, hash, declaredAt: Number(declaredAt ?? id.generation) });
+    }
+  }
+  const inOrder = (a: TaskId, b: TaskId): number => a.number - b.number || a.generation - b.generation;
+  return {
+    name,
+    installed: installed.sort(inOrder),
+    wanted: wanted.sort(inOrder),
+    isPaused: files.includes(`${name}.paused`),
+    hasPrevious: files.includes(`${name}.previous`),
+  };
+}
+
+function installedOf(id: TaskId, definition: TaskInfo | undefined): Installed {
+  return {
+    ...id,
+    hash: labelOf(definition, "definition") ?? "-",
+    stopsFirst: labelOf(definition, "update") === "STOP_FIRST",
+    hasVolumes: (definition?.container?.volumes ?? []).length > 0,
+    resources: definition?.resources ?? [],
+    restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
+  };
+}

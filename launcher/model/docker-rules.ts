@@ -1,0 +1,32 @@
+/** The rules by which a task behaves as in Docker: its user, and the newest image. Tasks of the first releases have neither. */
+import { imageOf, LABELS, type TaskInfo, USER_VARIABLE } from "./definition";
+
+/**
+ * Gives a definition a user, unless it has one. An empty one stands for the user of the image.
+ *
+ * The label shows to other masters, and to people, which tasks have a user.
+ */
+export function runsAs(definition: TaskInfo, user: string): TaskInfo {
+  const { command, labels } = definition;
+  const variables = command?.environment?.variables ?? [];
+  const own = variables.find(({ name }) => name === USER_VARIABLE);
+  const environment = {
+    ...command?.environment,
+    variables: own === undefined ? [...variables, { name: USER_VARIABLE, value: user }] : variables,
+  };
+  const label = { key: LABELS.user, value: (own === undefined ? user : own.value) || "image" };
+  return {
+    ...definition,
+    command: { ...command, environment },
+    labels: { ...labels, labels: [...(labels?.labels ?? []), label] },
+  };
+}
+
+/** Has agents ask the registry at each start if the image has the tag `latest`, or none. They ask for other tags only once. */
+export function asksForLatest(definition: TaskInfo): TaskInfo {
+  const { container } = definition;
+  const mesos = container?.mesos;
+  if (mesos === undefined || !/(^|\/)[^/:@]+(:latest)?$/.test(imageOf(definition) ?? "")) return definition;
+  const image = { ...mesos.image, cached: false };
+  return { ...definition, container: { ...container, mesos: { ...mesos, image } } };
+}

@@ -1,0 +1,45 @@
+/** Where the launcher keeps its files, and where it finds those of the machine. */
+export interface Paths {
+  /** The launcher's own folder, which outlasts a reboot. */
+  readonly root: string;
+  /** Definitions of services; see declared.ts. */
+  readonly tasks: string;
+  /** Definitions of jobs, and the records of their runs. */
+  readonly jobs: string;
+  /** Locks, records and the control socket. A reboot empties it. */
+  readonly run: string;
+  readonly secrets: string;
+  /** What the machine knows of itself, if it is one of our nodes. */
+  readonly facts: string;
+  /** The files that this master shares with the routers. */
+  readonly routes: string;
+  /** The router's scripts and settings, if the cluster has one. */
+  readonly router: string;
+  readonly routerSettings: string;
+  /** On the first master, the machine that has its turn to reboot for updates. */
+  readonly rebootTurn: string;
+  /** The units of systemd. */
+  readonly units: string;
+}
+
+/** @param system put before each path of the system, so that tests can use a folder of their own */
+export function pathsOf(root: string, system = ""): Paths {
+  return {
+    root,
+    tasks: `${root}/tasks`,
+    jobs: `${root}/jobs`,
+    run: `${system}/run/cdktf-mesos`,
+    secrets: `${system}/etc/cdktf-mesos/secrets`,
+    facts: `${system}/etc/cdktf-mesos/facts.env`,
+    routes: `${system}/run/mesos-routes`,
+    router: `${system}/opt/cdktf-mesos/router`,
+    routerSettings: `${system}/etc/cdktf-mesos/router`,
+    rebootTurn: `${system}/var/lib/cdktf-mesos/reboots/turn`,
+    units: `${system}/etc/systemd/system`,
+  };
+}
+
+/** The lock that allows one change at a time of a service or a job. */
+export function serviceLock({ run }: Paths, name: string): string {
+  return `${run}/${name}.service.lock`;
+}

@@ -1,0 +1,60 @@
+import type { Host } from "../system/ports";
+import { parseJson } from "./definition";
+
+/** What the launcher remembers of a definition, for its own next process and for reports. A reboot forgets it. */
+export interface TaskRecord {
+  /** The last decision, in words: `start`, `go`, or `wait` or `standby` and the reason. */
+  readonly decision: string;
+  /** The last state of the current try: one of Mesos, `NO_SECRET` or `BAD_VOLUME`. Empty before the first. */
+  readonly state: string;
+  /** The last states, each after its time, and below each its reason and message. */
+  readonly history: readonly string[];
+  /** What `mesos-execute` and Mesos have said in the last try, and what the launcher has added. */
+  readonly output: readonly string[];
+  /** The same of the try before, until the last one has ended. */
+  readonly earlier: readonly string[];
+  /** How often this master has tried to start the task. */
+  readonly tries: number;
+  /** The quick failures in a row, and when the next try may begin, in seconds since 1970. */
+  readonly failures: number;
+  readonly retryAt: number;
+  /** Why the task cannot start without a change by the user. */
+  readonly refusal?: string;
+  /** Whether Mesos has refused the definition, so that there are no more tries. */
+  readonly isGivenUp: boolean;
+  /** What is left to do for the services that restart after this task, if this master has started it. */
+  readonly restarts?: Restarts;
+}
+
+/** First the task must run, then replicas that wait for room may start, and then the frameworks of its followers are ended. */
+export interface Restarts {
+  readonly stage: "starting" | "waiting" | "ending";
+  readonly followers: readonly string[];
+}
+
+export const NEW_RECORD: TaskRecord = {
+  decision: "",
+  state: "",
+  history: [],
+  output: [],
+  earlier: [],
+  tries: 0,
+  failures: 0,
+  retryAt: 0,
+  isGivenUp: false,
+};
+
+type Reader = Pick<Host, "files" | "paths">;
+
+export function recordFile({ paths }: Reader, task: string): string {
+  return `${paths.run}/records/${task}.json`;
+}
+
+export function readRecord(host: Reader, task: string): TaskRecord {
+  return parseJson<TaskRecord>(host.files.read(recordFile(host, task))) ?? NEW_RECORD;
+}
+
+/** The record of a task that somebody starts again on purpose: it does not wait for its last failures. */
+export function withoutFailures(record: TaskRecord): TaskRecord {
+  return { ...record, failures: 0, retryAt: 0, refusal: undefined, isGivenUp: false };
+}

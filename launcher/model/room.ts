@@ -1,0 +1,23 @@
+import type { Ranges, Scalar } from "./definition";
+import type { Agent } from "./view";
+
+/** Mesos rounds amounts to three decimals. */
+const ROUNDING = 0.0001;
+
+/** Whether an agent offers all these resources, and no task has taken them. */
+export function hasRoom(agent: Agent, needs: readonly (Scalar | Ranges)[]): boolean {
+  return agent.isActive && needs.every((need) => hasFree(agent, need));
+}
+
+function hasFree({ resources, used }: Agent, need: Scalar | Ranges): boolean {
+  const { name } = need;
+  if (need.type === "SCALAR")
+    return Number(resources[name] ?? 0) - Number(used[name] ?? 0) >= need.scalar.value - ROUNDING;
+  return need.ranges.range.every(({ begin }) => holds(resources[name], begin) && !holds(used[name], begin));
+}
+
+/** Whether a number lies in ranges such as `[80-80, 31000-32000]`. */
+function holds(ranges: string | number | undefined, number: number): boolean {
+  const pairs = [...String(ranges ?? "").matchAll(/(\d+)-(\d+)/g)];
+  return pairs.some(([, from, to]) => Number(from) <= number && number <= Number(to));
+}

@@ -1,0 +1,35 @@
+import type { Launcher } from "../daemon/part";
+import { hostOf } from "../model/mesos-json";
+import { writeShared } from "./router";
+
+/** Keeps the marks of the other masters in the file `others`. Each is asked by itself, as one that is switched off takes seconds. */
+export class OtherMasters {
+  private readonly answers = new Map<string, string>();
+  private readonly asking = new Set<string>();
+  private askedAt = -Infinity;
+
+  constructor(private readonly launcher: Launcher) {}
+
+  /** Asks in the background, unless it has just done so, and writes what has come since the last call. */
+  public follow(tickSec: number): void {
+    const { host } = this.launcher;
+    const others = host.mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
+    const answers = others.map((endpoint) => this.answers.get(endpoint));
+    // Until all have been asked once, the file of an earlier process knows more.
+    if (!answers.includes(undefined)) writeShared(host, "others", answers.join(""));
+    if (host.clock.elapsed() - this.askedAt < tickSec / 2) return;
+    this.askedAt = host.clock.elapsed();
+    for (const endpoint of others) if (!this.asking.has(endpoint)) void this.ask(endpoint);
+  }
+
+  private async ask(endpoint: string): Promise<void> {
+    const { host } = this.launcher;
+    this.asking.add(endpoint);
+    const marks = (await host.mesos.read(endpoint, "/assets/cdktf-mesos/leaving"))?.trim() ?? "";
+    this.asking.delete(endpoint);
+    const answer = marks === "" ? "" : `${marks}\n`;
+    const isNews = answer !== (this.answers.get(endpoint) ?? "");
+    this.answers.set(endpoint, answer);
+    if (isNews) this.launcher.wake();
+  }
+}

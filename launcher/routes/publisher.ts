@@ -1,0 +1,117 @@
+/**
+ * Tells the routers which replicas may get requests. Every master does, from its own view. So agents never ask for the state of the
+ * cluster, only for a line that says whether anything has changed.
+ */
+import type { Haste, Launcher, Part } from "../daemon/part";
+import type { Host } from "../system/ports";
+import { changeMarks } from "./marks";
+import { OtherMasters } from "./other-masters";
+import { ReplicaIndex } from "./replica-index";
+import { readShared, routerSecret } from "./router";
+import { publishingFile, routeLines, shareRoutes } from "./service-routes";
+
+/** The pause after a failure. */
+const AGAIN_SEC = 2;
+
+interface Router {
+  readonly secret: string;
+  readonly settings?: string;
+}
+
+export function routesPart(launcher: Launcher): Part {
+  return new Publisher(launcher);
+}
+
+class Publisher implements Part {
+  private readonly host: Host;
+  private readonly others: OtherMasters;
+  /** The router for which the routes have been shared. */
+  private current?: Router & { readonly index: ReplicaIndex };
+  private hasLookedBack = false;
+  private isSettingUp = false;
+  private retryAt = 0;
+  private lastError = "";
+
+  constructor(private readonly launcher: Launcher) {
+    this.host = launcher.host;
+    this.others = new OtherMasters(launcher);
+  }
+
+  public step(): Haste | undefined {
+    if (this.isSettingUp || this.host.clock.elapsed() < this.retryAt) return undefined;
+    try {
+      return this.publish();
+    } catch (error) {
+      this.fail(error);
+      return undefined;
+    }
+  }
+
+  /** Nobody tells the launcher when the router is installed, changed or removed, so each step looks. */
+  private publish(): Haste | undefined {
+    const { host, current } = this;
+    const router = this.hasHadRoutes() ? installedRouter(host) : undefined;
+    if (router === undefined) {
+      this.current = undefined;
+      return undefined;
+    }
+    const isSame = current?.secret === router.secret && current.settings === router.settings;
+    // The shared files are gone if the router was removed and installed again since the last step.
+    if (!isSame || !host.files.exists(`${host.paths.routes}/marks`)) {
+      void this.setUp(router);
+      return undefined;
+    }
+    const { index } = current;
+    this.others.follow(index.tickSec);
+    index.publish(this.launcher.view);
+    this.lastError = "";
+    // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
+    return index.isEmpty ? undefined : { stepSec: index.tickSec, viewSec: index.tickSec };
+  }
+
+  private hasHadRoutes(): boolean {
+    const { host } = this;
+    if (host.files.exists(publishingFile(host))) return true;
+    if (this.hasLookedBack) return false;
+    // Earlier releases had a unit in the place of that file.
+    const hadRoutes = readShared(host, "lag") !== undefined || routeLines(host).length > 0;
+    if (hadRoutes) host.files.write(publishingFile(host), "");
+    this.hasLookedBack = true;
+    return hadRoutes;
+  }
+
+  /** No index is written meanwhile: it would name routes that are missing, or encrypted with another secret. */
+  private async setUp(router: Router): Promise<void> {
+    const { host } = this;
+    this.isSettingUp = true;
+    this.current = undefined;
+    try {
+      // Earlier releases left the file of marks empty.
+      changeMarks(host, []);
+      await shareRoutes(host);
+      this.current = { ...router, index: new ReplicaIndex(host, router.secret) };
+    } catch (error) {
+      this.fail(error);
+    }
+    this.isSettingUp = false;
+    if (this.current !== undefined) this.launcher.wake();
+  }
+
+  /** Tasks do not depend on routes, so the process goes on. */
+  private fail(error: unknown): void {
+    const { message } = error as Error;
+    if (message !== this.lastError) this.host.log(`the routes cannot be published: ${message}`);
+    this.lastError = message;
+    this.retryAt = this.host.clock.elapsed() + AGAIN_SEC;
+  }
+}
+
+function installedRouter(host: Host): Router | undefined {
+  const { files, paths } = host;
+  const secret = routerSecret(host);
+  if (secret === undefined) return undefined;
+  // `remove-router` begins with this unit. It would fail if files were written to the shared folder while it deletes that.
+  const isSetUp = files.exists(`${paths.units}/mesos-certificates.service`);
+  if (!isSetUp && files.exists(`${paths.routerSettings}/link`)) return undefined;
+  return { secret, settings: files.read(`${paths.routerSettings}/settings.json`) };
+}

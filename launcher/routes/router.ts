@@ -1,0 +1,64 @@
+/**
+ * The router on this master. The stack with the cluster installs it, so it may be of an earlier release. Its `lib/router.sh` describes the
+ * files that masters share with the routers, whose formats must never change.
+ */
+import { createCipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
+import type { Finished, Host } from "../system/ports";
+
+type Reader = Pick<Host, "files" | "paths">;
+
+/** Mesos serves the shared files, and need not run as root. */
+const READABLE = 0o644;
+
+/** Undefined if the cluster has no router. */
+export function routerSecret({ files, paths }: Reader): string | undefined {
+  if (!files.exists(`${paths.router}/lib/router.sh`)) return undefined;
+  return files.read(`${paths.routerSettings}/secret`)?.replace(/\n+$/, "");
+}
+
+/** Calls a function of the router's `lib/router.sh`. Only the input may hold secrets. */
+export function callRouter(host: Host, call: readonly string[], input = ""): Promise<Finished> {
+  const library = `${host.paths.router}/lib/router.sh`;
+  return host.processes.run("bash", ["-c", 'source "$0" && "$@"', library, ...call], { input });
+}
+
+/** Applies a jq filter to the list of all routes in these lines, and returns the lines that it prints. */
+export async function queryRoutes(host: Host, lines: string, filter: string): Promise<string[]> {
+  const call = ["router_jq", `routes($settings[0]) | ${filter}`];
+  const { code, stdout } = await callRouter(host, call, `${lines}\n`);
+  // The errors of jq quote its input, which may have private keys.
+  if (code !== 0) throw new Error(`the router cannot read the routes: its jq exits with ${code}`);
+  return stdout.split("\n").filter((line) => line !== "");
+}
+
+/** As `router_id`: the same on all machines, and it reveals nothing. */
+export function idOf(secret: string, text: string): string {
+  return createHash("sha256").update(`${secret}${text}\n`).digest("hex").slice(0, 16);
+}
+
+/** As `router_cipher`. The salt comes from the text, so equal texts look the same, which their ids show anyway. */
+export function encrypt(secret: string, text: string): Buffer {
+  const salt = createHmac("sha256", secret).update(text).digest().subarray(0, 8);
+  const derived = pbkdf2Sync(secret, salt, 1, 48, "sha256");
+  const cipher = createCipheriv("aes-256-cbc", derived.subarray(0, 32), derived.subarray(32));
+  return Buffer.concat([Buffer.from("Salted__"), salt, cipher.update(`${text}\n`), cipher.final()]);
+}
+
+/** As `router_share`: offers a text to the other machines. Returns what they get. */
+export function share({ files, paths }: Reader, secret: string, name: string, text: string): Buffer {
+  const encrypted = encrypt(secret, text);
+  files.makeFolder(`${paths.routes}/public`, 0o755);
+  files.write(`${paths.routes}/public/${name}`, encrypted, READABLE);
+  files.write(`${paths.routes}/${name}.id`, `${idOf(secret, text)}\n`, READABLE);
+  return encrypted;
+}
+
+/** Writes a file below the shared folder, unless it has this text already. */
+export function writeShared({ files, paths }: Reader, name: string, text: string): void {
+  const file = `${paths.routes}/${name}`;
+  if (files.read(file) !== text) files.write(file, text, READABLE);
+}
+
+export function readShared({ files, paths }: Reader, name: string): string | undefined {
+  return files.read(`${paths.routes}/${name}`);
+}

@@ -1,0 +1,112 @@
+/** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
+import { Failure } from "../commands/command";
+import type { Upload } from "../commands/upload";
+import { LABELS } from "../model/definition";
+import { parseTaskId } from "../model/ids";
+import type { Host } from "../system/ports";
+import { queryRoutes, routerSecret, share, writeShared } from "./router";
+
+const LOCK_SEC = 900;
+
+export function routesFile({ paths }: Host, name: string): string {
+  return `${paths.tasks}/${name}.routes`;
+}
+
+/** This file exists from the first route on, also after the last one is gone: a router that was cut off must still learn of that. */
+export function publishingFile({ paths }: Host): string {
+  return `${paths.root}/etc/publishes-routes`;
+}
+
+/** The routes of all services, or of all but one. */
+export function routeLines({ files, paths }: Host, except = ""): string[] {
+  const names = files
+    .list(paths.tasks)
+    .filter((one) => one.endsWith(".routes") && one !== `${except}.routes`);
+  return names.flatMap((name) => files.read(`${paths.tasks}/${name}`)?.trimEnd() ?? []);
+}
+
+/** The line for the routes of an upload, or undefined if it has none. Fails if they cannot work. It changes nothing. */
+export async function prepareRoutes(host: Host, name: string, upload: Upload): Promise<string | undefined> {
+  if (!upload.definition.includes(`{"key":"${LABELS.routes}","value":"`)) return undefined;
+  if (routerSecret(host) === undefined)
+    throw new Failure(
+      `${name} has routes, but this cluster has no router; set 'router' of the cluster, and deploy its stack first`,
+    );
+  const other = otherServiceOnPort80(host, name);
+  if (other !== undefined)
+    throw new Failure(
+      `${name} has routes, but the task ${other} has port 80 in 'hostPorts'; give it a route instead`,
+    );
+  return acceptRoutes(host, name, upload);
+}
+
+function otherServiceOnPort80({ files, paths }: Host, name: string): string | undefined {
+  for (const file of files.list(paths.tasks).filter((one) => one.endsWith(".json"))) {
+    const service = parseTaskId(file.slice(0, -".json".length))?.service;
+    if (service !== name && files.read(`${paths.tasks}/${file}`)?.includes('{"begin":80,"end":80}'))
+      return service;
+  }
+  return undefined;
+}
+
+/** The caller has the lock of the service, so nobody else uses the folder. */
+async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<string> {
+  const { files, paths, processes } = host;
+  const folder = `${paths.run}/${name}.routes-upload`;
+  files.makeFolder(paths.run, 0o755);
+  files.makeFolder(folder, 0o700);
+  try {
+    files.write(`${folder}/routes`, upload.routes ?? "");
+    files.write(`${folder}/secrets`, upload.secrets ?? "{}");
+    const { code, stdout, stderr } = await processes.run(
+      `${paths.router}/bin/accept-routes`,
+      [name, `${folder}/routes`, `${folder}/secrets`],
+      { input: `${routeLines(host, name).join("\n")}\n` },
+    );
+    const said = stderr.trimEnd().replace(/^accept-routes: /, "");
+    if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);
+    if (said !== "") host.log(said);
+    return stdout.trimEnd();
+  } finally {
+    files.remove(folder);
+  }
+}
+
+/** Gives a service these routes, or none, and offers the result to the routers. */
+export async function installRoutes(host: Host, name: string, line?: string): Promise<void> {
+  const { files } = host;
+  const file = routesFile(host, name);
+  if (line === undefined && !files.exists(file)) return;
+  if (line === undefined) files.remove(file);
+  else files.write(file, `${line}\n`);
+  files.write(publishingFile(host), "");
+  await shareRoutes(host);
+}
+
+/** Offers the routes of all services to the routers, and lists the names that need a certificate. */
+export async function shareRoutes(host: Host): Promise<void> {
+  const { files, paths } = host;
+  files.makeFolder(paths.run, 0o755);
+  const release = await files.lock(`${paths.run}/routes.lock`, LOCK_SEC);
+  if (release === undefined) throw new Failure("another change of routes has been running for 15 minutes");
+  try {
+    const secret = routerSecret(host);
+    if (secret === undefined) return;
+    const routes = routeLines(host).join("\n");
+    share(host, secret, "routes", routes);
+    const names = await queryRoutes(host, routes, 'map(select(.certificate == "automatic").host) | unique[]');
+    writeShared(host, "names", names.map((name) => `${name}\n`).join(""));
+  } finally {
+    release();
+  }
+}
+
+/** Tells the routers that there are no routes. The launcher's process must have stopped. */
+export async function uninstallRoutes(host: Host): Promise<void> {
+  const { files, paths, clock } = host;
+  const traces = [publishingFile(host), ...["lag", "names", "leads"].map((one) => `${paths.routes}/${one}`)];
+  if (!traces.some((file) => files.exists(file))) return;
+  for (const file of traces) files.remove(file);
+  if (files.exists(`${paths.routes}/public`))
+    writeShared(host, "public/index", `${Math.floor(clock.now()) + 1} 3 - - -\n`);
+}

@@ -1,0 +1,155 @@
+import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
+import type { Installed } from "../model/declared";
+import { parseJson, type TaskInfo } from "../model/definition";
+import { fillId } from "../model/ids";
+import { hasRoom } from "../model/room";
+import type { Leader } from "../model/view";
+import { withStoredSecrets } from "./preparation";
+import type { Recorder } from "./recorder";
+import { withNextTry } from "./tries";
+import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "./volumes";
+
+export type Outcome =
+  | { readonly kind: "submitted"; readonly framework: string }
+  /** Its volumes are not free. */
+  | { readonly kind: "blocked"; readonly why: string }
+  /** The next try waits for this long, besides what the record says. */
+  | { readonly kind: "over"; readonly pauseSec: number };
+
+const OVER: Outcome = { kind: "over", pauseSec: 0 };
+
+/** The executor of a task that has just ended is gone within moments. So often its agent is asked again, after these seconds each. */
+const SOON = { tries: 12, seconds: 0.25 };
+
+/** One try to start a task: its volumes are checked and filled, its secrets are fetched, and `mesos-execute` submits it. */
+export class Attempt {
+  private hasBegun = false;
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly task: Installed,
+    private readonly recorder: Recorder,
+    private readonly leader: Leader,
+    private readonly isStillWanted: () => boolean,
+  ) {}
+
+  public async run(): Promise<Outcome> {
+    const { launcher, task } = this;
+    const { host } = launcher;
+    const text = host.files.read(`${host.paths.tasks}/${task.id}.json`);
+    if (text === undefined) {
+      launcher.reload(task.service);
+      return OVER;
+    }
+    const definition = parseJson<TaskInfo>(text);
+    // If the definition is damaged, mesos-execute reports that.
+    if (definition === undefined) return this.launch(text);
+    const notReady = task.hasVolumes ? await this.prepareVolumes(definition) : undefined;
+    if (notReady !== undefined) return notReady;
+    const fetched = await withStoredSecrets(host, task.id, definition);
+    if ("problem" in fetched) return this.lackSecret(fetched.problem);
+    return this.launch(fetched.definition);
+  }
+
+  private async prepareVolumes(definition: TaskInfo): Promise<Outcome | undefined> {
+    const { launcher, task, recorder } = this;
+    const { host } = launcher;
+    const before = await this.volumesObstacle(1);
+    if (before !== undefined) return { kind: "blocked", why: before };
+    const fill = JSON.stringify(fillDefinition(task, definition, fillScript(host)));
+    const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
+    const result = await launcher.runToEnd(request, host.periods.FILL_SEC);
+    if (result.kind !== "finished") return this.miss(result);
+    const { state, message } = result.update;
+    if (state !== "TASK_FINISHED") {
+      const refusal = volumeRefusal(definition, message);
+      if (refusal !== undefined) recorder.refuse("BAD_VOLUME", refusal);
+      if (refusal !== undefined) recorder.set({ refusal });
+      recorder.fail({ ranSec: 0, message });
+      return OVER;
+    }
+    // Until that task has left the view, it seems to take the room.
+    for (let looks = 0; looks < SOON.tries; looks++) {
+      const { tasks } = await launcher.refresh();
+      if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
+      await host.clock.sleep(SOON.seconds);
+    }
+    const after = await this.volumesObstacle(SOON.tries);
+    return after === undefined ? undefined : { kind: "blocked", why: after };
+  }
+
+  private async volumesObstacle(tries: number): Promise<string | undefined> {
+    const { launcher, task } = this;
+    const obstacle = await volumesObstacle(launcher.host, launcher.view, task, task.resources);
+    if (obstacle === undefined || tries === 1) return obstacle;
+    await launcher.host.clock.sleep(SOON.seconds);
+    return this.volumesObstacle(tries - 1);
+  }
+
+  private lackSecret(problem: string): Outcome {
+    const { recorder } = this;
+    this.begin();
+    recorder.refuse("NO_SECRET", problem);
+    recorder.fail({ ranSec: 0 });
+    // A new right to read a secret takes some seconds to become effective, so the first failures do not count.
+    if (recorder.record.failures >= this.launcher.host.periods.SECRET_TRIES)
+      recorder.set({ refusal: problem });
+    return OVER;
+  }
+
+  private async launch(definition: string): Promise<Outcome> {
+    const result: LaunchResult = await this.launcher.launch(this.request(definition));
+    if (result.kind !== "submitted") return this.miss(result);
+    if (this.task.restarts.length > 0) this.recorder.set({ restarts: { stage: "starting", followers: [] } });
+    return result;
+  }
+
+  private request(definition: string): LaunchRequest {
+    const { launcher, task, leader } = this;
+    let hasProcess = false;
+    return {
+      definition,
+      task,
+      leader,
+      // Other tasks may have taken the room while this one waited for its turn.
+      isStillWanted: () => this.isStillWanted() && (hasProcess || fits(launcher, task)),
+      line: (text) => {
+        hasProcess = true;
+        this.begin();
+        this.recorder.say(text);
+      },
+    };
+  }
+
+  private begin(): void {
+    if (!this.hasBegun) this.recorder.set(withNextTry(this.recorder.record));
+    this.hasBegun = true;
+  }
+
+  private miss(result: Exclude<RunResult, { kind: "finished" }>): Outcome {
+    const { recorder, launcher } = this;
+    const { MASTER_SEC, OFFER_SEC, FILL_SEC } = launcher.host.periods;
+    if (result.kind === "cancelled") return { kind: "over", pauseSec: SOON.seconds };
+    this.begin();
+    if (result.kind === "ended") {
+      recorder.say(`mesos-execute ended with exit code ${result.code}`);
+      recorder.enter("ENDED");
+      recorder.fail({ ranSec: 0 });
+      return OVER;
+    }
+    const missing = {
+      "no-master": `no leading master within ${MASTER_SEC}s`,
+      "no-offer": `no sufficient offer within ${OFFER_SEC}s`,
+      late: `no end of the task that fills the volumes within ${FILL_SEC}s`,
+    }[result.kind];
+    recorder.say(`${missing}; starting again`);
+    launcher.hinder(this.task, missing);
+    // Others look for an offer meanwhile.
+    return { kind: "over", pauseSec: OFFER_SEC };
+  }
+}
+
+/** Whether an agent has room for a task. Without room, `mesos-execute` would keep all other tasks from starting until its time is over. */
+export function fits({ view }: Launcher, { resources }: Installed): boolean {
+  return view.agents.some((agent) => hasRoom(agent, resources));
+}

@@ -1,0 +1,187 @@
+/** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
+import type { Installed, Service, Wanted } from "../model/declared";
+import type { Periods } from "../model/periods";
+import { groupBy, isSteady, type Leader, type Task } from "../model/view";
+import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
+
+export interface Circumstances {
+  /** Undefined if no leading master answers. */
+  readonly leader?: Leader;
+  /** Whether this host starts and ends tasks. */
+  readonly leads: boolean;
+  /** Whether the leader knows all tasks that run. */
+  readonly isSettled: boolean;
+  readonly now: number;
+  readonly periods: Periods;
+}
+
+/**
+ * - `start`: launch the task
+ * - `go`: it runs, and this host looks after it
+ * - `standby`: another host does
+ * - `wait`: something must happen first
+ */
+export type Decision = "start" | "go" | `${"standby" | "wait"} ${string}`;
+
+export interface Ending {
+  readonly task: Task;
+  readonly why: string;
+}
+
+export interface Plan {
+  readonly decisions: Map<Installed, Decision>;
+  readonly endings: Ending[];
+  /** Definitions that this host no longer needs. */
+  readonly retired: Installed[];
+  /** Whether an update or a move is under way. */
+  isChanging: boolean;
+  /** Whether the service's previous version can be forgotten. */
+  isUpdated: boolean;
+}
+
+/** A replica: its definitions on this host, and its tasks in Mesos. */
+interface Replica {
+  readonly wanted: Wanted;
+  readonly definition: Installed;
+  readonly earlier: readonly Installed[];
+  readonly live: readonly Task[];
+  readonly hasEnded: boolean;
+  /** Another replica that an update must change first. */
+  readonly awaited?: string;
+}
+
+/** @param tasks those of the service */
+export function planService(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+  const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
+  if (service.isPaused) return plan;
+  const replicas = replicasOf(service, tasks);
+  plan.isChanging = replicas.some(
+    ({ wanted, earlier, live }) =>
+      earlier.length > 0 ||
+      live.length > 1 ||
+      live.some(({ hash, isMoving }) => hash !== wanted.hash || isMoving),
+  );
+  let awaited = new Map<string, string>();
+  if (at.leader !== undefined && (plan.isChanging || service.hasPrevious)) {
+    const stages = stagesOf(service, tasks, at.now, at.periods.STABLE_SEC);
+    awaited = awaitedReplicas(stages);
+    plan.isUpdated = service.hasPrevious && areAllDone(stages);
+  }
+  for (const { wanted, definition, earlier, live, hasEnded } of replicas)
+    planReplica(
+      { wanted, definition, earlier, live, hasEnded, awaited: awaited.get(wanted.replica) },
+      at,
+      plan,
+    );
+  if (at.leads)
+    for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
+  return plan;
+}
+
+/** Tasks of replicas that a deploy has removed. Its command ends them, unless no leader knew them then, or another host led. */
+function surplusOf({ wanted, installed }: Service, tasks: readonly Task[]): Task[] {
+  const last = wanted[wanted.length - 1];
+  if (last === undefined) return [];
+  return tasks.filter(
+    ({ isLive, number, generation, replica }) =>
+      isLive &&
+      number > last.number &&
+      generation < last.declaredAt &&
+      // A deploy that adds a replica writes its definition first.
+      installed.every((one) => one.replica !== replica),
+  );
+}
+
+function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {
+  const definitions = groupBy(service.installed, ({ replica }) => replica);
+  const listed = groupBy(tasks, ({ replica }) => replica);
+  return service.wanted.flatMap((wanted) => {
+    const installed = definitions.get(wanted.replica) ?? [];
+    const definition = installed.find(({ id }) => id === wanted.id);
+    if (definition === undefined) return [];
+    // A later one belongs to a deploy that has not finished writing its files.
+    const earlier = installed.filter((one) => one !== definition && one.generation <= wanted.declaredAt);
+    const all = listed.get(wanted.replica) ?? [];
+    const live = all.filter((task) => task.isLive && !task.isFill);
+    return [{ wanted, definition, earlier, live, hasEnded: all.some((task) => !task.isLive) }];
+  });
+}
+
+function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
+  const { wanted, definition, earlier, live, awaited } = replica;
+  const steady = live.filter((task) => !task.isMoving && isSteady(task, at.now, at.periods.STABLE_SEC));
+  // This host has missed the deploy of such a task.
+  const isLater = (task: Task): boolean => task.hash !== wanted.hash && task.generation > wanted.declaredAt;
+  const later = steady.find(isLater);
+  const serving = steady.find(({ hash }) => hash === wanted.hash);
+  // Replicas only seem to be missing until all agents are back.
+  const makesWay = definition.stopsFirst && at.isSettled && awaited === undefined;
+
+  const whyItEnds = (task: Task): string | undefined => {
+    const twin = live.find((other) => other.hash === task.hash && isBetter(other, task));
+    if (twin !== undefined && !task.isMoving) return `framework ${twin.framework} runs the same`;
+    if (task.isMoving && steady.some(({ hash }) => hash === task.hash)) return "its successor is healthy";
+    if (isLater(task)) return undefined;
+    if (later !== undefined) return `${later.id} serves`;
+    // Two launchers have started the replica, as when the leader changed. The later version stays.
+    const rival = definition.stopsFirst ? live.find(isLater) : undefined;
+    if (rival !== undefined) return `${rival.id} runs, and must be alone`;
+    if (task.hash === wanted.hash) return undefined;
+    if (serving !== undefined) return `${serving.id} serves`;
+    return makesWay ? `${wanted.id} replaces it` : undefined;
+  };
+  for (const task of at.leads ? live : []) {
+    const why = whyItEnds(task);
+    if (why !== undefined) plan.endings.push({ task, why });
+  }
+
+  if (later !== undefined) {
+    // Without a definition, this host would no longer end what is left.
+    if (!at.leads || live.every(isLater)) plan.retired.push(definition, ...earlier);
+    return;
+  }
+  plan.decisions.set(definition, decide(definition, replica, at));
+  if (serving !== undefined || makesWay) plan.retired.push(...earlier);
+  else for (const one of earlier) plan.decisions.set(one, decide(one, replica, at));
+}
+
+/** Of two tasks with one definition, which stays. All launchers compare the same values. */
+function isBetter(one: Task, other: Task): boolean {
+  if (one.isMoving) return false;
+  if (one.isHealthy !== other.isHealthy) return one.isHealthy;
+  return (
+    one.generation > other.generation ||
+    (one.generation === other.generation && one.framework < other.framework)
+  );
+}
+
+/** The first rule that applies decides. Until its turn in an update has come, a replica is restarted with its earlier definition. */
+function decide(
+  definition: Installed,
+  replica: Replica,
+  { leader, leads, isSettled }: Circumstances,
+): Decision {
+  const { wanted, live, awaited } = replica;
+  // Without a leader, nobody knows which tasks run, so nothing may change.
+  if (leader === undefined) return "wait no leading master answers";
+  // Whoever launched it, one is enough. A task whose agent is about to go needs a successor, so it does not count.
+  const same = live.find(({ hash, isMoving }) => hash === definition.hash && !isMoving);
+  if (same !== undefined) return leads ? "go" : `standby ${same.id} runs`;
+  const isWanted = definition.id === wanted.id;
+  const others = live.filter(({ hash }) => hash !== definition.hash);
+  const replaces = ({ hash, generation }: Task): boolean =>
+    isWanted ? generation > wanted.declaredAt : hash === wanted.hash || generation > definition.generation;
+  // This definition retires in some seconds, unless that task fails.
+  const justUp = others.find((task) => task.isHealthy && replaces(task));
+  if (justUp !== undefined) return `wait ${justUp.id} has just come up`;
+  if (isWanted && awaited !== undefined) return `wait ${awaited} must be updated first`;
+  // Such a service never has two tasks of one replica.
+  const [other] = definition.stopsFirst || replica.definition.stopsFirst ? others : [];
+  if (other !== undefined) return `wait ${other.id} must end first`;
+  // They may still run the replica.
+  if (!isSettled) return `wait ${leader.lacking} agents have not come back to the new leader`;
+  // Its last update says whether the next try must wait.
+  if (replica.hasEnded) return "wait its last task has just ended";
+  // One host alone starts tasks, so that no replica is started twice.
+  return leads ? "start" : `standby ${leader.address} leads`;
+}

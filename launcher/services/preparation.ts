@@ -1,0 +1,37 @@
+import { hasStoredSecrets, type TaskInfo } from "../model/definition";
+import type { Host } from "../system/ports";
+
+type Fetched = { readonly definition: string } | { readonly problem: string };
+
+/** The last fetch of each host. One runs at a time: each needs several processes, and AWS refuses too many requests at once. */
+const lastFetches = new WeakMap<Host, Promise<unknown>>();
+
+/**
+ * A definition as JSON, with the current values of the secrets that AWS keeps, or why they cannot be had.
+ *
+ * @param name of the task or job, for messages
+ */
+export async function withStoredSecrets(host: Host, name: string, definition: TaskInfo): Promise<Fetched> {
+  if (!hasStoredSecrets(definition)) return { definition: JSON.stringify(definition) };
+  const fetched = (lastFetches.get(host) ?? Promise.resolve()).then(() =>
+    fetchSecrets(host, name, definition),
+  );
+  lastFetches.set(
+    host,
+    fetched.catch(() => undefined),
+  );
+  return fetched;
+}
+
+async function fetchSecrets(
+  { files, paths, processes }: Host,
+  name: string,
+  definition: TaskInfo,
+): Promise<Fetched> {
+  const file = `${paths.run}/starts/${name}.references`;
+  files.makeFolder(`${paths.run}/starts`, 0o700);
+  files.write(file, JSON.stringify(definition));
+  const { code, stdout, stderr } = await processes.run(`${paths.root}/bin/fetch-secrets`, [name, file]);
+  files.remove(file);
+  return code === 0 ? { definition: stdout } : { problem: stderr.trim().replace(/\n/g, "; ") };
+}

@@ -1,0 +1,88 @@
+import type { Launcher, Update } from "../daemon/part";
+import type { TaskId } from "../model/ids";
+import { isLive } from "../model/mesos-json";
+import { readRecord, recordFile, type TaskRecord } from "../model/record";
+import { backOff, detailsOf, type Failed, refusalIn, withLines, withState } from "./tries";
+
+const PROGRESS = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"];
+
+/** The record of one definition, and the lines about it in the journal. */
+export class Recorder {
+  public record: TaskRecord;
+  private saved: TaskRecord;
+  private last?: Update;
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly task: TaskId,
+  ) {
+    this.record = this.saved = readRecord(launcher.host, task.id);
+  }
+
+  public set(fields: Partial<TaskRecord>): void {
+    this.record = { ...this.record, ...fields };
+  }
+
+  /** Writes the record if it has changed. */
+  public save(): void {
+    const { host } = this.launcher;
+    if (this.record === this.saved) return;
+    host.files.makeFolder(`${host.paths.run}/records`, 0o700);
+    host.files.write(recordFile(host, this.task.id), JSON.stringify(this.record));
+    this.saved = this.record;
+  }
+
+  public decide(decision: string): void {
+    if (decision === this.record.decision) return;
+    this.set({ decision });
+    if (decision !== "start" && decision !== "go") this.launcher.host.log(`${this.task.id}: ${decision}`);
+  }
+
+  public say(...lines: string[]): void {
+    this.record = withLines(this.record, ...lines);
+    for (const line of lines) this.launcher.host.log(`${this.task.id}: ${line}`);
+  }
+
+  public enter(state: string, details: string[] = []): void {
+    this.record = withState(this.record, this.launcher.host.clock.now(), state, details);
+  }
+
+  /** Records why the task is not launched. */
+  public refuse(state: "NO_SECRET" | "BAD_VOLUME", problem: string): void {
+    this.enter(state, [`message: ${problem}`]);
+    this.say(`  message: ${problem}`);
+    this.launcher.hinder(this.task, problem);
+  }
+
+  /** Records an update, and tells whether it is news. Each comes up to three times, and those of `mesos-execute` may come late. */
+  public note(update: Update): boolean {
+    const { last } = this;
+    if (last?.framework === update.framework) {
+      const isOlder = isLive(update.state) && PROGRESS.indexOf(update.state) < PROGRESS.indexOf(last.state);
+      if (!isLive(last.state) || isOlder || (last.state === update.state && last.healthy === update.healthy))
+        return false;
+    }
+    this.last = update;
+    const details = detailsOf(update);
+    const health = update.healthy === undefined ? [] : [`healthy?: ${Number(update.healthy)}`];
+    this.enter(update.state, details);
+    this.say(
+      `Received status update ${update.state} for task '${update.id}'`,
+      ...[...details, ...health].map((line) => `  ${line}`),
+    );
+    if (update.state === "TASK_RUNNING" && !update.isFill) this.set({ refusal: undefined });
+    if (!isLive(update.state) && update.state !== "TASK_FINISHED")
+      this.set({ refusal: refusalIn(update), isGivenUp: update.state === "TASK_ERROR" });
+    return true;
+  }
+
+  /** Ends a try, and has the next one wait if this one has failed quickly. */
+  public fail(failed: Failed): void {
+    const { clock, periods } = this.launcher.host;
+    const { line, ...wait } = backOff(this.record, failed, clock.now(), periods);
+    this.set({ ...wait, earlier: [] });
+    if (line === undefined || this.record.isGivenUp) return;
+    this.say(line);
+    this.launcher.hinder(this.task, line);
+  }
+}

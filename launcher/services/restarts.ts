@@ -1,0 +1,40 @@
+/** Restarts the services that prepare another one only at their own start, each time that other one has started. */
+import type { Installed } from "../model/declared";
+import type { Periods } from "../model/periods";
+import type { Restarts } from "../model/record";
+import type { Task } from "../model/view";
+
+export interface RestartFacts {
+  readonly tasks: readonly Task[];
+  /** Whether replicas wait for room. They would take that of the restarted tasks, which might then fit nowhere. */
+  readonly lacksRoom: boolean;
+  readonly now: number;
+  readonly periods: Periods;
+}
+
+/** What is left to do. Followers stay in it until they have ended, which takes a while with routes. */
+export function nextRestarts(
+  { replica, hash, restarts: services }: Installed,
+  restarts: Restarts,
+  { tasks, lacksRoom, now, periods }: RestartFacts,
+): Restarts | undefined {
+  // During a move, it is the successor that must be prepared.
+  const own = tasks.find(
+    (task) =>
+      task.replica === replica &&
+      task.hash === hash &&
+      task.state === "TASK_RUNNING" &&
+      !task.isFill &&
+      !task.isMoving,
+  );
+  const { stage } = restarts;
+  if (stage !== "ending" && own === undefined) return restarts;
+  // One that is not healthy yet is still starting, or waits for the task that has started.
+  const isFollower = (task: Task): boolean =>
+    stage === "starting"
+      ? task.isHealthy && services.includes(task.service)
+      : restarts.followers.includes(task.framework);
+  const followers = tasks.filter(isFollower).map((task) => task.framework);
+  const waits = stage !== "ending" && lacksRoom && now - (own?.startedAt ?? 0) < periods.RESTART_SEC;
+  return followers.length === 0 ? undefined : { stage: waits ? "waiting" : "ending", followers };
+}

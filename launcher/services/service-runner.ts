@@ -1,0 +1,209 @@
+import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { Installed, Service } from "../model/declared";
+import { isLive } from "../model/mesos-json";
+import { recordFile, withoutFailures } from "../model/record";
+import { groupBy, isSettled, type Task } from "../model/view";
+import { type Plan, planService } from "./decide";
+import { Endings } from "./endings";
+import { isFixed, type Lacking, precedenceOf } from "./precedence";
+import { nextRestarts } from "./restarts";
+import { retire } from "./retirement";
+import { Slot } from "./slot";
+
+/** A try of which the view does not know yet. Each replica has one at most. */
+interface Start {
+  readonly slot: Slot;
+  submitted?: { readonly framework: string; readonly leader?: string; readonly at: number };
+}
+
+/** How old the view of a host that does not lead may be during an update, in seconds. The leader hears of each change. */
+const CHANGING_VIEW_SEC = 1;
+
+/** Keeps the services running: it applies the rules of decide.ts at each step, and carries out what they decide. */
+export class ServiceRunner implements Part {
+  private readonly slots = new Map<string, Slot>();
+  private readonly starts = new Map<string, Start>();
+  private readonly endings: Endings;
+  /** The services whose files are being cleaned up, or were a moment ago. */
+  private readonly retiring = new Set<string>();
+
+  constructor(private readonly launcher: Launcher) {
+    this.endings = new Endings(launcher);
+  }
+
+  public owns(name: string): boolean {
+    return this.launcher.services.has(name);
+  }
+
+  public reload(name?: string): void {
+    const { host, services } = this.launcher;
+    const changed = name === undefined ? [...services.values()] : [services.get(name)];
+    const installed = new Map(changed.flatMap((one) => one?.installed ?? []).map((one) => [one.id, one]));
+    for (const [id, { definition }] of this.slots) {
+      if (installed.has(id) || (name !== undefined && definition.service !== name)) continue;
+      this.slots.delete(id);
+      host.files.remove(recordFile(host, id));
+    }
+    for (const [id, definition] of installed) {
+      const slot = this.slots.get(id) ?? new Slot(this.launcher, definition);
+      slot.definition = definition;
+      this.slots.set(id, slot);
+    }
+  }
+
+  /** Lets tasks start without a wait for their last failures. */
+  public forgetFailures(tasks: readonly string[]): void {
+    for (const slot of tasks.map((task) => this.slots.get(task))) {
+      slot?.recorder.set(withoutFailures(slot.recorder.record));
+      slot?.recorder.save();
+      slot?.pause(0);
+    }
+  }
+
+  public update(update: Update): void {
+    const { host, view } = this.launcher;
+    const task = view.tasks.find(({ framework }) => framework === update.framework);
+    // A master that was replaced has the same definition under another id.
+    const definition = this.launcher.services
+      .get(update.service)
+      ?.installed.find(
+        (one) =>
+          one.replica === update.replica && (one.generation === update.generation || one.hash === task?.hash),
+      );
+    const recorder = definition && this.slots.get(definition.id)?.recorder;
+    const isOver = !isLive(update.state);
+    if (isOver && this.starts.get(update.replica)?.submitted?.framework === update.framework)
+      this.starts.delete(update.replica);
+    if (!recorder?.note(update) || !isOver || update.isFill || task?.isMoving) return;
+    const ranSec = task?.startedAt ? (task.isLive ? host.clock.now() : task.since) - task.startedAt : 0;
+    recorder.fail({ ranSec, message: update.message });
+    // Before the update is acknowledged, as it does not come again.
+    recorder.save();
+  }
+
+  public step(): Haste | undefined {
+    const { host, view, leads, services } = this.launcher;
+    const { periods } = host;
+    const now = host.clock.now();
+    this.followStarts();
+    const tasks = this.endings.judge(view.tasks.filter(({ service }) => services.has(service)));
+    const tasksOf = groupBy(tasks, ({ service }) => service);
+    const at = { leader: view.leader, leads, isSettled: isSettled(view, now, periods), now, periods };
+    const plans: Plan[] = [];
+    for (const service of services.values()) {
+      const plan = planService(service, tasksOf.get(service.name) ?? [], at);
+      if (plan.retired.length > 0 || plan.isUpdated) this.retire(service, plan);
+      plans.push(plan);
+    }
+    const lacking = leads ? this.lacking(tasks) : [];
+    const startSec = this.startTasks(plans, lacking);
+    const restartSec = at.isSettled ? this.restartFollowers(tasks) : Infinity;
+    const endSec = this.endings.step(
+      tasks,
+      plans.flatMap(({ endings }) => endings),
+    );
+    for (const { recorder } of this.slots.values()) recorder.save();
+    const isChanging = plans.some((plan) => plan.isChanging);
+    const isAwaited = [...this.starts.values()].some(({ submitted }) => submitted !== undefined);
+    return {
+      stepSec: Math.min(startSec, restartSec, endSec, isChanging ? periods.UPDATE_TICK_SEC : Infinity),
+      viewSec: isAwaited ? periods.UPDATE_TICK_SEC : isChanging ? CHANGING_VIEW_SEC : undefined,
+    };
+  }
+
+  /** The wanted replicas that do not run, and do not rest after a failure. */
+  private lacking(tasks: readonly Task[]): Lacking[] {
+    const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
+    const active = [...this.launcher.services.values()].filter(({ isPaused }) => !isPaused);
+    return active
+      .flatMap(({ wanted }) => wanted.filter(({ replica }) => !running.has(replica)))
+      .flatMap(({ id }) => this.slots.get(id) ?? [])
+      .filter((slot) => slot.rest === 0)
+      .map(({ definition, obstacle }) => ({ definition, lacksVolumes: obstacle !== undefined }));
+  }
+
+  /** Begins the tries that are due, and returns the seconds until the next one is. */
+  private startTasks(plans: readonly Plan[], lacking: readonly Lacking[]): number {
+    const goesFirst = precedenceOf(lacking);
+    let least = Infinity;
+    for (const slot of this.slots.values()) slot.mayStart = false;
+    for (const [definition, decision] of plans.flatMap(({ decisions }) => [...decisions])) {
+      const slot = this.slots.get(definition.id);
+      if (slot === undefined) continue;
+      const seconds = slot.decide(decision, decision === "start" ? goesFirst(definition) : undefined);
+      if (seconds > 0) least = Math.min(least, seconds);
+      else if (!this.starts.has(definition.replica) && slot.hasRoom()) void this.start(slot);
+    }
+    return least;
+  }
+
+  private async start(slot: Slot): Promise<void> {
+    const { launcher } = this;
+    const { host } = launcher;
+    const { replica } = slot.definition;
+    const [start, leader]: [Start, string | undefined] = [{ slot }, launcher.view.leader?.id];
+    this.starts.set(replica, start);
+    try {
+      const outcome = await slot.attempt(() => this.isActive(slot.definition));
+      if (outcome.kind === "submitted")
+        start.submitted = { framework: outcome.framework, leader, at: host.clock.elapsed() };
+    } catch (error) {
+      host.log(`unexpected error: ${(error as Error).stack}`);
+      slot.pause(host.periods.BACKOFF_SEC);
+    }
+    if (start.submitted === undefined) this.starts.delete(replica);
+    launcher.wake();
+  }
+
+  private isActive({ id, service }: Installed): boolean {
+    return this.slots.has(id) && this.launcher.services.get(service)?.isPaused === false;
+  }
+
+  /** Leaves submitted tasks to the rules once the view has them. */
+  private followStarts(): void {
+    const { host, view } = this.launcher;
+    if (this.starts.size === 0 || view.leader === undefined) return;
+    const listed = new Set(view.tasks.map(({ framework }) => framework));
+    for (const [replica, { slot, submitted }] of this.starts) {
+      if (submitted === undefined) continue;
+      const isLate = host.clock.elapsed() - submitted.at >= host.periods.UNLISTED_SEC;
+      if (listed.has(submitted.framework)) {
+        // The command that removed it has not seen the task.
+        if (!this.isActive(slot.definition)) this.endings.doom(submitted.framework, "it is no longer wanted");
+      } else if (isLate) {
+        slot.recorder.say(
+          `the leading master has not known the task for ${host.periods.UNLISTED_SEC}s; starting again`,
+        );
+      } else if (view.leader.id === submitted.leader) continue;
+      this.starts.delete(replica);
+    }
+  }
+
+  /** The host that has started a task restarts its followers, even if it no longer leads: no other one knows of that. */
+  private restartFollowers(tasks: readonly Task[]): number {
+    const { clock, periods } = this.launcher.host;
+    let least = Infinity;
+    for (const { definition, recorder } of this.slots.values()) {
+      const before = recorder.record.restarts;
+      if (before === undefined) continue;
+      const lacksRoom = this.lacking(tasks).some((one) => !isFixed(one.definition));
+      const restarts = nextRestarts(definition, before, { tasks, lacksRoom, now: clock.now(), periods });
+      if (JSON.stringify(restarts) !== JSON.stringify(before)) recorder.set({ restarts });
+      if (restarts?.stage !== "ending") continue;
+      const why = `it restarts after ${definition.replica}`;
+      for (const task of tasks.filter(({ framework }) => restarts.followers.includes(framework)))
+        least = Math.min(least, this.endings.endIfLeft({ task, why }));
+    }
+    return least;
+  }
+
+  private retire(service: Service, plan: Plan): void {
+    const { host } = this.launcher;
+    if (this.retiring.has(service.name)) return;
+    this.retiring.add(service.name);
+    void retire(this.launcher, service, plan)
+      .catch((error: Error) => host.log(`unexpected error: ${error.stack}`))
+      .then(() => host.clock.sleep(host.periods.UPDATE_TICK_SEC))
+      .then(() => this.retiring.delete(service.name));
+  }
+}

@@ -1,0 +1,88 @@
+import type { Launcher } from "../daemon/part";
+import type { Installed } from "../model/declared";
+import { Attempt, fits, type Outcome } from "./attempt";
+import type { Decision } from "./decide";
+import { Recorder } from "./recorder";
+import { restOf } from "./tries";
+
+const NO_ROOM = "no sufficient offer: no agent has room for it";
+
+/** How soon an agent is asked again whether the volumes are free, in seconds. */
+const VOLUMES_SEC = 1;
+
+/** What the process remembers of one installed definition between its steps. Times are by `Clock.elapsed`. */
+export class Slot {
+  public readonly recorder: Recorder;
+  /** Whether the rules want its task started, whatever the last try has shown. */
+  public mayStart = false;
+  /** Why its volumes were not free at the last try. */
+  public obstacle?: string;
+  /** When it first let another replica go first. */
+  private yieldedAt?: number;
+  private pausedUntil = 0;
+
+  constructor(
+    private readonly launcher: Launcher,
+    public definition: Installed,
+  ) {
+    this.recorder = new Recorder(launcher, definition);
+  }
+
+  /** The seconds until its last failures allow another try. */
+  public get rest(): number {
+    const { clock, periods } = this.launcher.host;
+    return restOf(this.recorder.record, clock.now(), periods);
+  }
+
+  /**
+   * Takes the decision of a step.
+   *
+   * @param first a replica that lacks room and goes before this one
+   * @returns in how many seconds a try may begin
+   */
+  public decide(decision: Decision, first: string | undefined): number {
+    const { clock, periods } = this.launcher.host;
+    const now = clock.elapsed();
+    if (decision === "go" || decision.startsWith("standby")) this.obstacle = this.yieldedAt = undefined;
+    const yields =
+      decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
+    this.mayStart = decision === "start" && !yields;
+    if (yields) this.recorder.decide(`wait ${first} must start first`);
+    else this.recorder.decide(this.mayStart && this.obstacle ? `wait ${this.obstacle}` : decision);
+    return this.mayStart ? Math.max(this.rest, this.pausedUntil - now, 0) : Infinity;
+  }
+
+  /** Whether a try makes sense. One with volumes finds out what keeps it from their agent. */
+  public hasRoom(): boolean {
+    const { launcher, definition, recorder } = this;
+    const isAtHome = launcher.view.agents.some(
+      ({ isActive, resources }) => isActive && definition.resources.every(({ name }) => name in resources),
+    );
+    if (fits(launcher, definition) || (definition.hasVolumes && !isAtHome)) return true;
+    this.obstacle = undefined;
+    if (recorder.record.output[recorder.record.output.length - 1] !== NO_ROOM) {
+      recorder.say(NO_ROOM);
+      launcher.hinder(definition, "no agent has room for it");
+    }
+    return false;
+  }
+
+  public async attempt(isInstalled: () => boolean): Promise<Outcome> {
+    const { launcher, definition, recorder } = this;
+    const { leader } = launcher.view;
+    if (leader === undefined) return { kind: "over", pauseSec: 0 };
+    const isStillWanted = (): boolean => this.mayStart && this.rest === 0 && isInstalled();
+    const outcome = await new Attempt(launcher, definition, recorder, leader, isStillWanted).run();
+    const obstacle = outcome.kind === "blocked" ? outcome.why : undefined;
+    if (obstacle !== undefined && obstacle !== this.obstacle) launcher.hinder(definition, obstacle);
+    this.obstacle = obstacle;
+    const pauseSec = outcome.kind === "over" ? outcome.pauseSec : obstacle === undefined ? 0 : VOLUMES_SEC;
+    this.pause(pauseSec);
+    if (pauseSec > 0) this.yieldedAt = undefined;
+    return outcome;
+  }
+
+  public pause(seconds: number): void {
+    this.pausedUntil = this.launcher.host.clock.elapsed() + seconds;
+  }
+}

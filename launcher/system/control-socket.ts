@@ -1,0 +1,77 @@
+/** The socket by which commands reach the launcher's process: a line of JSON each way. Only root can connect. */
+import { chmodSync } from "fs";
+import { connect, createServer } from "net";
+import type { LauncherClient } from "../commands/command";
+import { parseJson } from "../model/definition";
+import { readRecord, recordFile, withoutFailures } from "../model/record";
+import { onlyService, type View, viewOf } from "../model/view";
+import type { Host } from "./ports";
+
+type Call =
+  | { readonly kind: "view"; readonly maxAgeSec: number; readonly service?: string }
+  | { readonly kind: "reload"; readonly name?: string; readonly forget?: readonly string[] };
+
+/** Enough to ask five masters that do not answer. */
+const ANSWER_MS = 30_000;
+
+const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
+
+export function serveCommands(host: Host, launcher: LauncherClient): void {
+  const answer = async (call: Call): Promise<View | boolean> =>
+    call.kind === "view"
+      ? launcher.view(call.maxAgeSec, call.service)
+      : launcher.reload(call.name, call.forget).then(() => true);
+  const server = createServer((socket) => {
+    let text = "";
+    socket.setEncoding("utf8").on("error", () => undefined);
+    socket.on("data", async (more: string) => {
+      text += more;
+      if (!text.endsWith("\n")) return;
+      const call = parseJson<Call>(text);
+      socket.end(call === undefined ? "" : JSON.stringify(await answer(call)));
+    });
+  });
+  host.files.remove(socketOf(host));
+  server.listen(socketOf(host), () => chmodSync(socketOf(host), 0o600));
+}
+
+export function socketClient(host: Host): LauncherClient {
+  const absent = withoutLauncher(host);
+  return {
+    view: async (maxAgeSec, service) =>
+      (await send<View>(host, { kind: "view", maxAgeSec, service })) ?? absent.view(maxAgeSec, service),
+    async reload(name, forget) {
+      if (!(await send<boolean>(host, { kind: "reload", name, forget }))) await absent.reload(name, forget);
+    },
+  };
+}
+
+/** Whether the process runs, and has read its files. */
+export async function isAnswering(host: Host): Promise<boolean> {
+  return (await send<boolean>(host, { kind: "reload" })) === true;
+}
+
+/** What commands do while the process does not run. It reads all files when it starts. */
+export function withoutLauncher(host: Host): LauncherClient {
+  return {
+    async view(_, service) {
+      const askedAt = host.clock.now();
+      return onlyService(viewOf(await host.mesos.state(), askedAt), service);
+    },
+    async reload(_, forget = []) {
+      for (const task of forget.filter((one) => host.files.exists(recordFile(host, one))))
+        host.files.write(recordFile(host, task), JSON.stringify(withoutFailures(readRecord(host, task))));
+    },
+  };
+}
+
+function send<T>(host: Host, call: Call): Promise<T | undefined> {
+  return new Promise((done) => {
+    let text = "";
+    const socket = connect(socketOf(host)).setEncoding("utf8");
+    socket.setTimeout(ANSWER_MS, () => socket.destroy());
+    socket.on("data", (more: string) => (text += more)).on("error", () => undefined);
+    socket.on("close", () => done(parseJson<T>(text)));
+    socket.write(`${JSON.stringify(call)}\n`);
+  });
+}

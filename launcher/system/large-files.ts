@@ -1,0 +1,78 @@
+/** Files that are too large to hold in memory, such as the layers of images. */
+import { createHash } from "crypto";
+import * as fs from "fs";
+import { pipeline, type Readable, Writable } from "stream";
+import { createGunzip } from "zlib";
+import { sendToMesos } from "./mesos-http";
+import type { Host } from "./ports";
+
+const DOWNLOAD_MS = 3600_000;
+const SILENT_MS = 60_000;
+
+export interface LargeFiles {
+  /** Writes standard input to a file. */
+  saveInput(path: string): Promise<void>;
+  /** Writes what a master serves to a file. The result is false unless all of it has come. */
+  download(host: Host, endpoint: string, urlPath: string, path: string): Promise<boolean>;
+  /** The SHA-256 of the content of a gzip file, or undefined if that is damaged. */
+  unpackedHash(path: string): Promise<string | undefined>;
+  rename(from: string, to: string): void;
+  /** Sets the time of a file's last change, in seconds since 1970. */
+  touch(path: string, time: number): void;
+  /** Undefined if there is no such file. */
+  stat(path: string): { readonly bytes: number; readonly changedAt: number } | undefined;
+}
+
+function save(source: Readable, path: string): Promise<Error | undefined> {
+  // The stream would create the file later, perhaps after a failure has been cleaned up.
+  const sink = fs.createWriteStream(path, { fd: fs.openSync(path, "w", 0o600) });
+  return new Promise((done) => pipeline(source, sink, (error) => done(error ?? undefined)));
+}
+
+/** @param input returns standard input, which Node opens only when it is used */
+export function nodeLargeFiles(input: () => Readable = () => process.stdin): LargeFiles {
+  return {
+    async saveInput(path) {
+      const error = await save(input(), path);
+      if (error !== undefined) throw error;
+    },
+    download,
+    unpackedHash(path) {
+      const hash = createHash("sha256");
+      const sink = new Writable({ write: (chunk: Buffer, _, next) => (hash.update(chunk), next()) });
+      return new Promise((done) =>
+        pipeline(fs.createReadStream(path), createGunzip(), sink, (error) =>
+          done(error ? undefined : hash.digest("hex")),
+        ),
+      );
+    },
+    rename: (from, to) => fs.renameSync(from, to),
+    touch: (path, time) => fs.utimesSync(path, time, time),
+    stat(path) {
+      try {
+        const { size, mtimeMs } = fs.statSync(path);
+        return { bytes: size, changedAt: mtimeMs / 1000 };
+      } catch {
+        return undefined;
+      }
+    },
+  };
+}
+
+function download(host: Host, endpoint: string, urlPath: string, path: string): Promise<boolean> {
+  return new Promise((done) => {
+    const sent = sendToMesos(host, { endpoint, path: urlPath, as: "operator" });
+    const finish = (isWhole: boolean): void => {
+      clearTimeout(timer);
+      sent.destroy();
+      done(isWhole);
+    };
+    const timer = setTimeout(finish, DOWNLOAD_MS, false);
+    sent.setTimeout(SILENT_MS, () => finish(false));
+    sent.on("error", () => finish(false));
+    sent.on("response", async (response) => {
+      // Node 12 ends the answer without an error when its connection breaks.
+      finish(response.statusCode === 200 && (await save(response, path)) === undefined && response.complete);
+    });
+  });
+}

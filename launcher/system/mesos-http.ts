@@ -1,0 +1,86 @@
+/** Requests to masters and agents, with the passwords and the certificate of this machine. */
+import * as http from "http";
+import { parseCurlSettings } from "./curl-settings";
+import type { Host } from "./ports";
+
+const CONNECT_MS = 2000;
+
+/** The operator may read everything. Only the launcher may change something. */
+export type Principal = "operator" | "launcher";
+
+export interface HttpRequest {
+  readonly endpoint: string;
+  readonly path: string;
+  readonly as: Principal;
+  /** With a body it is a POST: of a form if that is a text, and otherwise of JSON. */
+  readonly body?: string | object;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/**
+ * Sends a request, and leaves its answer and its errors to the caller. The files with the secrets are read each time, as a deploy can
+ * change them. Without them, Mesos asks for no password.
+ */
+export function sendToMesos(
+  { files, paths }: Pick<Host, "files" | "paths">,
+  request: HttpRequest,
+): http.ClientRequest {
+  const { endpoint, path, body } = request;
+  const settings = parseCurlSettings(files.read(`${paths.secrets}/curl`));
+  const secret = request.as === "launcher" ? files.read(`${paths.secrets}/launcher-secret`) : undefined;
+  const [ca, cert, key] = ["cacert", "cert", "key"].map((name) => files.read(settings.get(name) ?? ""));
+  const isSecure = settings.get("proto-default") === "https";
+  const type = typeof body === "string" ? "application/x-www-form-urlencoded" : "application/json";
+  const options = {
+    method: body === undefined ? "GET" : "POST",
+    auth: secret === undefined ? settings.get("user") : `launcher:${secret.trim()}`,
+    headers: { ...(body && { "Content-Type": type, Accept: "application/json" }), ...request.headers },
+    agent: false,
+    ...(isSecure && { ca, cert, key: key ?? cert, rejectUnauthorized: !settings.has("insecure") }),
+  };
+  // TLS costs each command time and memory, so it is loaded only when needed.
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  const client = isSecure ? (require("https") as typeof http) : http;
+  const sent = client.request(`${isSecure ? "https" : "http"}://${endpoint}${path}`, options);
+  // A machine that is switched off does not refuse the connection.
+  const timer = setTimeout(() => sent.destroy(new Error(`${endpoint} does not answer`)), CONNECT_MS);
+  sent.on("socket", (socket) => socket.on("connect", () => clearTimeout(timer)));
+  sent.on("close", () => clearTimeout(timer));
+  sent.end(typeof body === "object" ? JSON.stringify(body) : body);
+  return sent;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly text: string;
+  /** The endpoint that a redirect names. */
+  readonly redirect?: string;
+}
+
+const ANSWER_MS = 5000;
+
+/** Sends a request, and reads its whole answer. Undefined if that does not come in time. */
+export function askMesos(
+  host: Pick<Host, "files" | "paths">,
+  request: HttpRequest,
+): Promise<HttpAnswer | undefined> {
+  return new Promise((done) => {
+    const sent = sendToMesos(host, request);
+    const finish = (answer?: HttpAnswer): void => {
+      clearTimeout(timer);
+      sent.destroy();
+      done(answer);
+    };
+    const timer = setTimeout(finish, ANSWER_MS);
+    sent.on("error", () => finish());
+    sent.on("response", (response) => {
+      const chunks: Buffer[] = [];
+      const redirect = /\/\/([^/]+)/.exec(response.headers.location ?? "")?.[1];
+      response.on("data", (chunk: Buffer) => chunks.push(chunk));
+      response.on("aborted", () => finish()).on("error", () => finish());
+      response.on("end", () =>
+        finish({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString(), redirect }),
+      );
+    });
+  });
+}

@@ -1,0 +1,55 @@
+import { spawn } from "child_process";
+import * as fs from "fs";
+import type { Files } from "./ports";
+
+/** The result of an action, or a fallback if its file does not exist. */
+function unlessMissing<T>(action: () => T, fallback: T): T {
+  try {
+    return action();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ENOTDIR") return fallback;
+    throw error;
+  }
+}
+
+export const nodeFiles: Files = {
+  read: (path) => unlessMissing<string | undefined>(() => fs.readFileSync(path, "utf8"), undefined),
+  write(path, text, mode = 0o600) {
+    const draft = `${path}.${process.pid}.new`;
+    try {
+      fs.writeFileSync(draft, text, { mode });
+      fs.chmodSync(draft, mode);
+      fs.renameSync(draft, path);
+    } catch (error) {
+      nodeFiles.remove(draft);
+      throw error;
+    }
+  },
+  append: (path, text) => fs.appendFileSync(path, text, { mode: 0o600 }),
+  exists: (path) => fs.existsSync(path),
+  list: (folder) => unlessMissing(() => fs.readdirSync(folder).sort(), []),
+  makeFolder: (path, mode) => void fs.mkdirSync(path, { recursive: true, mode }),
+  remove(path) {
+    unlessMissing(() => {
+      if (!fs.lstatSync(path).isDirectory()) return fs.unlinkSync(path);
+      for (const name of fs.readdirSync(path)) nodeFiles.remove(`${path}/${name}`);
+      fs.rmdirSync(path);
+    }, undefined);
+  },
+  // Node cannot lock a file. The lock belongs to the open file, which this process shares with `flock` and keeps after that has ended.
+  lock(path, waitSec) {
+    // This sets the time of the file, by which the masters postpone night reboots after a change.
+    const descriptor = fs.openSync(path, "w", 0o600);
+    const release = (): void => fs.closeSync(descriptor);
+    const wait = waitSec === 0 ? ["--nonblock"] : ["--wait", String(waitSec)];
+    return new Promise((done, fail) => {
+      spawn("flock", [...wait, "3"], { stdio: ["ignore", "ignore", "inherit", descriptor] })
+        .on("error", fail)
+        .on("close", (code) => {
+          if (code !== 0) release();
+          done(code === 0 ? release : undefined);
+        });
+    });
+  },
+};

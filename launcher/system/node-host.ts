@@ -1,0 +1,22 @@
+import type { Paths } from "../model/paths";
+import { parsePeriods } from "../model/periods";
+import { nodeClock } from "./node-clock";
+import { nodeFiles } from "./node-files";
+import { nodeMesos } from "./node-mesos";
+import { nodeProcesses } from "./node-processes";
+import type { Host } from "./ports";
+
+/** The real machine. */
+export async function nodeHost(paths: Paths, log: Host["log"]): Promise<Host> {
+  const machine = { files: nodeFiles, paths, address: await ownAddress(paths) };
+  const periods = parsePeriods(nodeFiles.read(`${paths.root}/etc/periods`));
+  return { ...machine, periods, clock: nodeClock, processes: nodeProcesses, mesos: nodeMesos(machine), log };
+}
+
+/** Our own nodes know their address. On other hosts this sends no packet; their name may resolve to loopback. */
+async function ownAddress(paths: Paths): Promise<string> {
+  const known = /^NODE_ADDRESS="(.+)"$/m.exec(nodeFiles.read(paths.facts) ?? "")?.[1];
+  if (known !== undefined) return known;
+  const route = await nodeProcesses.run("ip", ["-4", "-oneline", "route", "get", "192.0.2.1"]);
+  return / src ([0-9.]+)/.exec(route.stdout)?.[1] ?? "";
+}

@@ -1,0 +1,123 @@
+import { parseJson } from "../model/definition";
+import { type GetTasks, hostOf, type MasterState, type SchedulerEvent } from "../model/mesos-json";
+import { askMesos, type HttpAnswer, type HttpRequest, sendToMesos } from "./mesos-http";
+import type { Host, Mesos, Subscription, SubscriptionListener } from "./ports";
+
+const MASTER_PORT = 5050;
+const SCHEDULER_PATH = "/api/v1/scheduler";
+const GET_TASKS = { path: "/api/v1", as: "operator", body: { type: "GET_TASKS" } } as const;
+
+type Machine = Pick<Host, "files" | "paths" | "address">;
+
+/** The real Mesos. */
+export function nodeMesos(host: Machine): Mesos {
+  /** The master that answered last. It is asked first, because each one that is switched off costs two seconds. */
+  let leader: string | undefined;
+  const masters = (): string[] => mastersOf(host, leader);
+  const ask = async (request: HttpRequest): Promise<string | undefined> =>
+    textOf(await askMesos(host, request));
+  const askLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<string | undefined> => {
+    const [queue, asked] = [masters(), new Set<string>()];
+    for (let endpoint = queue.shift(); endpoint !== undefined; endpoint = queue.shift()) {
+      if (asked.has(endpoint)) continue;
+      asked.add(endpoint);
+      const answer = await askMesos(host, { ...request, endpoint });
+      // Masters that a redirect names belong to the cluster, so they get the password too.
+      if (answer?.redirect !== undefined) queue.unshift(answer.redirect);
+      if (textOf(answer) === undefined) continue;
+      leader = endpoint;
+      return answer?.text;
+    }
+    leader = undefined;
+    return undefined;
+  };
+  const tasksIn = (text: string | undefined): GetTasks | undefined => {
+    const answer = parseJson<{ get_tasks?: GetTasks }>(text);
+    return answer && (answer.get_tasks ?? {});
+  };
+  return {
+    masters,
+    state: async () => parseJson<MasterState>(await askLeader({ path: "/state", as: "operator" })),
+    tasks: async () => tasksIn(await askLeader(GET_TASKS)),
+    agentState: async (endpoint) => parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
+    agentTasks: async (endpoint) => tasksIn(await ask({ endpoint, ...GET_TASKS })),
+    read: (endpoint, path) => ask({ endpoint, path, as: "operator" }),
+    async tearDown(endpoint, framework) {
+      const body = `frameworkId=${encodeURIComponent(framework)}`;
+      return (await ask({ endpoint, path: "/teardown", as: "launcher", body })) !== undefined;
+    },
+    async changeAgent(type, agent, fields) {
+      const body = { type, [type.toLowerCase()]: { agent_id: { value: agent }, ...fields } };
+      return (await askLeader({ path: "/api/v1", as: "launcher", body })) !== undefined;
+    },
+    subscribe: (endpoint, call, to) => subscribe(host, endpoint, call, to),
+  };
+}
+
+function textOf(answer: HttpAnswer | undefined): string | undefined {
+  return answer !== undefined && answer.status >= 200 && answer.status < 300 ? answer.text : undefined;
+}
+
+/** `etc/master` has the address of one master, or that of ZooKeeper, which runs on the same machines as the masters. */
+function mastersOf({ files, paths, address }: Machine, leader: string | undefined): string[] {
+  const url = files.read(`${paths.root}/etc/master`)?.trim() ?? "";
+  if (!url.startsWith("zk://")) return [url.replace(/^master@/, "")];
+  const servers = url.replace(/^zk:\/\/(?:[^/]*@)?([^/]*).*$/, "$1").split(",");
+  const hosts = [address, ...servers.map(hostOf)].filter((one) => one !== "");
+  return [
+    ...new Set([...(leader === undefined ? [] : [leader]), ...hosts.map((one) => `${one}:${MASTER_PORT}`)]),
+  ];
+}
+
+function subscribe(host: Machine, endpoint: string, call: object, to: SubscriptionListener): Subscription {
+  const request = { endpoint, path: SCHEDULER_PATH, as: "launcher" } as const;
+  const sent = sendToMesos(host, { ...request, body: call });
+  let isOpen = true;
+  let stream = "";
+  const close = (): void => {
+    isOpen = false;
+    sent.destroy();
+  };
+  const end = (): void => {
+    if (!isOpen) return;
+    close();
+    to.closed();
+  };
+  sent.on("error", end).on("response", (response) => {
+    response.on("error", end).on("aborted", end).on("end", end);
+    if (response.statusCode !== 200) return end();
+    stream = String(response.headers["mesos-stream-id"]);
+    response.on(
+      "data",
+      recordReader((event) => isOpen && to.event(event)),
+    );
+  });
+  return {
+    close,
+    async call(body) {
+      const answer = await askMesos(host, { ...request, body, headers: { "Mesos-Stream-Id": stream } });
+      return textOf(answer) !== undefined;
+    },
+  };
+}
+
+/**
+ * Reads events in JSON, each after a line with its length in bytes.
+ *
+ * @see https://github.com/apache/mesos/blob/1.11.0/docs/recordio.md
+ */
+export function recordReader(onEvent: (event: SchedulerEvent) => unknown): (chunk: Buffer) => void {
+  let rest: Buffer | undefined;
+  return (chunk) => {
+    let bytes = rest === undefined ? chunk : Buffer.concat([rest, chunk]);
+    for (let head = bytes.indexOf("\n"); head >= 0; head = bytes.indexOf("\n")) {
+      const end = head + 1 + (Number(bytes.toString("latin1", 0, head)) || 0);
+      if (end > bytes.length) break;
+      const event = parseJson<SchedulerEvent>(bytes.toString("utf8", head + 1, end));
+      bytes = bytes.subarray(end);
+      if (event !== undefined) onEvent(event);
+    }
+    // An empty part would keep the whole chunk in memory.
+    rest = bytes.length > 0 ? bytes : undefined;
+  };
+}

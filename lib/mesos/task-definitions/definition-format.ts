@@ -1,0 +1,113 @@
+/**
+ * The format of definitions, which the constructs write and the launcher reads. This file is part of the launcher's bundle, so it
+ * imports nothing.
+ */
+
+/**
+ * Description of a task for Mesos: the fields of `v1::TaskInfo` that we use.
+ *
+ * @see https://github.com/apache/mesos/blob/master/include/mesos/v1/mesos.proto
+ */
+export interface TaskInfo {
+  readonly name: string;
+  readonly task_id: { readonly value: string };
+  /** Required by the message, chosen by Mesos: the value is empty. */
+  readonly agent_id: { readonly value: "" };
+  readonly resources: readonly (Scalar | Ranges)[];
+  readonly command: CommandInfo;
+  readonly container: ContainerInfo;
+  readonly health_check?: { readonly delay_seconds?: number };
+  readonly kill_policy?: object;
+  readonly max_completion_time?: { readonly nanoseconds: number };
+  readonly labels: { readonly labels: readonly Label[] };
+  readonly discovery: object;
+}
+
+/** A resource that is an amount. */
+export interface Scalar {
+  readonly name: string;
+  readonly type: "SCALAR";
+  readonly scalar: { readonly value: number };
+}
+
+/** A resource that consists of numbers, such as ports. */
+export interface Ranges {
+  readonly name: string;
+  readonly type: "RANGES";
+  readonly ranges: { readonly range: readonly { readonly begin: number; readonly end: number }[] };
+}
+
+/** How a container is started. */
+export interface CommandInfo {
+  readonly shell: boolean;
+  readonly value?: string;
+  readonly arguments?: readonly string[];
+  readonly user: "root";
+  readonly environment?: { readonly variables: readonly Variable[] };
+}
+
+/** A variable of the environment. The launcher fills in the value of a secret. */
+export interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly type?: "SECRET";
+  readonly secret?: Secret;
+}
+
+/** A value in base64, or a reference `SERVICE:NAME` to a secret that AWS keeps, with the field to take from it. */
+export type Secret =
+  | { readonly type: "VALUE"; readonly value: { readonly data: string } }
+  | { readonly type: "REFERENCE"; readonly reference: { readonly name: string; readonly key?: string } };
+
+/** The image, network and volumes of a container. */
+export interface ContainerInfo {
+  readonly type: "MESOS";
+  readonly hostname?: string;
+  readonly mesos?: { readonly image: Image };
+  readonly network_infos?: readonly { readonly name: string }[];
+  readonly volumes?: readonly Mount[];
+}
+
+/** An image in a registry. */
+export interface Image {
+  readonly type: "DOCKER";
+  readonly cached?: boolean;
+  readonly docker: { readonly name: string };
+}
+
+/** A folder of the agent, or an image, at a path in the container. */
+export interface Mount {
+  readonly container_path: string;
+  readonly mode: "RO" | "RW";
+  readonly host_path?: string;
+  readonly image?: Image;
+}
+
+/** A label of a task or a framework. */
+export interface Label {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** Our labels of a task. */
+export const LABELS = {
+  /** The update strategy. */
+  update: "cdktf-mesos:update",
+  /** The version of the secrets, so that the definition also changes when only secrets do. */
+  secrets: "cdktf-mesos:secrets",
+  /** Of a task with routes: the seconds that its open requests get, and its ports. */
+  routes: "cdktf-mesos:routes",
+  /** Of a job: its tries, time limit, start timeout, time zone and schedule. */
+  job: "cdktf-mesos:job",
+  /** The hash of the uploaded definition. The launcher adds this label and those below. */
+  definition: "cdktf-mesos:definition",
+  /** The services that restart each time this one has started. */
+  restarts: "cdktf-mesos:restarts",
+  /** The task's user, or `image`. Tasks of the first releases lack it, and run as root. */
+  user: "cdktf-mesos:user",
+  /** After `set-image`: the declared image, hash and number of the resource `spread`. */
+  declared: "cdktf-mesos:declared",
+} as const;
+
+/** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
+export const USER_VARIABLE = "CDKTF_MESOS_USER";

@@ -1,0 +1,67 @@
+import type { ClusterEvent } from "./cluster-event";
+
+/** How far apart two masters may notice a change that can happen again, in seconds. */
+const APART_SEC = 60;
+
+/** These happen once to a framework, however late a master notices them. */
+const ONCE = new Set(["started", "moving", "ended", "failed"]);
+
+interface Merged {
+  event: ClusterEvent;
+  /** The time of the event on each master that has recorded it. */
+  readonly times: Map<string, number>;
+}
+
+/** The events of all masters as one history, in which each comes once. */
+export class MergedEvents {
+  private readonly byKey = new Map<string, Merged[]>();
+  /** What `take` has not returned yet, with the time at which it came, in milliseconds. */
+  private readonly fresh = new Map<Merged, number>();
+
+  /** Adds an event of a master, which may send it again after a new connection. */
+  public add(master: string, event: ClusterEvent, now = Date.now()): void {
+    const key = keyOf(event);
+    const similar = this.byKey.get(key) ?? [];
+    const same = ONCE.has(event.kind) ? similar[0] : sameAmong(similar, master, event);
+    if (same === undefined) {
+      const merged = { event, times: new Map([[master, event.time]]) };
+      similar.push(merged);
+      this.byKey.set(key, similar);
+      this.fresh.set(merged, now);
+    } else {
+      same.event = combined(same.event, event);
+      same.times.set(master, event.time);
+    }
+  }
+
+  /** Returns the new events that came until a time, the oldest first. */
+  public take(cameUntil = Infinity): ClusterEvent[] {
+    const due = [...this.fresh].filter(([, came]) => came <= cameUntil).map(([merged]) => merged);
+    for (const merged of due) this.fresh.delete(merged);
+    return due.map(({ event }) => event).sort((a, b) => a.time - b.time);
+  }
+}
+
+/** A master that does not know how a task has ended cannot tell that it has failed. */
+function keyOf({ kind, framework, task, machine, reason, time }: ClusterEvent): string {
+  if (framework !== undefined) return `${kind === "failed" ? "ended" : kind} ${framework}`;
+  return [kind, task, machine, reason, kind === "leader" ? time : ""].join(" ");
+}
+
+/** The record that a master sends again, or else the nearest one of another master. */
+function sameAmong(similar: readonly Merged[], master: string, { time }: ClusterEvent): Merged | undefined {
+  const distance = ({ event }: Merged) => Math.abs(event.time - time);
+  const near = similar.filter((one) => distance(one) <= APART_SEC);
+  return (
+    near.find(({ times }) => times.get(master) === time) ??
+    near.filter(({ times }) => !times.has(master)).sort((a, b) => distance(a) - distance(b))[0]
+  );
+}
+
+/** The record that says more, with the earlier time. */
+function combined(one: ClusterEvent, other: ClusterEvent): ClusterEvent {
+  const worth = ({ reason, state }: ClusterEvent) =>
+    (reason === undefined ? 0 : 2) + (state === undefined ? 0 : 1);
+  const better = worth(other) > worth(one) ? other : one;
+  return { ...better, machine: one.machine ?? other.machine, time: Math.min(one.time, other.time) };
+}
