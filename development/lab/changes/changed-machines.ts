@@ -65,7 +65,7 @@ export async function playChanges(
       if (!(await run(title, () => shop.deploy()))) return false;
       lab.setForAll({ image });
       const watcher = { print, stopped: () => interrupt.happened };
-      outcomes.push(...(await playDrills(before, lab, watcher)));
+      outcomes.push(...(await playDrills(before, shop.cluster, watcher)));
       for (const change of chosen(CHANGES, options)) {
         if (interrupt.happened || !allWell(outcomes)) break;
         await run(change.title, () => unnoticed(shop.cluster, VISITED, () => change.play(shop, lab), print));

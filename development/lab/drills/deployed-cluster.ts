@@ -1,5 +1,6 @@
 import { runLab } from "../../../tools/lab/run-lab";
 import { DRILLS } from ".";
+import { LabCluster } from "../lab-cluster";
 import { allWell, type Outcome } from "../outcome";
 import { chosen, type Part, type Run, type RunOptions } from "../part";
 import { playDrills } from "./play";
@@ -26,7 +27,9 @@ async function play(options: RunOptions): Promise<Run> {
       const title = `${masters} masters, ${agents} agents and all of Sock Shop, from nothing`;
       outcomes.push({ title, seconds, failure: undefined });
       const watcher = { print, stopped: () => interrupt.happened };
-      outcomes.push(...(await playDrills(chosen(DRILLS, options), lab, watcher)));
+      const cluster = new LabCluster(lab);
+      await cluster.remember();
+      outcomes.push(...(await playDrills(chosen(DRILLS, options), cluster, watcher)));
       return allWell(outcomes);
     },
   });

@@ -1,6 +1,5 @@
-import type { Lab } from "../../../tools/lab";
 import type { Drill } from "./drill";
-import { LabCluster } from "../lab-cluster";
+import type { LabCluster } from "../lab-cluster";
 import { type Outcome, recorder, timed } from "../outcome";
 
 /** Callbacks of a run of drills. */
@@ -16,14 +15,14 @@ export interface Watcher {
  *
  * After a failed drill, the others are played only if the cluster recovers. Otherwise their failures might be caused by that
  * drill.
+ *
+ * @param cluster one that has remembered its tasks right after a deploy, when all of them served
  */
 export async function playDrills(
   drills: readonly Drill[],
-  lab: Lab,
+  cluster: LabCluster,
   { print, stopped }: Watcher,
 ): Promise<Outcome[]> {
-  const cluster = new LabCluster(lab);
-  await cluster.remember();
   const outcomes: Outcome[] = [];
   const run = recorder(outcomes, print);
   for (const drill of drills.filter(({ masters }) => masters <= cluster.masters.length)) {

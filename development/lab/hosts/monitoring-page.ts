@@ -7,7 +7,7 @@ import type { LabMachine } from "../../../tools/lab/machine";
 import { within } from "../../../tools/lab/within";
 import type { SimulatedProject } from "../../../tools/project/simulated-project";
 import { pickItem, VISIT } from "../../../tools/sock-shop/load-test/visit";
-import { LabCluster, mustSucceed } from "../lab-cluster";
+import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 
 /** Where `sock-shop open --monitoring` connects to, from an agent. */
@@ -24,11 +24,9 @@ const SOON = 60;
  *
  * @throws Error with the last answer, if they do not
  */
-export async function pageTells(project: SimulatedProject<Lab>): Promise<void> {
-  const cluster = new LabCluster(project.account);
+export async function pageTells(project: SimulatedProject<Lab>, cluster: LabCluster): Promise<void> {
   const [agent] = cluster.agents;
   if (agent === undefined) throw new Error("there is no agent");
-  await cluster.remember();
   await within(SOON, "orders on the page", async () => {
     await placeOrder(agent);
     const [orders = 0] = await query(agent, SOCK_SHOP_CHARTS[0]?.query ?? "");
@@ -43,6 +41,8 @@ export async function pageTells(project: SimulatedProject<Lab>): Promise<void> {
   await cluster.untilWell();
   // If the start was so slow that the alert has fired, it goes on for two minutes.
   await within(SOON + 120, "the end of the alert", async () => expectCount(await alerts(), 0));
+  // A health check of its service may still have waited for the database at its old address.
+  await cluster.untilServing();
 }
 
 /** The series that the page shows must have a value for each machine, and for the database and the volume of Prometheus. */

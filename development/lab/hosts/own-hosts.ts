@@ -8,7 +8,7 @@ import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
-import { mustSucceed } from "../lab-cluster";
+import { LabCluster, mustSucceed } from "../lab-cluster";
 import { pageTells } from "./monitoring-page";
 import { allWell, type Outcome, recorder } from "../outcome";
 import { chosen, type Part, type Run, type RunOptions } from "../part";
@@ -63,14 +63,16 @@ async function play(options: RunOptions): Promise<Run> {
       let lines: string[] = [];
       const title = `${masters} masters and ${agents} agents in two networks become a cluster with all of Sock Shop`;
       if (await run(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
+        const cluster = new LabCluster(lab);
+        await cluster.remember();
         await takeAddresses(hosts);
         await run("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
         await run("the monitoring page shows orders, and within a minute that a database was stopped", () =>
-          pageTells(project),
+          pageTells(project, cluster),
         );
         await run("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
         const watcher = { print, stopped: () => interrupt.happened };
-        outcomes.push(...(await playDrills(chosen(HOST_DRILLS, options), lab, watcher)));
+        outcomes.push(...(await playDrills(chosen(HOST_DRILLS, options), cluster, watcher)));
         if (agents >= ENOUGH_AGENTS) await changeHosts(project, hosts, before, run);
       }
       await run(
