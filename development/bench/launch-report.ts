@@ -16,6 +16,8 @@ export interface LaunchResults {
   /** The longest chain of services that wait for each other, and the minimum time that each of them takes. */
   readonly chain: {
     readonly services: readonly string[];
+    /** How many of them have volumes, which a container of its own fills first. */
+    readonly fills: number;
     readonly startSec: number;
     readonly stableSec: number;
   };
@@ -93,8 +95,8 @@ function unchanged({ figures }: LaunchRun): string {
   );
 }
 
-function chainSeconds({ services, startSec, stableSec }: LaunchResults["chain"]): number {
-  return services.length * (startSec + stableSec);
+function chainSeconds({ services, fills, startSec, stableSec }: LaunchResults["chain"]): number {
+  return services.length * (startSec + stableSec) + fills * startSec;
 }
 
 function runOf(runs: LaunchResults["runs"], name: string): LaunchRun {

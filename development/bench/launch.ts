@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_PERIODS } from "../../launcher/model/periods";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
+import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import type { Findings } from "./goal";
 import { launchTables, launchVerdicts } from "./launch-report";
 import { launchOnce, type LaunchRun, type LaunchWay } from "./launch-run";
@@ -28,6 +29,7 @@ export async function measureLaunch(): Promise<Findings> {
   const once = await launchInTurn([inTurn], 1);
   const many = manyWays();
   const manyRuns = await launchInTurn(Object.values(many), 1);
+  const chain = longestChain(SOCK_SHOP_SERVICES);
   const results = {
     runs: new Map([...(await launchInTurn([ours, usual, slow], ROUNDS)), ...once, ...manyRuns]),
     ours: ours.name,
@@ -36,7 +38,8 @@ export async function measureLaunch(): Promise<Findings> {
     many: many.many.name,
     waves: many.waves.name,
     chain: {
-      services: longestChain(SOCK_SHOP_SERVICES),
+      services: chain,
+      fills: chain.filter((name) => SHOP_VOLUMES.includes(name)).length,
       startSec: START_SEC,
       stableSec: DEFAULT_PERIODS.CHECKED_SEC,
     },

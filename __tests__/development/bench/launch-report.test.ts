@@ -23,9 +23,9 @@ describe("the report on launches", () => {
         "A deploy that changes nothing takes 4.0 s: 0.5 s for the synth, 1.0 s and 0.8 s for Terraform in `mesos` and " +
           "`sock-shop`, and the rest for the CLI of cdktf.",
         "",
-        "Longest chain of links: db, app. With a start of 3 s and 5 s of running it takes 16 s at the least.",
+        "Longest chain of links: db, app. With a start of 2 s and 5 s of running it takes 16 s at the least.",
         "",
-        "| service | ours | starts of 3 s |",
+        "| service | ours | starts of 2 s |",
         "| --- | ---: | ---: |",
         "| app | 5.5 s | 8.5 s |",
         "| db | 6.0 s | 9.0 s |",
@@ -49,7 +49,7 @@ describe("the report on launches", () => {
     [
       "services that wait for more than their links",
       { slowPart: 21 },
-      "at most 1.3 times the longest chain of links, with starts of 3 s",
+      "at most 1.3 times the longest chain of links, with starts of 2 s",
     ],
     [
       "many tasks that are not started side by side",
@@ -106,6 +106,6 @@ function results({
     few: "few",
     many: "many",
     waves: "waves",
-    chain: { services: ["db", "app"], startSec: 3, stableSec: 5 },
+    chain: { services: ["db", "app"], fills: 1, startSec: 2, stableSec: 5 },
   };
 }

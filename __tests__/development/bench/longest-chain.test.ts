@@ -20,7 +20,7 @@ describe("longestChain", () => {
     expect(longestChain(services)).toEqual(chain);
   });
 
-  it("of Sock Shop is a database and its service", () => {
-    expect(longestChain(SOCK_SHOP_SERVICES)).toEqual(["catalogue-db", "catalogue"]);
+  it("of Sock Shop is a database with a volume, and its service", () => {
+    expect(longestChain(SOCK_SHOP_SERVICES)).toEqual(["carts-db", "carts"]);
   });
 });
