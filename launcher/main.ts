@@ -5,11 +5,14 @@ import { runCommand } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { type Paths, pathsOf } from "./model/paths";
 import { isAnswering, serveCommands, socketClient } from "./system/control-socket";
+import { hostCommands } from "./system/hosted-commands";
 import { nodeHost } from "./system/node-host";
 
 async function serve(paths: Paths): Promise<void> {
   const host = await nodeHost(paths, (line) => process.stderr.write(`${line}\n`));
-  serveCommands(host, startLauncher(host));
+  const launcher = startLauncher(host);
+  serveCommands(host, launcher);
+  hostCommands(host, launcher, COMMANDS);
 }
 
 async function contextOf(name: string, paths: Paths): Promise<Context> {

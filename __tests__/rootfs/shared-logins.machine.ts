@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 
 import { type Connection, Server } from "ssh2";
 
@@ -68,7 +68,8 @@ describe("the steps of a deploy, with the real ssh", () => {
     sandbox.command("sudo", 'exec "$@"');
     sandbox.write("terraform", TERRAFORM);
     sandbox.write("key", makeKeyPair("").private, 0o600);
-    sandbox.write("there/bin/install-service", '#!/bin/sh\nmv "$2" "$HOME/$1.installed"\n', 0o755);
+    const install = '[ -e "$HOME/$1.installed" ] || mv "$2" "$HOME/$1.installed"';
+    sandbox.write("there/bin/install-service", `#!/bin/sh\n${install}\n`, 0o755);
     sandbox.write("there/bin/wait-service", "#!/bin/sh\nsleep 1\n", 0o755);
     await listen(0);
   });
@@ -131,11 +132,17 @@ describe("the steps of a deploy, with the real ssh", () => {
     expect(logins).toBe(2);
   });
 
-  it("do not install twice if it breaks during the wait, which would undo a good update", async () => {
+  it.each([
+    ["is closed", (connection: Connection) => connection.end()],
+    [
+      "is reset",
+      (connection: Connection) => (connection as unknown as { _sock: Socket })._sock.resetAndDestroy(),
+    ],
+  ])("wait again if it %s during the wait, and undo nothing", async (_, breakIt) => {
     sandbox.write("there/bin/wait-service", '#!/bin/sh\ntouch "$HOME/waits"; sleep 2\n', 0o755);
     onCommand = (command, connection) => {
       if (logins > 1 || !command.includes("install-service")) return;
-      void eventually(() => existsSync(sandbox.path("there/waits"))).then(() => connection.end());
+      void eventually(() => existsSync(sandbox.path("there/waits"))).then(() => breakIt(connection));
     };
 
     expect(await deploy(["a"])).toMatchObject({ code: 0 });

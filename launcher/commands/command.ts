@@ -9,9 +9,19 @@ export interface Command {
   readonly usage: string;
   /** Whether the arguments fit. If not, it prints its usage and exits with 2. */
   accepts(args: readonly string[]): boolean;
+  /**
+   * Whether the launcher's process may run it. It then has the few rights of that unit, no standard input or output, and runs again
+   * from its beginning if that process ends.
+   *
+   * @default - it always runs in a process of its own
+   */
+  isHosted?(host: Host, args: readonly string[]): boolean;
   /** Ends with exit code 0, or throws a `Failure`. */
   run(context: Context, args: readonly string[]): Promise<void>;
 }
+
+/** Commands by their names. */
+export type Commands = Readonly<Record<string, Command>>;
 
 export interface Context extends Host {
   readonly launcher: LauncherClient;

@@ -1,5 +1,5 @@
 import { AGENT_COMMANDS } from "./agents";
-import type { Command } from "./command";
+import type { Commands } from "./command";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
@@ -8,12 +8,12 @@ import { ROUTE_COMMANDS } from "./routes";
 import { SERVICE_COMMANDS } from "./services";
 
 /** All entry points by their names in `bin`. None may ever go: stored destroy steps and older commands call them. */
-export const COMMANDS: Readonly<Record<string, Command>> = {
+export const COMMANDS: Commands = {
   ...SERVICE_COMMANDS,
   ...JOB_COMMANDS,
   ...REPORT_COMMANDS,
   ...ROUTE_COMMANDS,
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
-  ...installCommands(() => Object.keys(COMMANDS)),
+  ...installCommands(() => COMMANDS),
 };

@@ -39,6 +39,11 @@ export function pathsOf(root: string, system = ""): Paths {
   };
 }
 
+/** The socket on which the launcher's process runs commands. */
+export function commandsSocket({ run }: Paths): string {
+  return `${run}/commands.socket`;
+}
+
 /** The lock that allows one change at a time of a service or a job. */
 export function serviceLock({ run }: Paths, name: string): string {
   return `${run}/${name}.service.lock`;

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { COMMANDS } from "../../../launcher/commands";
 import { installLauncher } from "../../../launcher/commands/install/install-launcher";
 import { pathsOf } from "../../../launcher/model/paths";
 import type { Finished } from "../../../launcher/system/ports";
@@ -10,8 +11,8 @@ export const UNITS = "/etc/systemd/system";
 export const LINKS = `${UNITS}/multi-user.target.wants`;
 export const UPLOAD = "/home/admin/upload";
 
-const UNIT = "lib/mesos-launcher.service";
-const COMMANDS = ["status", "stop-task", "install-launcher"];
+const TEMPLATES = ["lib/mesos-launcher.service", "lib/hosted-command"];
+const NAMES = ["status", "stop-task", "install-launcher"];
 
 /** A master with an uploaded launcher, and as much of systemd as an installation uses. */
 export class Master extends TestHost {
@@ -29,10 +30,11 @@ export class Master extends TestHost {
     const libraries = ["aws-signature", "launcher", "mesos", "sandbox"].map((name) => `lib/${name}.sh`);
     for (const file of ["launcher.js", "etc/master", "bin/fetch-secrets", "bin/fill-volumes", ...libraries])
       this.files.put(`${UPLOAD}/${file}`, `new ${file}`);
-    this.files.put(
-      `${UPLOAD}/${UNIT}`,
-      readFileSync(join(__dirname, "../../../lib/mesos/launcher", UNIT), "utf8"),
-    );
+    for (const file of TEMPLATES)
+      this.files.put(
+        `${UPLOAD}/${file}`,
+        readFileSync(join(__dirname, "../../../lib/mesos/launcher", file), "utf8"),
+      );
     this.processes.run = async (program, args) => {
       const call = [program, ...args].join(" ");
       this.calls.push(call);
@@ -43,7 +45,9 @@ export class Master extends TestHost {
 
   /** Runs the uploaded launcher's installation. */
   public installLauncher() {
-    const command = installLauncher(() => COMMANDS);
+    const command = installLauncher(() =>
+      Object.fromEntries(Object.entries(COMMANDS).filter(([name]) => NAMES.includes(name))),
+    );
     const fromUpload: typeof command = {
       ...command,
       run: (context, args) => command.run({ ...context, paths: pathsOf(UPLOAD) }, args),

@@ -127,6 +127,14 @@ describe("install-service", () => {
     expect(master.files.texts).toEqual(before);
   });
 
+  it("succeeds without its upload if it has run before, as after a broken connection", async () => {
+    await master.deploy(FIRST, V1);
+    const before = new Map(master.files.texts);
+
+    expect(await master.command("install-service", ["web", "/gone.json", FIRST])).toEqual(SILENT);
+    expect(master.files.texts).toEqual(before);
+  });
+
   it("refuses an older generation, the name of a job, and an upload that is gone", async () => {
     await master.deploy(FIRST, V1);
     expect((await master.deploy("20251231235959", V2)).stderr).toContain("correct the clock");

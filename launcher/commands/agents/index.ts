@@ -1,4 +1,4 @@
-import type { Command, Context } from "../command";
+import type { Command, Commands, Context } from "../command";
 import { drainAgent } from "./drain-agent";
 import { relieveAgent } from "./relieve-agent";
 import { reuseAgent } from "./reuse-agent";
@@ -11,7 +11,7 @@ function forAddress(run: (context: Context, address: string) => Promise<void>): 
   };
 }
 
-export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
+export const AGENT_COMMANDS: Commands = {
   "drain-agent": forAddress(drainAgent),
   "relieve-agent": forAddress(relieveAgent),
   "reuse-agent": forAddress(reuseAgent),

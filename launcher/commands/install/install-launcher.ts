@@ -1,5 +1,6 @@
+import { commandsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
-import { type Command, type Context, Failure } from "../command";
+import { type Command, type Commands, type Context, Failure } from "../command";
 import { runInstalled, systemctl } from "./programs";
 import { clearFailedUnits, delayFirstChecks, endOldLauncher, hasOldLauncher, notePaused } from "./takeover";
 import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
@@ -17,17 +18,17 @@ interface Installation {
   readonly node: string;
   /** The number of masters that have a launcher. */
   readonly launchers: string;
-  readonly commands: readonly string[];
+  readonly commands: Commands;
 }
 
 /** Runs from the uploaded folder, and installs that in another one. The script of the same name there finds Node first. */
-export function installLauncher(names: () => readonly string[]): Command {
+export function installLauncher(all: () => Commands): Command {
   return {
     usage: "DIRECTORY LAUNCHERS NODE",
     accepts: (args) => args.length === 3,
     async run(context, [root = "", launchers = "", node = ""]) {
       const paths = { ...context.paths, root, tasks: `${root}/tasks`, jobs: `${root}/jobs` };
-      const commands = names().filter((name) => name !== "install-launcher");
+      const commands = all();
       const release = await context.files.lock(installLock(context), LOCK_SEC);
       if (release === undefined) throw new Failure("another installation has been running for 5 minutes");
       try {
@@ -42,13 +43,10 @@ export function installLauncher(names: () => readonly string[]): Command {
 
 async function install(context: Context, installation: Installation): Promise<void> {
   const { upload, node } = installation;
-  const { root } = context.paths;
   const isTakeover = hasOldLauncher(context);
   installProgram(context, installation);
   notePaused(context);
-  const unit = uploaded(context, `${upload}/lib/${LAUNCHER_UNIT}`)
-    .replace("@NODE@", () => node)
-    .replace("@LAUNCHER_ROOT@", root);
+  const unit = filledIn(context, installation, LAUNCHER_UNIT);
   const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
   // From here on, a reboot starts the new launcher and nothing of the old one.
   await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
@@ -73,18 +71,30 @@ function installProgram(host: Host, { upload, launchers }: Installation): void {
 }
 
 /** Fills `bin` and `lib`, and removes what only an earlier release has there. */
-function installCommands(host: Host, { upload, node, commands }: Installation): void {
+function installCommands(host: Host, installation: Installation): void {
+  const { upload, node, commands } = installation;
   const { files, paths } = host;
   const texts = new Map(
     [...SCRIPTS, ...LIBRARIES].map((file) => [file, uploaded(host, `${upload}/${file}`)]),
   );
-  for (const name of commands)
-    texts.set(`bin/${name}`, `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`);
+  const hosted = filledIn(host, installation, "hosted-command");
+  for (const [name, command] of Object.entries(commands)) {
+    const alone = `#!/bin/sh\nexec ${node} ${paths.root}/launcher.js ${name} "$@"\n`;
+    if (name !== "install-launcher") texts.set(`bin/${name}`, command.isHosted ? hosted : alone);
+  }
   for (const [file, text] of texts)
     files.write(`${paths.root}/${file}`, text, file.startsWith("bin/") ? 0o755 : 0o644);
   for (const folder of ["bin", "lib"])
     for (const name of files.list(`${paths.root}/${folder}`))
       if (!texts.has(`${folder}/${name}`)) files.remove(`${paths.root}/${folder}/${name}`);
+}
+
+/** An uploaded template in `lib`, with the paths of this installation. */
+function filledIn(host: Host, { upload, node }: Installation, name: string): string {
+  return uploaded(host, `${upload}/lib/${name}`)
+    .replace("@NODE@", () => node)
+    .replace("@LAUNCHER_ROOT@", host.paths.root)
+    .replace("@SOCKET@", commandsSocket(host.paths));
 }
 
 function uploaded({ files }: Host, path: string): string {

@@ -1,4 +1,4 @@
-import type { Command } from "../command";
+import type { Commands } from "../command";
 import { ASK_RUN } from "./ask-run";
 import { INSTALL_JOB } from "./install-job";
 import { JOB_LOG } from "./job-log";
@@ -6,7 +6,7 @@ import { JOB_STATUS } from "./job-status";
 import { REMOVE_JOB } from "./remove-job";
 import { WAIT_RUN } from "./wait-run";
 
-export const JOB_COMMANDS: Readonly<Record<string, Command>> = {
+export const JOB_COMMANDS: Commands = {
   "install-job": INSTALL_JOB,
   "remove-job": REMOVE_JOB,
   "ask-run": ASK_RUN,

@@ -1,4 +1,4 @@
-import type { Command } from "../command";
+import type { Commands } from "../command";
 import { events } from "./events";
 import { isLeading } from "./is-leading";
 import { status } from "./status";
@@ -7,7 +7,7 @@ import { tellStatus } from "./tell-status";
 import { unitLog } from "./unit-log";
 import { waitService } from "./wait-service";
 
-export const REPORT_COMMANDS: Readonly<Record<string, Command>> = {
+export const REPORT_COMMANDS: Commands = {
   events,
   "is-leading": isLeading,
   status,

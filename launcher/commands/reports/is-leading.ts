@@ -4,6 +4,7 @@ import { type Command, Failure } from "../command";
 export const isLeading: Command = {
   usage: "",
   accepts: () => true,
+  isHosted: () => true,
   async run({ launcher, periods, address }) {
     // No service has an empty name, so this view comes without tasks.
     const { leader } = await launcher.view(periods.VIEW_SEC, "");

@@ -1,6 +1,7 @@
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { readRecord } from "../../model/record";
 import type { Task, View } from "../../model/view";
+import { routesFile } from "../../routes/service-routes";
 import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
@@ -23,12 +24,14 @@ const NEAR_SEC = 0.2;
 export const waitService: Command = {
   usage: "NAME TIMEOUT_SEC",
   accepts: (args) => args.length === 2 && /^\d+$/.test(args[1] ?? ""),
+  // The state of certificates belongs to another user.
+  isHosted: (host, [name = ""]) => !host.files.exists(routesFile(host, name)),
   async run(context, args) {
     const name = requireName(args[0]);
     const { wanted } = readService(context, name);
     if (wanted.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
     await new Wait(context, name, wanted, Number(args[1])).untilStarted();
-    if (context.files.exists(`${context.paths.tasks}/${name}.routes`)) await awaitRoutes(context, name);
+    if (context.files.exists(routesFile(context, name))) await awaitRoutes(context, name);
   },
 };
 

@@ -1,8 +1,8 @@
 import { leaveRoutes } from "../../routes/leaving";
-import { type Command, requireName } from "../command";
+import { type Commands, requireName } from "../command";
 import { awaitRoutes } from "./await-routes";
 
-export const ROUTE_COMMANDS: Readonly<Record<string, Command>> = {
+export const ROUTE_COMMANDS: Commands = {
   "await-routes": {
     usage: "NAME",
     accepts: (args) => args.length === 1,

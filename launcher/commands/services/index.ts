@@ -1,4 +1,4 @@
-import type { Command } from "../command";
+import type { Commands } from "../command";
 import { amendServices } from "./amend-services";
 import { pauseService, restartCopy, resumeService } from "./by-hand";
 import { installService } from "./install-service";
@@ -6,7 +6,7 @@ import { previousVersion, rollBack } from "./roll-back";
 import { stopService } from "./stop-service";
 import { stopTask } from "./stop-task";
 
-export const SERVICE_COMMANDS: Readonly<Record<string, Command>> = {
+export const SERVICE_COMMANDS: Commands = {
   "amend-services": amendServices,
   "install-service": installService,
   "pause-service": pauseService,

@@ -25,10 +25,16 @@ export const installService: Command = {
   accepts: (args) => args.length === 3 && /^\d{14}$/.test(args[2] ?? ""),
   async run(context, [given, path = "", generation]) {
     const name = requireName(given);
+    if (!context.files.exists(path) && (await hasInstalled(context, name, Number(generation)))) return;
     const upload = claimUpload(context, name, path);
     await changing(context, name, () => install(context, name, upload, Number(generation)));
   },
 };
+
+/** A deploy repeats the command if its connection breaks. A failure could then undo a good update. */
+function hasInstalled(context: Context, name: string, generation: number): Promise<boolean> {
+  return changing(context, name, async () => readService(context, name).wanted[0]?.declaredAt === generation);
+}
 
 async function install(context: Context, name: string, upload: Upload, generation: number): Promise<void> {
   if (isJob(context, name))

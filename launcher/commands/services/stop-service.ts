@@ -1,6 +1,8 @@
+import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { groupBy } from "../../model/view";
 import { installRoutes } from "../../routes/service-routes";
+import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
@@ -15,11 +17,13 @@ import { logStopped, removeDefinitions } from "./stop-task";
 export const stopService: Command = {
   usage: "NAME...",
   accepts: (args) => args.length >= 1,
+  // The last job takes a link in Mesos' own folder with it.
+  isHosted: (host, names) => !names.some((name) => hasJob(host, name)),
   async run(context, args) {
     // Sorted, so that two of these commands never wait for each other's locks.
     const names = [...new Set(args.map((name) => requireName(name)))].sort();
     // Terraform removes both kinds by one resource.
-    const jobs = names.filter((name) => context.files.exists(`${context.paths.jobs}/${name}.json`));
+    const jobs = names.filter((name) => hasJob(context, name));
     const services = names.filter((name) => !jobs.includes(name));
     const results = await Promise.allSettled([
       ...jobs.map((job) => removeJob(context, job)),
@@ -31,6 +35,11 @@ export const stopService: Command = {
     failWith(context, errors);
   },
 };
+
+/** Also one that is half removed. */
+function hasJob(host: Host, name: string): boolean {
+  return host.files.exists(jobFile(host, name, "json"));
+}
 
 function changingAll(context: Context, names: readonly string[], change: () => Promise<void>): Promise<void> {
   return names.reduceRight((inner, name) => () => changing(context, name, inner), change)();

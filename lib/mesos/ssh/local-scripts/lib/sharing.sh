@@ -11,8 +11,6 @@ SHARING_STEPS=8
 # How long a connection without sessions stays open, in seconds.
 SHARING_IDLE_SEC=15
 
-SHARING_NOT_BEGUN='the command has not begun'
-
 # The folder, which is empty where nothing is shared, and the number of the connection that this step uses on each machine.
 sharing_folder='' sharing_group=0
 
@@ -81,17 +79,15 @@ sharing_await() { # SOCKET
 }
 
 # Notes that an ssh has ended, and leaves in its messages what it would have said of a connection of its own.
-sharing_end() { # SOCKET STATUS SAID GREETING
+sharing_end() { # SOCKET SAID
   local text
   if read -r text 2>/dev/null <"$1.opener" && [[ $text == "$$" ]]; then echo nobody 2>/dev/null >"$1.opener" || true; fi
-  if [[ -s $3 ]] && grep -Eq '^(unix_listener|muxserver_listen)' "$3"; then
+  if [[ -s $2 ]] && grep -Eq '^(unix_listener|muxserver_listen)' "$2"; then
     # It could not create the socket, and has run nothing. The next try shares nothing.
     sharing_folder=''
-    : >"$3"
-  elif [[ -s $3 ]]; then
-    text=$(grep -Ev '^(mux_client_|ControlSocket |Control socket connect)' "$3") || true
-    printf '%s' "${text:+$text$'\n'}" >"$3"
+    : >"$2"
+  elif [[ -s $2 ]]; then
+    text=$(grep -Ev '^(mux_client_|ControlSocket |Control socket connect)' "$2") || true
+    printf '%s' "${text:+$text$'\n'}" >"$2"
   fi
-  # On these words, ssh_again tries again. A command that has begun must not run twice.
-  if [[ $2 == "$SSH_COULD_NOT_CONNECT" && ! -s $3 ]] && grep -qsF "$SHARING_NOT_BEGUN" "$4"; then echo "Connection closed" >"$3"; fi
 }

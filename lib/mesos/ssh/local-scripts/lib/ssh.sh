@@ -45,12 +45,9 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   fi
   if [[ -n ${shared:-} ]]; then
     options+=(-S "$shared" -o ControlMaster=auto -o "ControlPersist=$SHARING_IDLE_SEC")
-    # The first line of the command replaces this text.
-    local greeting=$shared.$$
-    echo "$SHARING_NOT_BEGUN" 2>/dev/null >"$greeting" || greeting=/dev/null
   fi
   login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
-  if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$status" "$said" "$greeting"; fi
+  if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$said"; fi
   if ((status == LOGIN_SHELL_RAN_NOTHING)); then
     echo "$name at $host let $login_user log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
   fi
@@ -67,15 +64,18 @@ SSH_REFUSED_SEC=240
 # (MaxStartups), and all services start or stop side by side. A firewall may refuse all but a few connections in 30 seconds, and counts
 # those too: only a pause helps. Who does not answer at all is not asked again. What ssh itself says goes to $said.
 ssh_again() { # HOST NAME COMMAND
-  local tries=5 refused_since='' status shared
+  local tries=5 refused_since='' status shared greeting=$said.begin has_begun
   while :; do
-    status=0
+    status=0 has_begun=''
     : >"$said"
     sharing_find "$1" "$2"
     if [[ -n $shared ]]; then sharing_await "$shared"; fi
     if [[ ! -S $shared ]]; then turns_take "$2" 1; fi
     ssh_to "$@" < <(if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi) || status=$?
+    if [[ -e $greeting ]]; then has_begun=yes && rm -f "$greeting"; fi
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
+    # If a shared connection breaks, ssh gives no reason. The command may have begun all the same, so it must bear a second run.
+    if [[ -n $shared && -z $has_begun && ! -s $said ]]; then echo "Connection closed" >"$said"; fi
     if grep -q 'Connection refused' "$said"; then
       if ((SSH_REFUSED_SEC == 0)); then
         return "$status"
