@@ -3,9 +3,9 @@ import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } fro
 import { join } from "node:path";
 
 import { programs } from "../../development/package/documented";
-import { type NamespaceMode, namespaceMode } from "../../tools/simulated-aws/account/namespace";
+import { type NamespaceMode, namespaceMode } from "../../tools/simulation/aws/account/namespace";
 import { describeTerraform } from "../support/terraform";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 const COMMAND = join(REPOSITORY, "tools/bin/cdktf-mesos-tools.js");

@@ -2,13 +2,16 @@ import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { synthesizedMachines } from "../../development/lab/synthesized-user-data";
+import { synthesizedMachines } from "../../development/drills/synthesized-user-data";
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
-import { plainText } from "../../tools/project/deploy-log";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
-import { serviceStatus } from "../../tools/rehearsal/service-status";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
+import { plainText } from "../../tools/simulation/project/deploy-log";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../tools/simulation/rehearsal/rehearsed-project";
+import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
 import { declareOnly, declareServices, ROUTED_SHOP } from "../../development/package/declare-services";
 import { plans, results } from "./deploy-output";
 import { runningTasks, sshConnections } from "./running-tasks";

@@ -13,15 +13,15 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulated-aws/account/eventually";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { guideEnvironment } from "../../tools/guide/guide-environment";
 import type { GuideReport } from "../../tools/guide/guide-report";
 import { GuideRun } from "../../tools/guide/guide-run";
 import { parseGuide, type Phase, type Step } from "../../tools/guide/parse-guide";
 import { describeTerraform } from "../support/terraform";
 import { done, writePhases } from "../tools/guide/guides";
-import { writeSmallProject } from "../tools/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 const COMMAND = join(REPOSITORY, "tools/bin/cdktf-mesos-tools.js");

@@ -1,5 +1,5 @@
 import { LAST_RELEASE } from "../../development/package/extract-commit";
-import { openShop, type Shop } from "../../tools/rehearsal/shop";
+import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
 import { ReleasedCluster } from "./released-cluster";

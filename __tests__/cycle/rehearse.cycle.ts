@@ -4,13 +4,13 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { processesOf } from "../../tools/simulated-aws/account/leftovers";
-import type { RehearsalReport } from "../../tools/rehearsal/rehearsal-report";
-import { rehearse } from "../../tools/rehearsal/rehearse";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { processesOf } from "../../tools/simulation/aws/account/leftovers";
+import type { RehearsalReport } from "../../tools/simulation/rehearsal/rehearsal-report";
+import { rehearse } from "../../tools/simulation/rehearsal/rehearse";
 import { describeTerraform } from "../support/terraform";
-import { writeSmallProject } from "../tools/rehearsal/small-project";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { writeSmallProject } from "../tools/simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/cdktf-mesos-tools.js");
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";

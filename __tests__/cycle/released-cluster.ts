@@ -3,8 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkOutRelease } from "../../development/package/extract-commit";
 import { updateApp } from "../../development/package/update-app";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
-import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../tools/simulation/rehearsal/rehearsed-project";
+import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
 import { type RunningTask, runningTasks } from "./running-tasks";
 import { withoutCli } from "./without-cli";
 

@@ -4,10 +4,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { leftBehind, namespaceHoldersOf } from "../../tools/simulated-aws/account/leftovers";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
-import { openShop, type Shop } from "../../tools/rehearsal/shop";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { leftBehind, namespaceHoldersOf } from "../../tools/simulation/aws/account/leftovers";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../tools/simulation/rehearsal/rehearsed-project";
+import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
 import { VISIT } from "../../tools/sock-shop/load-test/visit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { expectInDocs } from "./transcript";

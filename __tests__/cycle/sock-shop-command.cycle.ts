@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
-import { launcherScript } from "../../tools/project/launcher-directory";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { launcherScript } from "../../tools/simulation/project/launcher-directory";
 import { readableLine } from "../../tools/sock-shop/connection/login-shell";
 import { BEGINS } from "../support/login-shells";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 

@@ -3,9 +3,12 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { leftBehind } from "../../tools/simulated-aws/account/leftovers";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../tools/simulation/rehearsal/rehearsed-project";
 import type { CopyStatus } from "../../tools/sock-shop/copies";
 import { freePort } from "../support/free-port";
 import { describeTerraform } from "../support/terraform";

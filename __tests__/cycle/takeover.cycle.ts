@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { RehearsedProject } from "../../tools/rehearsal/rehearsed-project";
-import { openShop } from "../../tools/rehearsal/shop";
+import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
+import { openShop } from "../../tools/simulation/rehearsal/shop";
 import { FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";

@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { CommandRun } from "../../tools/project/simulated-project";
-import type { RehearsedProject } from "../../tools/rehearsal/rehearsed-project";
+import type { CommandRun } from "../../tools/simulation/project/simulated-project";
+import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
 
 const ACTIONS = { deploy: ["apply"], destroy: ["apply", "-destroy"] };
 

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
 const STAGES = readdirSync(join(REPOSITORY, ".ci/stages"));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findProgram } from "../../tools/terminal/find-program";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const MAIN = join(__dirname, "../../development/first-run/main.js");
 const PROGRAMS = ["curl", "jq", "ssh", "openssl", "ip", "flock", "nsenter", "unshare", "terraform", "git"];

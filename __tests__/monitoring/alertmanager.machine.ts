@@ -2,7 +2,7 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { Inbox } from "../../development/lab/alerts/messages";
+import { Inbox } from "../../development/drills/alerts/messages";
 import { TaskSecret } from "../../lib";
 import { URL_CHANNELS } from "../../lib/monitoring/alert-options";
 import { alertsTask } from "../../lib/monitoring/own-tasks";
@@ -17,7 +17,7 @@ const TOOLS = join(__dirname, "../../tools");
 /** The version of the image, if you have it. Debian's is older, and needs the changes that the simulated image makes. */
 const OWN = spawnSync("sh", ["-c", "command -v alertmanager"], { encoding: "utf8" }).stdout.trim();
 const PROGRAM = OWN || "prometheus-alertmanager";
-const OLDER = `node ${TOOLS}/simulated-images/prom/alertmanager-linux-amd64/usr/local/lib/older-config.js alertmanager.yml; set -- "\${@:1:$#-1}"`;
+const OLDER = `node ${TOOLS}/simulation/images/prom/alertmanager-linux-amd64/usr/local/lib/older-config.js alertmanager.yml; set -- "\${@:1:$#-1}"`;
 
 const CHANNELS = ["mail", "/slack", "/discord", "/ntfy", "/webhook", ...(OWN ? ["/teams"] : [])];
 const PAGE = "https://status.example.com/consoles/services.html";

@@ -37,7 +37,7 @@ describe("the real provider and the simulated one", () => {
     ]);
     const others = (await Promise.all(verdicts)).filter(([, expected, found]) => expected !== found);
 
-    // __tests__/tools/simulated-aws/provider/wrong-resources.test.ts asks the simulated one
+    // __tests__/tools/simulation/aws/provider/wrong-resources.test.ts asks the simulated one
     expect(others).toEqual([]);
   });
 

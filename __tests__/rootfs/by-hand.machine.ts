@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../tools/bin/sock-shop.js");
 

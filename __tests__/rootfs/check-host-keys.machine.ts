@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, utimesSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { BEGINS } from "../support/login-shells";
 import { Sandbox, shipped } from "./sandbox";
 

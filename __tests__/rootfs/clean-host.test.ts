@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { Sandbox, shipped } from "./sandbox";
 
 const SCRIPT = shipped("mesos/ssh/local-scripts/bin/clean-host");

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { Sandbox, shipped } from "./sandbox";
 
 const SCRIPT = shipped("mesos/ssh/local-scripts/bin/copy-history");

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const SCRIPT = readFileSync(join(__dirname, "../../tools/sock-shop/bin/enter-task"), "utf8");
 

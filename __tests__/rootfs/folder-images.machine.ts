@@ -6,8 +6,8 @@ import { join } from "node:path";
 
 import { builtFolder } from "../../launcher/bundle";
 import { spreadNeeded } from "../../lib/mesos/task-definitions/spread";
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
-import { assetAnswer, WEBUI_DIR } from "../../tools/simulated-mesos/http/assets";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";
 import { type Run, Sandbox, shipped } from "./sandbox";
 

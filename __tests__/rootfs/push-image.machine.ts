@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { BEGINS } from "../support/login-shells";
 import { eventually, type Run, Sandbox, shipped } from "./sandbox";
 import { testWith } from "./test-with";

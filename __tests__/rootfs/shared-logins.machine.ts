@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from "node:net";
 
 import { type Connection, Server } from "ssh2";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { eventually, Sandbox, shipped } from "./sandbox";
 
 const SCRIPT = shipped("mesos/ssh/local-scripts/bin/start-service");

@@ -1,4 +1,4 @@
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { readableLine } from "../../tools/sock-shop/connection/login-shell";
 import { BEGINS, inEachLoginShell } from "../support/login-shells";
 import { Sandbox, shipped } from "./sandbox";

@@ -10,7 +10,7 @@ import {
   symlinkSync,
 } from "node:fs";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { NodeSandbox } from "./node-sandbox";
 import { Sandbox, shipped } from "./sandbox";
 

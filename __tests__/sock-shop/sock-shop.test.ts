@@ -133,7 +133,7 @@ describe("SockShop", () => {
     const directory = mkdtempSync(join(tmpdir(), "traefik-"));
     const file = join(directory, "traefik.toml");
     copyFileSync(
-      join(__dirname, "../../tools/simulated-images/weaveworksdemos/edge-router/etc/traefik/traefik.toml"),
+      join(__dirname, "../../tools/simulation/images/weaveworksdemos/edge-router/etc/traefik/traefik.toml"),
       file,
     );
     const { shellCommand = "" } = SOCK_SHOP_SERVICES.find(({ name }) => name === "edge-router") ?? {};

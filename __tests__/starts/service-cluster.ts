@@ -1,7 +1,7 @@
-import { type ClusterState, liveTasks, type Task } from "../../tools/simulated-mesos/cluster-state";
-import { taskFromFlags } from "../../tools/simulated-mesos/task-info";
-import { NodeCluster } from "../tools/rehearsal/node-cluster";
-import { installLauncher, LAUNCHER } from "../tools/rehearsal/shipped-launcher";
+import { type ClusterState, liveTasks, type Task } from "../../tools/simulation/mesos/cluster-state";
+import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
+import { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
+import { installLauncher, LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 
 /** About what it is between a real master and mesos-execute: long enough that starts overlap. */
 const MESSAGE_DELAY_SEC = 0.05;

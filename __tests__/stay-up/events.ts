@@ -1,4 +1,4 @@
-import { eventually } from "../../tools/simulated-aws/account/eventually";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { copyOf } from "./copy";
 import { isWell } from "./declared-state";
 import { alive } from "./live-copies";

@@ -1,5 +1,5 @@
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { LAUNCHER } from "../tools/rehearsal/shipped-launcher";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 import { service } from "./service";
 import { type Changes, StayUpCluster } from "./stay-up-cluster";
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { isLive, type Task } from "../../tools/simulated-mesos/cluster-state";
-import { taskFromFlags } from "../../tools/simulated-mesos/task-info";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { isLive, type Task } from "../../tools/simulation/mesos/cluster-state";
+import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
 import type { JobState } from "../../tools/sock-shop/jobs/job-states";
-import { LAUNCHER } from "../tools/rehearsal/shipped-launcher";
+import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 import { END_PIPE } from "./service";
 import { StayUpCluster, uploadOf } from "./stay-up-cluster";
 

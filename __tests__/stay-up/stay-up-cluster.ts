@@ -1,15 +1,15 @@
 import * as fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
 import {
   type ClusterState,
   knownAgents,
   liveTasks,
   type Task,
-} from "../../tools/simulated-mesos/cluster-state";
-import { type Fault, type Faults, planFaults } from "../../tools/rehearsal/mesos/faults";
-import { NodeCluster } from "../tools/rehearsal/node-cluster";
-import { installLauncher, LAUNCHER } from "../tools/rehearsal/shipped-launcher";
+} from "../../tools/simulation/mesos/cluster-state";
+import { type Fault, type Faults, planFaults } from "../../tools/simulation/rehearsal/mesos/faults";
+import { NodeCluster } from "../tools/simulation/rehearsal/node-cluster";
+import { installLauncher, LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 import { copyOf } from "./copy";
 import { differences } from "./declared-state";
 import { heldOn, journals } from "./held";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { extractCommit, LAST_RELEASE } from "../../development/package/extract-commit";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import { taskFromFlags } from "../../tools/simulated-mesos/task-info";
-import { LAUNCHER } from "../tools/rehearsal/shipped-launcher";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
+import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 import { END_PIPE, service } from "./service";
 import { StayUpCluster, uploadOf } from "./stay-up-cluster";
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { extractCommit, SECOND_RELEASE } from "../../development/package/extract-commit";
-import { eventually } from "../../tools/simulated-aws/account/eventually";
-import type { ClusterState, Task } from "../../tools/simulated-mesos/cluster-state";
-import { temporaryDirectory } from "../tools/rehearsal/support";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import type { ClusterState, Task } from "../../tools/simulation/mesos/cluster-state";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 import { copyOf, definitionOf } from "./copy";
 import { isWell } from "./declared-state";
 import { alive } from "./live-copies";

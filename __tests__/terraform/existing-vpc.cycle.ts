@@ -5,7 +5,7 @@ import { TerraformOutput, TerraformStack } from "cdktf";
 import { Network } from "../../lib";
 import { MesosStack, readNetwork, readSettings, SockShopStack, StateLocation } from "../../lib/app";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
-import { serviceStatus } from "../../tools/rehearsal/service-status";
+import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
 import { describeTerraform, type Json, type TerraformRun } from "../support/terraform";
 import { setVariables } from "./app-project";
 import { rehearsedTerraform } from "./rehearsed-terraform";

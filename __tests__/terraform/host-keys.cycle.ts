@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 
 import { TerraformStack } from "cdktf";
 
-import { makeKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { describeTerraform } from "../support/terraform";
 import { LoopbackHosts, type LoopbackHost } from "./loopback-hosts";
 import { bash } from "./running-task";

@@ -10,8 +10,8 @@ import {
   type NetworkProps,
   WeaveNetwork,
 } from "../../lib";
-import { keptKeyPair } from "../../tools/simulated-aws/account/key-pair";
-import { stopInstance } from "../../tools/simulated-aws/provider";
+import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
+import { stopInstance } from "../../tools/simulation/aws/provider";
 import { outdatedMachines, targetsBesideSubnets } from "../../tools/sock-shop/renew/outdated";
 import {
   describeTerraform,

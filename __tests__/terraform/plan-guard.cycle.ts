@@ -3,7 +3,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack } from "cdktf";
 
 import { MesosCluster, Network } from "../../lib";
-import { keptKeyPair } from "../../tools/simulated-aws/account/key-pair";
+import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../../tools/inspect/plan-guard";
 import {
   describeTerraform,

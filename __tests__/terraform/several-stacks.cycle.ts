@@ -5,7 +5,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, LocalBackend, TerraformStack } from "cdktf";
 
 import { LoadBalancer, MesosCluster, MesosTask, NatGateways, Network } from "../../lib";
-import { serviceStatus } from "../../tools/rehearsal/service-status";
+import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
 import { describeTerraform } from "../support/terraform";
 import { rehearsedTerraform } from "./rehearsed-terraform";
 

@@ -3,10 +3,10 @@ import {
   emptyCluster,
   type Framework,
   type Status,
-} from "../../tools/simulated-mesos/cluster-state";
-import { stateJson } from "../../tools/simulated-mesos/http/state-json";
-import { parseResources } from "../../tools/simulated-mesos/resources";
-import type { TaskInfo } from "../../tools/simulated-mesos/task-info";
+} from "../../tools/simulation/mesos/cluster-state";
+import { stateJson } from "../../tools/simulation/mesos/http/state-json";
+import { parseResources } from "../../tools/simulation/mesos/resources";
+import type { TaskInfo } from "../../tools/simulation/mesos/task-info";
 
 /** The number of agents, of tasks and of routes. */
 export const SIZE = 1000;

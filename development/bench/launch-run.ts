@@ -2,8 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { deployEvent, plainText } from "../../tools/project/deploy-log";
-import { type RehearsedProject, startRehearsedProject } from "../../tools/rehearsal/rehearsed-project";
+import { deployEvent, plainText } from "../../tools/simulation/project/deploy-log";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../tools/simulation/rehearsal/rehearsed-project";
 import { unchangedParts } from "./unchanged";
 import { lastStack, type LogEntry, serviceSeconds } from "./launch-log";
 

@@ -1,5 +1,5 @@
-import { existingNetwork } from "../../tools/simulated-aws/moto/existing-network";
-import type { Moto } from "../../tools/simulated-aws/moto/moto";
+import { existingNetwork } from "../../tools/simulation/aws/moto/existing-network";
+import type { Moto } from "../../tools/simulation/aws/moto/moto";
 import type { Template } from "../../tools/stacks/template";
 
 /** What the stacks of `synthesize.ts` name, because it is not theirs: the domain and its certificate. */

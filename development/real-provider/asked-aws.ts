@@ -1,7 +1,7 @@
-import type { Block, NestedBlock, ValueType } from "../../tools/simulated-aws/provider/schema";
-import { settle } from "../../tools/simulated-aws/provider/settle";
-import { instancesOf, isFields, isList, UNKNOWN } from "../../tools/simulated-aws/provider/value";
-import type { Fields, Value } from "../../tools/simulated-aws/provider/value";
+import type { Block, NestedBlock, ValueType } from "../../tools/simulation/aws/provider/schema";
+import { settle } from "../../tools/simulation/aws/provider/settle";
+import { instancesOf, isFields, isList, UNKNOWN } from "../../tools/simulation/aws/provider/value";
+import type { Fields, Value } from "../../tools/simulation/aws/provider/value";
 import { proposedState } from "./proposed-state";
 import { typedConfig } from "./typed-config";
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { program } from "commander";
-import { synthesize } from "../project/synthesize";
+import { synthesize } from "../stacks/synthesize";
 import { startKeyAgent } from "../sock-shop/connection/key-agent";
 import { otherKeyFiles } from "../sock-shop/connection/login";
 import { type DeployedCluster, findCluster } from "../sock-shop/deployed-cluster";

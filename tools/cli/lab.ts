@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../lab/systems";
+import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../simulation/lab/systems";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { noBuildOption } from "./build-option";
 import { imageOption } from "./image-option";
@@ -67,7 +67,7 @@ export function labCommand(): Command {
     .addHelpText("after", HELP)
     .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
       const print = (line: string) => void process.stdout.write(`${line}\n`);
-      const { runLab } = require("../lab/run-lab") as typeof import("../lab/run-lab");
+      const { runLab } = require("../simulation/lab/run-lab") as typeof import("../simulation/lab/run-lab");
       const stacks = given.length > 0 ? given : undefined;
       const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
       if (!succeeded) process.exitCode = 1;

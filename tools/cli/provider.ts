@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 
 import { Command } from "commander";
 
-import { cdktfCli } from "../project/cdktf-cli";
+import { cdktfCli } from "../stacks/cdktf-cli";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { guardTerraform } from "../terraform/guarded-terraform";
 import { provideTerraform } from "../terraform/provide-terraform";
@@ -55,7 +55,7 @@ async function runWithProvider(command: string, args: readonly string[], options
   if ([command, ...args].includes("cdktf")) requirePseudoTerminal(cdktfCli(projectDirectory).folder);
   const storeFile = options.store === undefined ? join(projectDirectory, STORE) : resolve(options.store);
   const { startTestProvider } =
-    require("../simulated-aws/provider") as typeof import("../simulated-aws/provider");
+    require("../simulation/aws/provider") as typeof import("../simulation/aws/provider");
   const provider = await startTestProvider({ projectDirectory, storeFile });
   const terraform = guardTerraform();
   try {

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
-import { requireProject } from "../project/staged-project";
+import { requireProject } from "../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/load-test/show-visit";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { noBuildOption } from "./build-option";
@@ -87,7 +87,8 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   requireProject(source);
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
   print("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
-  const { rehearse } = require("../rehearsal/rehearse") as typeof import("../rehearsal/rehearse");
+  const { rehearse } =
+    require("../simulation/rehearsal/rehearse") as typeof import("../simulation/rehearsal/rehearse");
   const visit = options.visit && fault === undefined ? showVisit : undefined;
   const report = await rehearse({
     source,
@@ -104,8 +105,8 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   if (!report.success) process.exitCode = 1;
 }
 
-function faults(): typeof import("../rehearsal/rehearsal-faults") {
-  return require("../rehearsal/rehearsal-faults") as typeof import("../rehearsal/rehearsal-faults");
+function faults(): typeof import("../simulation/rehearsal/rehearsal-faults") {
+  return require("../simulation/rehearsal/rehearsal-faults") as typeof import("../simulation/rehearsal/rehearsal-faults");
 }
 
 function listFaults({ json }: Options): void {

@@ -129,8 +129,10 @@ describe("files of a package", () => {
     const { files = [] } = readManifest(stage);
     const missing = [...files, "LICENSE", "README.md"].filter((name) => !existsSync(join(stage, name)));
 
-    expect(files).toContain("simulated-aws");
+    expect(files).toContain("simulation");
     expect(missing).toEqual([]);
-    expect(() => checkWhole(join(REPOSITORY, "tools/rehearsal"), join(stage, "rehearsal"))).not.toThrow();
+    expect(() =>
+      checkWhole(join(REPOSITORY, "tools/simulation/rehearsal"), join(stage, "simulation/rehearsal")),
+    ).not.toThrow();
   });
 });

@@ -2,7 +2,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing } from "cdktf";
 
 import { HostCluster, type HostClusterProps, MesosTask } from "../../../lib";
-import { connectionsIn } from "../../../tools/terraform/sandbox/connections";
+import { connectionsIn } from "../../../tools/simulation/terraform/connections";
 import { allResourcesOf, type Template } from "../../../tools/stacks/template";
 import { testApp } from "../../support/stacks";
 

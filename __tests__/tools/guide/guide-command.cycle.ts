@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { eventually } from "../../../tools/simulated-aws/account/eventually";
-import { temporaryDirectory } from "../rehearsal/support";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { block, done, writeGuide, writePhases } from "./guides";
 
 const COMMAND = join(__dirname, "../../../tools/bin/cdktf-mesos-tools.js");

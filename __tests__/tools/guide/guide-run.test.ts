@@ -2,11 +2,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { eventually } from "../../../tools/simulated-aws/account/eventually";
+import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { guideEnvironment } from "../../../tools/guide/guide-environment";
 import { GuideRun } from "../../../tools/guide/guide-run";
 import { parseGuide, PHASES } from "../../../tools/guide/parse-guide";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 import { block, done, writeGuide, writePhases } from "./guides";
 
 const { directory, remove } = temporaryDirectory();

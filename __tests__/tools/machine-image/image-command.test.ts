@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { testCluster, testStack } from "../../support/stacks";
 import { configurationOf } from "../../support/template";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../../tools/bin/cdktf-mesos-tools.js");
 

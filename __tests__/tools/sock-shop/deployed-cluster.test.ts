@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { machineLogin } from "../../../tools/sock-shop/connection/login";
 import { findCluster } from "../../../tools/sock-shop/deployed-cluster";
 import { findProgram } from "../../../tools/terminal/find-program";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const OUTPUTS = {
   cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "203.0.113.1", instance_id: "i-1" }] } },

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type ClusterEvent, eventLine, readEvent } from "../../../tools/sock-shop/events/cluster-event";
 import { MergedEvents } from "../../../tools/sock-shop/events/merged-events";
 import { BEGINS } from "../../support/login-shells";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../../tools/bin/sock-shop.js");
 const RUN = { service: "web", task: "web-1-20260101000000", framework: "F-1", machine: "10.0.1.1" };

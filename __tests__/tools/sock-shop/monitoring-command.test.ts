@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 
 import { BEGINS } from "../../support/login-shells";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const COMMAND = join(__dirname, "../../../tools/bin/sock-shop.js");
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { onEach } from "../../../tools/sock-shop/connection/run";
 import { PRIVATE_ADDRESS } from "../../../tools/sock-shop/nodes";
 import { reboot } from "../../../tools/sock-shop/renew/reboots";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 // no connections, and no pauses
 jest.mock("../../../tools/sock-shop/connection/run", () => ({ onEach: jest.fn() }));

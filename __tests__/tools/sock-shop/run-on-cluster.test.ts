@@ -4,12 +4,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { shellWord } from "../../../tools/terminal/shell-word";
-import { SimulatedShop } from "../rehearsal/simulated-shop";
+import { SimulatedShop } from "../simulation/rehearsal/simulated-shop";
 import { BEGINS } from "../../support/login-shells";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const TOOLS = join(__dirname, "../../../tools");
-const IMAGE = join(TOOLS, "simulated-images/weaveworksdemos/load-test");
+const IMAGE = join(TOOLS, "simulation/images/weaveworksdemos/load-test");
 
 const OUTPUTS = {
   cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }] } },

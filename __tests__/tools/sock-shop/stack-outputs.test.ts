@@ -2,7 +2,7 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { defaultStack } from "../../../tools/sock-shop/stack-name";
 import { readOutputs } from "../../../tools/sock-shop/stack-outputs";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 describe("readOutputs", () => {
   const { directory, remove } = temporaryDirectory();

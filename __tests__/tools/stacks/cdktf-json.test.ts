@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readCdktfJson } from "../../../tools/stacks/cdktf-json";
 import { SAVED_TEXTS } from "../../support/saved-texts";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 const file = join(directory, "cdktf.json");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 const REPOSITORY = join(__dirname, "../../..");
 
 it.each([
-  ["the drills", "node --require tsx/cjs development/lab/main.ts --list"],
+  ["the drills", "node --require tsx/cjs development/drills/main.ts --list"],
   ["the faults of a rehearsal", "node tools/bin/cdktf-mesos-tools.js rehearse --fault list"],
 ])("a command lists %s without an error if nobody reads to the end", (_list, command) => {
   const { stdout, stderr } = spawnSync("bash", ["-c", `${command} | true; echo "\${PIPESTATUS[0]}"`], {

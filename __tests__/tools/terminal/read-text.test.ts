@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { parseGuide } from "../../../tools/guide/parse-guide";
 import { readText } from "../../../tools/terminal/read-text";
 import { SAVED_TEXTS } from "../../support/saved-texts";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 const file = join(directory, "text");

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "n
 import { delimiter, join } from "node:path";
 import { findProgram } from "../../../tools/terminal/find-program";
 import { provideTerraform, terraformProgram } from "../../../tools/terraform/provide-terraform";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const SCRIPT = join(__dirname, "../../../tools/terraform/bin/private-terraform");
 const LAUNCHER = join(__dirname, "../../../tools/terraform/launcher.py");

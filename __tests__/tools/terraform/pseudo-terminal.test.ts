@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { requirePseudoTerminal } from "../../../tools/terraform/pseudo-terminal";
-import { temporaryDirectory } from "../rehearsal/support";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 const cli = join(directory, "node_modules/cdktf-cli");

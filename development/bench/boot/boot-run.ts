@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LabCluster, mustSucceed } from "../../lab/lab-cluster";
-import { inLab } from "../../../tools/lab/run-lab";
-import { deployEvent } from "../../../tools/project/deploy-log";
-import { SimulatedProject } from "../../../tools/project/simulated-project";
+import { LabCluster, mustSucceed } from "../../drills/lab-cluster";
+import { inLab } from "../../../tools/simulation/lab/run-lab";
+import { deployEvent } from "../../../tools/simulation/project/deploy-log";
+import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 
 /** Part of a deploy, in seconds since the deploy began. */
 export interface Span {

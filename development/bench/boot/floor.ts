@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { inLab } from "../../../tools/lab/run-lab";
-import type { PlannedMachine } from "../../lab/refusals/planned-machines";
-import { RefusedMachine } from "../../lab/refusals/refused-machine";
+import { inLab } from "../../../tools/simulation/lab/run-lab";
+import type { PlannedMachine } from "../../drills/refusals/planned-machines";
+import { RefusedMachine } from "../../drills/refusals/refused-machine";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
 const PACKAGES = "jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
-import { inLab } from "../../../tools/lab/run-lab";
-import { makeMachineImage } from "../../lab/changes/machine-image";
+import { inLab } from "../../../tools/simulation/lab/run-lab";
+import { makeMachineImage } from "../../drills/changes/machine-image";
 
 /**
  * Makes a machine image with all programs, as Packer does.

@@ -2,15 +2,15 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FAILOVER_SEC } from "../../../launcher/model/framework-info";
-import { isLive, type Task } from "../../../tools/simulated-mesos/cluster-state";
-import { answerAsAgent } from "../../../tools/simulated-mesos/http/agent-api";
-import { sendAnswer } from "../../../tools/simulated-mesos/http/answer";
-import { taskJson, taskV1Json } from "../../../tools/simulated-mesos/http/task-json";
-import { MESSAGES } from "../../../tools/simulated-mesos/messages";
-import { resourcesOf } from "../../../tools/simulated-mesos/resources";
-import { terminalUpdate } from "../../../tools/simulated-mesos/status-update";
-import type { TaskInfo } from "../../../tools/simulated-mesos/task-info";
-import { updated } from "../../../tools/simulated-mesos/task-life";
+import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
+import { answerAsAgent } from "../../../tools/simulation/mesos/http/agent-api";
+import { sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { taskJson, taskV1Json } from "../../../tools/simulation/mesos/http/task-json";
+import { MESSAGES } from "../../../tools/simulation/mesos/messages";
+import { resourcesOf } from "../../../tools/simulation/mesos/resources";
+import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
+import type { TaskInfo } from "../../../tools/simulation/mesos/task-info";
+import { updated } from "../../../tools/simulation/mesos/task-life";
 import { largeCluster, largeStates, LEADER_ID, SIZE } from "../large-cluster";
 
 /** Time until a new framework has an offer, and how long a run takes, in milliseconds. */

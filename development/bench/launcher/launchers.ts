@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
 import { sha256 } from "../../../lib/private/hash";
-import { MASTER_PORT } from "../../../tools/simulated-mesos/http/mesos-release";
+import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
 import { extractCommit } from "../../package/extract-commit";
 import { GENERATION } from "../large-cluster";
 import { type BenchMesos, MASTER } from "./bench-mesos";

@@ -4,22 +4,22 @@ import { createServer as createSocketServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import { readCommandLine } from "../../../tools/simulated-mesos/execute/command-line";
-import { ExecuteSession } from "../../../tools/simulated-mesos/execute/session";
-import { fileText } from "../../../tools/simulated-mesos/file-text";
-import { BAD_HABITS } from "../../../tools/simulated-mesos/habits";
-import { sendAnswer } from "../../../tools/simulated-mesos/http/answer";
-import { answerAsMaster } from "../../../tools/simulated-mesos/http/master-api";
-import { MASTER_PORT } from "../../../tools/simulated-mesos/http/mesos-release";
-import { serveSubscription, STREAM_HEADER } from "../../../tools/simulated-mesos/http/scheduler-api";
-import { parseResources } from "../../../tools/simulated-mesos/resources";
+import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
+import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
+import { fileText } from "../../../tools/simulation/mesos/file-text";
+import { BAD_HABITS } from "../../../tools/simulation/mesos/habits";
+import { sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
+import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import { serveSubscription, STREAM_HEADER } from "../../../tools/simulation/mesos/http/scheduler-api";
+import { parseResources } from "../../../tools/simulation/mesos/resources";
 import {
   type AgentOrder,
   agentTimeoutSec,
   REFUSE_SEC,
   RunningCluster,
-} from "../../../tools/simulated-mesos/running-cluster";
-import { terminalUpdate } from "../../../tools/simulated-mesos/status-update";
+} from "../../../tools/simulation/mesos/running-cluster";
+import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
 import { type BenchMesos, MASTER } from "./bench-mesos";
 
 /** The same as in `bin/mesos-execute`. */

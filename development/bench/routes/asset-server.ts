@@ -1,5 +1,5 @@
 import { createServer } from "node:http";
-import { assetAnswer, WEBUI_DIR } from "../../../tools/simulated-mesos/http/assets";
+import { assetAnswer, WEBUI_DIR } from "../../../tools/simulation/mesos/http/assets";
 
 // Serves /assets as the simulated Mesos does, in a process whose time can be measured: asset-server.ts WEB_UI_FOLDER PORT
 createServer(({ url = "" }, response) => {

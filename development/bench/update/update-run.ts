@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { plainText } from "../../../tools/project/deploy-log";
-import type { Rehearsal } from "../../../tools/rehearsal";
-import type { RehearsedProject } from "../../../tools/rehearsal/rehearsed-project";
+import { plainText } from "../../../tools/simulation/project/deploy-log";
+import type { Rehearsal } from "../../../tools/simulation/rehearsal";
+import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
 import { onBothStacks } from "../launch-run";
 import { declareVersion, firstAnswers, frontEnds } from "./front-end";
 

@@ -1,7 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type RehearsedProject, startRehearsedProject } from "../../../tools/rehearsal/rehearsed-project";
+import {
+  type RehearsedProject,
+  startRehearsedProject,
+} from "../../../tools/simulation/rehearsal/rehearsed-project";
 import type { Findings } from "../goal";
 import { recommendedParallelism } from "../launch";
 import { onBothStacks } from "../launch-run";

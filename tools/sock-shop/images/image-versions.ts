@@ -1,4 +1,4 @@
-import { launcherScript } from "../../project/launcher-directory";
+import { launcherScript } from "../../simulation/project/launcher-directory";
 import { onEach } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
 

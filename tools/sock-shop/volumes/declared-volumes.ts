@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { synthesize } from "../../project/synthesize";
+import { synthesize } from "../../stacks/synthesize";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 
 import { takeTurn } from "../../../../tools/sock-shop/connection/turns";
-import { temporaryDirectory } from "../../rehearsal/support";
+import { temporaryDirectory } from "../../simulation/rehearsal/support";
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);

@@ -1,0 +1,41 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { CHANGED_MACHINES } from "../../../development/drills/changes/changed-machines";
+import { DEPLOYED_CLUSTER } from "../../../development/drills/cluster/deployed-cluster";
+import { FILE_CASES, NOT_TAKEN } from "../../../development/drills/files/file-cases";
+import { PLAYED_CASES } from "../../../development/drills/files/played-cases";
+import { COUNTED_RUNS } from "../../../development/drills/jobs/counted-runs";
+import { RECORDED_DRILLS } from "../../../development/drills/results-table";
+import { SERVED_ROUTES } from "../../../development/drills/routes/served-routes";
+import { KEPT_DATA } from "../../../development/drills/volumes/kept-data";
+import { withResults } from "../../../development/results/results-page";
+
+const read = (path: string): string => readFileSync(join(__dirname, "../../..", path), "utf8");
+
+const PAGE = read("docs/contributing/lab.md");
+
+describe("docs/contributing/lab.md", () => {
+  it("has a place for the results of each part", () => {
+    const [, list = ""] = /^const PARTS.*\n([^}]+)/m.exec(read("development/drills/main.ts")) ?? [];
+    const parts = [...list.matchAll(/(\w+):/g)].map(([, name = ""]) => name);
+
+    expect(parts).toContain("drills");
+    for (const part of parts) expect(withResults(PAGE, part, "NEW RESULTS")).toContain("NEW RESULTS");
+  });
+
+  it.each(RECORDED_DRILLS)("has a figure for the drill %s", (name) => {
+    const drills = [DEPLOYED_CLUSTER, CHANGED_MACHINES, KEPT_DATA, SERVED_ROUTES, COUNTED_RUNS].flatMap(
+      (part) => part.drills,
+    );
+
+    expect(PAGE).toContain(`| ${drills.find((drill) => drill.name === name)?.title}`);
+  });
+
+  it("counts the files on a master and on an agent, and the cases", () => {
+    const files = (role: "master" | "agent") => FILE_CASES[role].length + Object.keys(NOT_TAKEN[role]).length;
+    const cases = PLAYED_CASES.master.length + PLAYED_CASES.agent.length;
+
+    expect(PAGE).toContain(`${files("master")} files on a master and ${files("agent")} on an agent`);
+    expect(PAGE).toContain(`make ${cases} cases`);
+  });
+});

@@ -1,0 +1,41 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { hierarchies, processesOf } from "../../../../tools/simulation/lab/control-groups";
+
+describe("hierarchies", () => {
+  it("of version 2 alone are one", () => {
+    expect(
+      hierarchies(
+        "proc /proc proc rw 0 0\ncgroup2 /sys/fs/cgroup cgroup2 rw,nosuid,nodev,noexec,relatime 0 0\n",
+      ),
+    ).toEqual(["/sys/fs/cgroup"]);
+  });
+
+  it("of both versions are that of version 2 and the one systemd names", () => {
+    expect(
+      hierarchies(
+        [
+          "cgroup /sys/fs/cgroup/cpu cgroup rw,relatime,cpu 0 0",
+          "cgroup /sys/fs/cgroup/systemd cgroup rw,relatime,name=systemd 0 0",
+          "cgroup /sys/fs/cgroup/other cgroup rw,name=systemd-like 0 0",
+          "cgroup2 /sys/fs/cgroup/unified cgroup2 rw,relatime 0 0",
+          "",
+        ].join("\n"),
+      ),
+    ).toEqual(["/sys/fs/cgroup/systemd", "/sys/fs/cgroup/unified"]);
+  });
+});
+
+describe("processesOf", () => {
+  it("passes over a group that is being removed", () => {
+    const group = mkdtempSync(join(tmpdir(), "cdktf-mesos-group-"));
+    for (const name of ["kept", "removed"]) mkdirSync(join(group, name));
+    writeFileSync(join(group, "cgroup.procs"), "");
+    writeFileSync(join(group, "kept", "cgroup.procs"), "7\n8\n");
+
+    expect(processesOf(group)).toEqual([7, 8]);
+    rmSync(group, { recursive: true });
+  });
+});

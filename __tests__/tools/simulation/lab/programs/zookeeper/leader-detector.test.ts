@@ -1,0 +1,43 @@
+import { EventEmitter } from "node:events";
+import * as zookeeper from "node-zookeeper-client";
+import { detectLeader } from "../../../../../../tools/simulation/lab/programs/zookeeper/leader-detector";
+import { MASTER_NODE } from "../../../../../../tools/simulation/lab/programs/zookeeper/master-info";
+import { parseZkUrl } from "../../../../../../tools/simulation/lab/programs/zookeeper/zk-url";
+
+jest.mock("node-zookeeper-client", () => ({
+  ...jest.requireActual<object>("node-zookeeper-client"),
+  createClient: jest.fn(),
+}));
+jest.mock("../../../../../../tools/simulation/lab/programs/zookeeper/delay-line");
+
+type Done = (error: unknown, answer?: unknown) => void;
+
+/** The first leader that is detected, if reading its node fails once with this code. */
+function detectedAfter(code: number): Promise<unknown> {
+  const errors = [Object.assign(Object.create(zookeeper.Exception.prototype) as object, { code })];
+  const client = Object.assign(new EventEmitter(), {
+    connect: () => void Promise.resolve().then(() => client.emit("connected")),
+    exists: (_path: string, done: Done) => done(undefined, {}),
+    getChildren: (_path: string, _watch: unknown, done: Done) =>
+      done(undefined, [`${MASTER_NODE}0000000001`]),
+    getData: (_path: string, done: Done) => done(errors.pop(), '{"hostname":"10.0.0.4"}'),
+  });
+  jest.mocked(zookeeper.createClient).mockReturnValue(client as unknown as zookeeper.Client);
+  return new Promise((resolve, reject) =>
+    detectLeader(parseZkUrl("zk://10.0.0.4:2181/mesos"), resolve, reject),
+  );
+}
+
+describe("the detector of the leading master", () => {
+  // the pulse of a session never ends
+  beforeAll(() => void jest.spyOn(global, "setInterval").mockImplementation());
+  afterAll(() => void jest.restoreAllMocks());
+
+  it("finds the leader although the connection breaks while it reads its address", async () => {
+    expect(await detectedAfter(zookeeper.Exception.CONNECTION_LOSS)).toEqual({ hostname: "10.0.0.4" });
+  });
+
+  it("finds none if the leader's node is gone", async () => {
+    expect(await detectedAfter(zookeeper.Exception.NO_NODE)).toBeUndefined();
+  });
+});

@@ -1,0 +1,36 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { temporaryDirectory } from "./support";
+
+const REPOSITORY = join(__dirname, "../../../..");
+
+/** Files that run before the check. */
+const CONVERTED = ["tools/bin/cdktf-mesos-tools.js", "tools/cli/main.ts", "tools/cli/tools-program.ts"];
+
+describe("a clone with Windows line ends", () => {
+  const { directory, remove } = temporaryDirectory();
+  afterAll(remove);
+
+  beforeAll(() => {
+    for (const entry of ["tools", "package.json"]) {
+      cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
+    }
+    symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
+    for (const file of CONVERTED) {
+      const text = readFileSync(join(REPOSITORY, file), "utf8");
+      writeFileSync(join(directory, file), text.replaceAll("\n", "\r\n"));
+    }
+  });
+
+  it.each([
+    ["rehearse", "--fault=list"],
+    ["guide", "--dry-run"],
+  ])("says at npm run %s how to convert it", (script, option) => {
+    const args = ["run", "--silent", script, "--", option];
+    const { status, stderr } = spawnSync("npm", args, { cwd: directory, encoding: "utf8" });
+
+    expect(stderr).toMatch(/^cdktf-mesos-tools: this clone has Windows line ends .*: git rm .* --hard\n$/);
+    expect(status).toBe(1);
+  });
+});

@@ -1,0 +1,130 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
+import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
+import { within } from "../../../../../tools/simulation/lab/within";
+import { addImageArchive } from "../../../../../tools/simulation/mesos/registry/image-archive";
+import { OWN_IMAGE_SAYS, ownImage } from "../../mesos/own-image";
+import { NodeCluster } from "../node-cluster";
+import { temporaryDirectory } from "../support";
+
+/** Other users of the image need user ids that a user namespace does not have. */
+const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
+
+const ARCHIVE = "/opt/cdktf-mesos/received.tar.gz";
+const MESOS = "/var/lib/mesos/agent";
+
+describeAsRoot("an image that a rehearsal was given", () => {
+  const { directory, remove } = temporaryDirectory();
+  let cluster: NodeCluster;
+  let master: string;
+  let agents: readonly string[];
+
+  beforeAll(async () => {
+    const registries = path.join(directory, "registries");
+    fs.mkdirSync(registries);
+    await addImageArchive(await ownImage(directory), registries, "registry.example/me/web:1");
+    const images = new OwnImages(registries);
+    const options = { masters: 1, agents: 2, resources: "cpus:1;mem:1024", connected: true, images };
+    cluster = new NodeCluster(options);
+    await cluster.boot();
+    master = cluster.masters[0] ?? "";
+    agents = cluster.running.filter((address) => address !== master);
+    for (const agent of agents) {
+      cluster.write(agent, ARCHIVE, "");
+      fs.writeFileSync(cluster.onHost(agent, ARCHIVE), Buffer.from(nodeArchive("agent"), "base64"));
+    }
+  });
+  afterAll(async () => {
+    await cluster.close();
+    remove();
+  });
+
+  /** Starts a task, waits for a text of mesos-execute, looks at the task, and ends it. */
+  async function run(image: string, text: string, look = () => Promise.resolve([""]), program = {}) {
+    const variables = [
+      { name: "CDKTF_MESOS_USER", value: "" },
+      { name: "SERVE", value: "yes" },
+    ];
+    const task = {
+      name: "web",
+      task_id: { value: "web" },
+      agent_id: { value: "" },
+      resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 0.1 } }],
+      command: { shell: false, environment: { variables }, ...program },
+      container: {
+        type: "MESOS",
+        mesos: { image: { type: "DOCKER", docker: { name: image } } },
+        network_infos: [{ name: "weave" }],
+      },
+      discovery: { visibility: "CLUSTER", name: "web", ports: { ports: [{ number: 8080 }] } },
+      health_check: {
+        type: "HTTP",
+        http: { port: 8080, path: "/file" },
+        delay_seconds: 0,
+        interval_seconds: 0.1,
+      },
+    };
+    cluster.write(master, "/task.json", JSON.stringify(task));
+    const execute = `mesos-execute --master=${master}:5050 --task=file:///task.json >/said 2>&1`;
+    const command = cluster.instance(master).machine.start(["bash", "-c", `exec ${execute}`]);
+    await cluster.mustRun(master, `until grep '${text}' /said; do sleep 0.1; done`);
+    const seen = await look();
+    await command.end(0);
+    return { seen, said: await cluster.mustRun(master, "cat /said") };
+  }
+
+  const onAgents = (script: string) => Promise.all(agents.map((agent) => cluster.mustRun(agent, script)));
+
+  it("runs as on an agent, is reached by its name from all machines, and leaves nothing", async () => {
+    const ask = "curl --silent --fail http://web.mesos-executeinstance.weave.local:8080/file";
+    const { seen } = await run("registry.example/me/web:1", "healthy?: 1", () => onAgents(ask));
+
+    expect(seen).toEqual(["of an image", "of an image"]);
+    const output = await onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/stdout || true`);
+    expect(output.join("")).toBe(OWN_IMAGE_SAYS);
+    const left = `ip -oneline link | grep --invert-match ' lo:' || true; ls ${MESOS}/provisioner/containers || true`;
+    await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
+  });
+
+  it("has its own programs in PATH", async () => {
+    const id = { value: "id", arguments: ["id", "-u"] };
+    const { said } = await run("registry.example/me/web:1", "TASK_F", undefined, id);
+
+    expect(said).toContain("TASK_FINISHED");
+  });
+
+  it("is refused as by Mesos", async () => {
+    const { said } = await run("registry.example/me/web:2", "REASON_CONTAINER_LAUNCH_FAILED");
+
+    expect(said).toContain("registry.example has no such image or tag: manifest unknown");
+  });
+});
+
+describe("a rehearsal without an image", () => {
+  const task = (name: string) => ({
+    ...{ name: "web", task_id: { value: "web" }, agent_id: { value: "" } },
+    container: { type: "MESOS", mesos: { image: { docker: { name } } } },
+  });
+
+  it("says how to run it, unless it is simulated", () => {
+    const images = new OwnImages();
+
+    expect(images.runs(task("weaveworksdemos/payment:0.4.3"))).toBe(false);
+    expect(images.advice).toBeUndefined();
+    expect(images.runs(task("registry.example/me/web:1"))).toBe(false);
+    expect(images.advice).toBe(
+      "Programs that only wait took the place of these images: registry.example/me/web:1. " +
+        "To run one, save it (docker save --output FILE NAME), and add --image FILE.",
+    );
+  });
+
+  it("says which one no task has, and what the host lacks", () => {
+    expect(new OwnImages("/nowhere", undefined, ["team/other:1.2"]).advice).toBe(
+      "No task has this image that you have given: team/other:1.2.",
+    );
+    expect(new OwnImages(undefined, "root; use sudo", ["app.tar"]).advice).toBe(
+      "The images that you have given do not run: this needs root; use sudo.",
+    );
+  });
+});

@@ -1,0 +1,26 @@
+import * as fs from "node:fs";
+import { launcherFolder } from "../../../../lib/mesos/launcher-folder";
+import type { NodeCluster } from "./node-cluster";
+
+const UPLOAD = "/home/ubuntu/.cdktf-mesos/launcher";
+
+/** Where the launcher is on a master. */
+export const LAUNCHER = "/opt/cdktf-mesos/launcher";
+
+/**
+ * Installs the launcher on a master, as Terraform does it.
+ *
+ * @param source its folder, if it is not that of this clone
+ */
+export async function installLauncher(
+  cluster: NodeCluster,
+  address: string,
+  source = launcherFolder(),
+): Promise<void> {
+  fs.rmSync(cluster.onHost(address, UPLOAD), { recursive: true, force: true });
+  fs.cpSync(source, cluster.onHost(address, UPLOAD), { recursive: true });
+  const hosts = cluster.masters.map((master) => `${master}:2181`).join(",");
+  cluster.write(address, `${UPLOAD}/etc/master`, `zk://${hosts}/mesos`);
+  cluster.write(address, `${UPLOAD}/etc/amendments`, "");
+  await cluster.mustRun(address, `bash ${UPLOAD}/bin/install-launcher ${LAUNCHER} ${cluster.masters.length}`);
+}

@@ -1,0 +1,30 @@
+import type { Template } from "../../../../tools/stacks/template";
+import { keepStatesIn } from "../../../../tools/simulation/terraform/state-backend";
+
+describe("keepStatesIn", () => {
+  it("keeps both states in the rehearsal, and the workspace in which one stack reads the other", () => {
+    const place = { bucket: "states", key: "mesos.tfstate", region: "eu-west-1" };
+    const reader = { backend: "s3", config: place, workspace: "${terraform.workspace}" };
+    const mesos: Template = { terraform: { backend: { s3: { ...place, encrypt: true } } } };
+    const shop: Template = { data: { terraform_remote_state: { State: reader } } };
+
+    const problems = keepStatesIn(
+      "/run/project",
+      new Map([
+        ["mesos", mesos],
+        ["sock-shop", shop],
+      ]),
+    );
+
+    expect([...problems.values()]).toEqual([[], []]);
+    expect(mesos.terraform?.backend).toEqual({ local: { path: "/run/project/terraform.mesos.tfstate" } });
+    expect(reader).toEqual({
+      backend: "local",
+      config: {
+        path: "/run/project/terraform.mesos.tfstate",
+        workspace_dir: "../mesos/terraform.tfstate.d",
+      },
+      workspace: "${terraform.workspace}",
+    });
+  });
+});

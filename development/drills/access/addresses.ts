@@ -1,0 +1,46 @@
+import type { LabMachine } from "../../../tools/simulation/lab";
+import { within } from "../../../tools/simulation/lab/within";
+import { mustSucceed } from "../lab-cluster";
+
+/** The network settings that netplan has generated. A change there leaves the disk as it is. */
+const SETTINGS = "/run/systemd/network/10-netplan-eth0.network";
+
+/**
+ * Gives a machine exactly these addresses in its network, until its next boot.
+ *
+ * @param nameServer one more that it asks
+ */
+export async function setAddresses(
+  machine: LabMachine,
+  addresses: readonly string[],
+  nameServer?: string,
+): Promise<void> {
+  const lines = addresses.map((address) => `Address=${address}/24`);
+  if (nameServer !== undefined) lines.push(`DNS=${nameServer}`);
+  await mustSucceed(
+    machine,
+    "sed",
+    "-i",
+    `/^Address=/d; /^DNS=/ { p; s|.*|${lines.join("\\n")}| }`,
+    SETTINGS,
+  );
+  await mustSucceed(machine, "networkctl", "reload");
+  await within(60, "the addresses", async () => {
+    const shown = await mustSucceed(machine, "ip", "-4", "-brief", "address", "show", "eth0");
+    const found = shown.match(/[\d.]+(?=\/24)/g) ?? [];
+    if (found.sort().join() !== [...addresses].sort().join()) throw new Error(`got ${shown}`);
+  });
+}
+
+/** The name of a machine's Weave router. */
+export async function weaveName(machine: LabMachine): Promise<string> {
+  const report = await mustSucceed(
+    machine,
+    "curl",
+    "-sf",
+    "-H",
+    "Accept: application/json",
+    "127.0.0.1:6784/report",
+  );
+  return (JSON.parse(report) as { Router: { Name: string } }).Router.Name;
+}

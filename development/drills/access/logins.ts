@@ -1,0 +1,40 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { LabMachine } from "../../../tools/simulation/lab";
+import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
+import { OWN_KEYS } from "../../../tools/simulation/terraform/prepare-connections";
+import { mustSucceed } from "../lab-cluster";
+
+/** A login as cdktf.json has it. */
+export interface OwnLogin {
+  readonly port: number;
+  readonly user: string;
+  readonly privateKeyFile: string;
+}
+
+/**
+ * Has a machine accept only this user, at this port, with a new key.
+ *
+ * @param directory folder of the lab
+ */
+export async function giveLogin(
+  machine: LabMachine,
+  directory: string,
+  user: string,
+  port: number,
+): Promise<OwnLogin> {
+  const key = makeKeyPair(user);
+  const privateKeyFile = path.join(directory, OWN_KEYS, `${user}'s key`);
+  fs.mkdirSync(path.dirname(privateKeyFile), { recursive: true });
+  fs.writeFileSync(privateKeyFile, key.private, { mode: 0o600 });
+  const script = fs.readFileSync(path.join(__dirname, "own-login.sh"), "utf8");
+  await mustSucceed(machine, "bash", "-c", script, "bash", user, String(port), key.public);
+  return { port, user, privateKeyFile };
+}
+
+/** Lets a user use sudo, and does so once, as sudo notes that in a file. */
+export async function allowSudo(machine: LabMachine, { user }: OwnLogin): Promise<void> {
+  const script =
+    'echo "$1 ALL=(ALL) NOPASSWD:ALL" >"/etc/sudoers.d/$1" && su --login "$1" --command "sudo true"';
+  await mustSucceed(machine, "bash", "-c", script, "bash", user);
+}

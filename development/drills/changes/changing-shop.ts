@@ -1,0 +1,91 @@
+import { settingEnvName, type SettingName } from "../../../lib/app/settings/settings";
+import type { Lab } from "../../../tools/simulation/lab";
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { BOTH_STACKS, cdktf } from "../cdktf-command";
+import { changeContext } from "../change-context";
+import { LabCluster } from "../lab-cluster";
+import { sockShop } from "../sock-shop-command";
+
+/** Values of settings, as in the environment. */
+export type SettingTexts = Partial<Record<SettingName, string>>;
+
+/** How long the copies of all services may take to start after a deploy, in seconds. */
+const STARTING_SEC = 150;
+
+/** The app in a lab, whose settings change while people use it. */
+export class ChangingShop {
+  public readonly cluster: LabCluster;
+
+  constructor(
+    private readonly project: SimulatedProject<Lab>,
+    private settings: SettingTexts,
+    private readonly print: (line: string) => void,
+  ) {
+    this.cluster = new LabCluster(project.account);
+  }
+
+  /**
+   * Deploys both stacks with changed settings, and waits until everything is healthy.
+   *
+   * @param groups `agentGroups` in cdktf.json
+   * @throws Error with the end of the output, if the deploy fails
+   */
+  public async deploy(groups: object = {}, changed: SettingTexts = {}): Promise<void> {
+    this.settings = { ...this.settings, ...changed };
+    changeContext(this.project, { agentGroups: groups });
+    await this.cdktf("deploy", ...BOTH_STACKS);
+    // the copy for a new agent starts by itself
+    await within(STARTING_SEC, "all copies", () => sockShop(this.project, ["status"], { env: this.env() }));
+    await this.cluster.remember();
+    await this.cluster.untilWell();
+  }
+
+  /** The lines of `sock-shop status`, whatever its exit code. */
+  public async status(): Promise<string[]> {
+    const lines: string[] = [];
+    const print = (line: string) => void lines.push(line);
+    await sockShop(this.project, ["status"], { env: this.env(), print }).catch(() => undefined);
+    return lines;
+  }
+
+  /** Destroys both stacks, as they were deployed last. */
+  public destroy(): Promise<void> {
+    return this.cdktf("destroy", ...BOTH_STACKS, SKIP_SYNTH);
+  }
+
+  /**
+   * Changes settings, and has `sock-shop renew` bring every machine to its declared state.
+   *
+   * @throws Error with the end of the output, if that fails
+   */
+  public async renew(changed: SettingTexts = {}): Promise<void> {
+    this.settings = { ...this.settings, ...changed };
+    await this.cdktf("synth");
+    await sockShop(this.project, ["renew"], {
+      env: this.env(),
+      print: (line) => this.print(`        ${line}`),
+    });
+  }
+
+  /** Ends a machine as AWS does: Terraform learns of it with the next plan. */
+  public async terminate({ id }: LabMachine): Promise<void> {
+    const { cloud } = this.project.provider;
+    const instance = cloud.get("aws_instance", id);
+    if (instance === undefined) throw new Error(`there is no instance ${id}`);
+    await this.project.account.hooks.deleted?.("aws_instance", instance);
+    cloud.remove("aws_instance", id);
+  }
+
+  /** Its settings as environment variables. */
+  public env(): Record<string, string> {
+    const entries = Object.entries(this.settings) as [SettingName, string][];
+    return Object.fromEntries(entries.map(([name, value]) => [settingEnvName(name), value]));
+  }
+
+  private async cdktf(...args: string[]): Promise<void> {
+    await cdktf(this.project, args, this.env());
+  }
+}

@@ -1,0 +1,32 @@
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import { type Drill, recovery } from "./drill";
+import { type LabCluster, mustSucceed } from "../lab-cluster";
+
+const DRAIN = "/opt/cdktf-mesos/launcher/bin/drain-agent";
+
+/** Makes a machine register as a new agent, because Mesos does not accept one back that it has marked gone. */
+const FORGET = "systemctl stop mesos-agent && rm -r /var/lib/mesos/agent/meta && systemctl start mesos-agent";
+
+/** Drains an agent, as Terraform does before it removes one. Here the machine stays, and joins again as a new agent. */
+export const AGENT_DRAINED: Drill = recovery(
+  "agent-drained",
+  "an agent is drained: Mesos removes it once it is empty, and it joins again as a new one",
+  async (cluster) => {
+    const agent = cluster.agents[0] as LabMachine;
+    const { master } = await cluster.leading();
+    const said = await mustSucceed(master, "bash", "-c", '"$1" "$2" 2>&1', "bash", DRAIN, agent.address);
+    if (said.includes("giving up")) throw new Error(`${agent.address} must become empty, got ${said.trim()}`);
+    await mustSucceed(agent, "bash", "-c", FORGET);
+    await registeredAgain(cluster, agent);
+  },
+  // part of each removal of an agent
+  { short: false },
+);
+
+async function registeredAgain(cluster: LabCluster, { address }: LabMachine): Promise<void> {
+  await within(60, address, async () => {
+    const { slaves } = (await cluster.leading()).state;
+    if (!slaves.some(({ hostname }) => hostname === address)) throw new Error("it is not registered");
+  });
+}

@@ -1,0 +1,69 @@
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import type { Drill } from "./drill";
+import { inContainer, type LabCluster, mustSucceed } from "../lab-cluster";
+import { killTask, SERVICE } from "./recoveries";
+
+const KEPT_LOGS = "/opt/cdktf-mesos/bin/kept-logs";
+
+/** More than an agent keeps of one output on its disk, in bytes. */
+const MUCH = 60_000_000;
+
+const PRINT = 'echo "$1" >>/mnt/mesos/sandbox/stdout';
+const PRINT_MUCH = 'yes "$(printf %099d 0)" | head -c "$1" >>/mnt/mesos/sandbox/stdout';
+
+/** The output of a task can be searched after its end, and does not fill the disk. */
+export const KEPT_LOGS_DRILL: Drill = {
+  name: "kept-logs",
+  title: "what a task wrote is found after its end, and a task that writes much does not fill the disk",
+  masters: 1,
+  short: true,
+  play,
+};
+
+async function play(cluster: LabCluster): Promise<void> {
+  const since = Math.floor(Date.now() / 1000);
+  const { machine, id, framework } = await taskOf(cluster);
+  const word = `drill-${since}`;
+  await writeLine(machine, id, word);
+  const found = () => search(machine, since, word);
+  await within(20, "the first line", found);
+  await print(machine, id, PRINT_MUCH, String(MUCH));
+  await writeLine(machine, id, `${word}-last`);
+  await within(180, "the last line", () => search(machine, since, `${word}-last`));
+  await within(180, "the disk", () => isFreed(machine, framework));
+  await mustSucceed(machine, "systemctl", "restart", "mesos-logs");
+  await killTask(cluster);
+  await found();
+  await cluster.untilWell();
+}
+
+async function taskOf(cluster: LabCluster) {
+  const task = (await cluster.tasks()).find(({ name }) => name === SERVICE);
+  if (task === undefined) throw new Error(`${SERVICE} does not run`);
+  return task;
+}
+
+/** Has a task write a line to its standard output. */
+export function writeLine(machine: LabMachine, task: string, text: string): Promise<void> {
+  return print(machine, task, PRINT, text);
+}
+
+async function print(machine: LabMachine, task: string, script: string, value: string): Promise<void> {
+  const { code, stderr } = await inContainer(machine, task, "bash", "-c", script, "bash", value);
+  if (code !== 0) throw new Error(`${task} must write to its output, got exit code ${code}: ${stderr}`);
+}
+
+/** @throws Error unless exactly one line has this text */
+async function search(machine: LabMachine, since: number, text: string): Promise<void> {
+  const until = String(Math.ceil(Date.now() / 1000) + 1);
+  const lines = (await mustSucceed(machine, KEPT_LOGS, SERVICE, String(since), until)).split("\n");
+  const found = lines.filter((line) => line.endsWith(` ${SERVICE}-1 stdout | ${text}`));
+  if (found.length !== 1) throw new Error(`one line of ${lines.length} must be ${text}, got ${found.length}`);
+}
+
+async function isFreed(machine: LabMachine, framework: string): Promise<void> {
+  const script = `du --block-size=1 /var/lib/mesos/agent/slaves/*/frameworks/${framework}/executors/*/runs/*/stdout | cut -f 1`;
+  const used = Number(await mustSucceed(machine, "bash", "-c", script));
+  if (!(used < MUCH / 1.5)) throw new Error(`the output of ${SERVICE} takes ${used} bytes`);
+}

@@ -1,0 +1,74 @@
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import { type Drill, recovery } from "./drill";
+import { type LabCluster, mustSucceed } from "../lab-cluster";
+
+const LAUNCHER = "/opt/cdktf-mesos/launcher";
+const SERVICE = "payment";
+
+/** How long the new version may take to start, and the old one to stop, in seconds. */
+const UPDATE_SEC = 120;
+
+/** Prints a launcher's definition of each copy of the service, changed as if another version were deployed. */
+const OTHER_VERSION = `
+set -euo pipefail
+cd "$1/tasks"
+for wanted in "$2"-*.wanted; do
+  read -r task _ <"$wanted"
+  jq --compact-output --arg copy "\${wanted%.wanted}" '.task_id.value = $copy
+    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: "missed-update"}]' "$task.json"
+done`;
+
+/** Installs a definition on a master, as a deploy does. */
+const INSTALL = `
+set -euo pipefail
+file=$(mktemp)
+printf %s "$3" >"$file"
+"$1/bin/install-service" "$2" "$file" "$4"`;
+
+/** Lists the definitions of the service that a launcher has. */
+const DEFINITIONS = 'find "$1/tasks" -name "$2-[0-9]*.json"';
+
+/** The master that launched a service is off while the others get another version of it, and comes back with the old one. */
+export const MISSED_UPDATE: Drill = recovery(
+  "missed-update",
+  "the leading master loses power and misses an update of a service; when it is back, it drops the old version",
+  async (cluster) => {
+    const { master } = await cluster.leading();
+    const others = cluster.masters.filter((other) => other !== master);
+    const version = await mustSucceed(master, "bash", "-c", OTHER_VERSION, "bash", LAUNCHER, SERVICE);
+    const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+    const update = (machine: LabMachine) =>
+      mustSucceed(machine, "bash", "-c", INSTALL, "bash", LAUNCHER, SERVICE, version, generation);
+    await master.pullPlug();
+    await cluster.untilServing();
+    await Promise.all(others.map(update));
+    for (const other of others) {
+      await mustSucceed(other, `${LAUNCHER}/bin/wait-service`, SERVICE, String(UPDATE_SEC));
+    }
+    await master.switchOn();
+    await cluster.untilWell();
+    await givesUp(master);
+    const copies = version
+      .trim()
+      .split("\n")
+      .map((_, index) => `${SERVICE}-${index + 1}-${generation}`);
+    await runAlone(cluster, copies);
+    // as the next deploy does
+    await update(master);
+  },
+  { masters: 3, short: false },
+);
+
+async function givesUp(master: LabMachine): Promise<void> {
+  await within(UPDATE_SEC, `${SERVICE} on ${master.address}`, async () => {
+    const left = await mustSucceed(master, "bash", "-c", DEFINITIONS, "bash", LAUNCHER, SERVICE);
+    if (left !== "") throw new Error(`its old version is still installed: ${left.trim()}`);
+  });
+}
+
+async function runAlone(cluster: LabCluster, copies: readonly string[]): Promise<void> {
+  const running = (await cluster.tasks()).filter(({ name }) => name === SERVICE).map(({ id }) => id);
+  if (running.sort().join() !== copies.join())
+    throw new Error(`only ${copies.join(", ")} must run, got ${running.join(", ")}`);
+}

@@ -1,0 +1,242 @@
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { within } from "../../../tools/simulation/lab/within";
+import { type Drill, recovery } from "./drill";
+import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
+
+/**
+ * How long a cluster may take to notice that its leader is gone, in seconds: until ZooKeeper's sessions expire, and Linux gives
+ * up the connection.
+ */
+const ELECTION_SEC = 120;
+
+/** Role and unit of each process whose end a machine must survive. */
+const PROCESSES = [
+  ["master", "mesos-master"],
+  ["master", "zookeeper"],
+  ["master", "weave"],
+  ["agent", "mesos-agent"],
+  ["agent", "mesos-dns"],
+  ["agent", "weave"],
+] as const;
+
+/** A service without data. */
+export const SERVICE = "payment";
+
+/** Kills the process of a task. */
+const KILL_TASK = `
+grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d / -f 3 | sort -n | tail -n 1 | xargs kill -KILL`;
+
+/** Cuts a machine off from all others, and connects it again. */
+export const CUT = "iptables -I INPUT -i eth0 -j DROP && iptables -I OUTPUT -o eth0 -j DROP";
+export const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o eth0 -j DROP";
+
+/** Faults from which a cluster of any size recovers. */
+const OF_ANY: readonly Drill[] = [
+  recovery("launcher-killed", "the launcher is killed, and no task restarts", killLauncher, {
+    tasksGoOn: true,
+  }),
+  recovery("task-killed", "the process of a task is killed", killTask),
+  ...PROCESSES.map(([role, unit]) =>
+    recovery(
+      `${role}-${unit}-killed`,
+      `the process of ${unit} is killed on ${role === "agent" ? "an agent" : "a master"}`,
+      async (cluster) => killProcess(cluster[`${role}s`][0] as LabMachine, unit),
+      // part of the next one
+      { short: false },
+    ),
+  ),
+  recovery(
+    "processes-killed",
+    "the processes of all services are killed on a master and an agent, each as soon as the one before has started again",
+    async (cluster) => {
+      for (const [role, unit] of PROCESSES) await killProcess(cluster[`${role}s`][0] as LabMachine, unit);
+    },
+  ),
+  recovery(
+    "agent-loses-power",
+    "an agent loses power and boots again",
+    async ({ agents: [agent] }) => losePower([agent as LabMachine]),
+    { short: false },
+  ),
+  recovery(
+    "agent-reboots",
+    "an agent reboots",
+    async ({ agents: [agent] }) => reboot([agent as LabMachine]),
+    { short: false },
+  ),
+  recovery(
+    "master-reboots",
+    "a master reboots",
+    async ({ masters: [master] }) => reboot([master as LabMachine]),
+    { short: false, tasksGoOn: true },
+  ),
+  recovery(
+    "master-loses-power",
+    "a master loses power and boots again",
+    async ({ masters: [master] }) => losePower([master as LabMachine]),
+    { short: false },
+  ),
+  recovery("all-lose-power", "all machines lose power at once and boot again", ({ all }) => losePower(all)),
+  recovery("all-reboot", "all machines reboot at once", ({ all }) => reboot(all), { short: false }),
+];
+
+/** Faults from which only a cluster with several masters recovers. */
+const OF_SEVERAL: readonly Drill[] = [
+  recovery(
+    "leader-killed",
+    "the process of the leading Mesos master is killed",
+    async (cluster) => killProcess((await cluster.leading()).master, "mesos-master"),
+    { masters: 3, tasksGoOn: true },
+  ),
+  recovery(
+    "launcher-reboots",
+    "a master that has launched a task and no longer leads reboots, and the task goes on",
+    async (cluster) => {
+      // the leader launches it again
+      await killTask(cluster);
+      const { master } = await cluster.leading();
+      await killProcess(master, "mesos-master");
+      await otherLeads(cluster, master);
+      await cluster.untilWell();
+      await cluster.whileTasksGoOn(async () => {
+        await reboot([master]);
+        await cluster.untilWell();
+      });
+    },
+    { masters: 3, short: false },
+  ),
+  recovery(
+    "leader-loses-power",
+    "the leading master loses power; another takes over and all services are up; then it boots again",
+    async (cluster) => {
+      const { master } = await cluster.leading();
+      await master.pullPlug();
+      await cluster.untilServing();
+      await master.switchOn();
+    },
+    { masters: 3, tasksGoOn: true },
+  ),
+  recovery(
+    "follower-loses-power",
+    "a master that does not lead loses power; all services are up; then it boots again",
+    async (cluster) => {
+      const master = await follower(cluster);
+      await master.pullPlug();
+      await cluster.untilServing();
+      await master.switchOn();
+    },
+    { masters: 3, short: false },
+  ),
+  recovery(
+    "leader-cut-off",
+    "the leading master loses its network: it exits, another takes over and all services are up; then the network is back",
+    async (cluster) => {
+      const { master } = await cluster.leading();
+      const before = await mainProcess(master, "mesos-master");
+      await mustSucceed(master, "bash", "-c", CUT);
+      try {
+        await cluster.untilServing(master);
+        await untilEnded(master, "mesos-master", before);
+      } finally {
+        await bash(master, UNCUT);
+      }
+    },
+    { masters: 3, short: false },
+  ),
+  recovery(
+    "zookeeper-stops",
+    "ZooKeeper stops on the leading master; all services are up; then it starts again",
+    async (cluster) => {
+      const { master } = await cluster.leading();
+      await mustSucceed(master, "systemctl", "stop", "zookeeper");
+      await cluster.untilServing();
+      await mustSucceed(master, "systemctl", "start", "zookeeper");
+    },
+    { masters: 3 },
+  ),
+];
+
+/** All faults from which a cluster must recover by itself. */
+export const RECOVERIES: readonly Drill[] = [...OF_ANY, ...OF_SEVERAL];
+
+/** The id of a unit's main process, or 0. */
+export function mainProcess(machine: LabMachine, unit: string): Promise<string> {
+  return mustSucceed(machine, "systemctl", "show", "--property=MainPID", "--value", `${unit}.service`);
+}
+
+/** Waits until a unit's process has ended; a new one may have started by then. */
+async function untilEnded(machine: LabMachine, unit: string, before: string): Promise<void> {
+  await within(ELECTION_SEC, `${unit} on ${machine.address}`, async () => {
+    if ((await mainProcess(machine, unit)) === before) throw new Error("it still runs");
+  });
+}
+
+/** Kills the main process of a unit, and waits for another in its place. */
+export async function killProcess(machine: LabMachine, unit: string): Promise<void> {
+  const before = await mainProcess(machine, unit);
+  if (Number(before) === 0) throw new Error(`${unit} does not run on ${machine.address}`);
+  await mustSucceed(machine, "systemctl", "kill", "--signal=SIGKILL", "--kill-whom=main", `${unit}.service`);
+  await within(60, `${unit} on ${machine.address}`, async () => {
+    const now = await mainProcess(machine, unit);
+    if (Number(now) === 0 || now === before) throw new Error("it has not started again");
+  });
+}
+
+/** Kills the launcher of the leading master, and waits until all frameworks have a connection again. */
+async function killLauncher(cluster: LabCluster): Promise<void> {
+  await killProcess((await cluster.leading()).master, "mesos-launcher");
+  await within(60, "all frameworks", async () => {
+    const unheld = (await cluster.leading()).state.frameworks.filter(({ connected }) => !connected);
+    if (unheld.length > 0) throw new Error(`no launcher holds ${unheld.map(({ id }) => id).join(", ")}`);
+  });
+}
+
+/** Kills the process of a service's task, and waits for another in its place. */
+export async function killTask(cluster: LabCluster, service = SERVICE): Promise<void> {
+  const taskOf = async () => (await cluster.tasks()).find(({ name }) => name === service);
+  const before = await taskOf();
+  if (before === undefined) throw new Error(`${service} does not run`);
+  // the pipe ends with grep's complaints about processes that are gone
+  await bash(before.machine, KILL_TASK, before.id);
+  await within(60, service, async () => {
+    const now = await taskOf();
+    if (now === undefined || now.framework === before.framework) throw new Error("it has not started again");
+  });
+}
+
+async function losePower(machines: readonly LabMachine[]): Promise<void> {
+  await Promise.all(machines.map((machine) => machine.pullPlug()));
+  await Promise.all(machines.map((machine) => machine.switchOn()));
+}
+
+/** Reboots machines, and waits until they run again. */
+export async function reboot(machines: readonly LabMachine[]): Promise<void> {
+  const before = machines.map(bootOf);
+  await Promise.all(machines.map((machine) => machine.run(["systemctl", "reboot"])));
+  // systemd waits 90 seconds for a task that ignores SIGTERM, as the writer of the drills with volumes does
+  await within(180, "reboot", async () => {
+    const waiting = machines.filter((machine, index) => [undefined, before[index]].includes(bootOf(machine)));
+    if (waiting.length > 0)
+      throw new Error(`${waiting.map(({ address }) => address).join(", ")} not up again`);
+  });
+}
+
+/** A process id that is different after each boot of a machine; undefined while it is off. */
+export function bootOf(machine: LabMachine): string | undefined {
+  try {
+    return machine.enter()[2];
+  } catch {
+    return undefined;
+  }
+}
+
+async function otherLeads(cluster: LabCluster, { id, address }: LabMachine): Promise<void> {
+  await within(ELECTION_SEC, "election", async () => {
+    if ((await cluster.leading()).master.id === id) throw new Error(`${address} still leads`);
+  });
+}
+
+async function follower(cluster: LabCluster): Promise<LabMachine> {
+  const { master } = await cluster.leading();
+  return cluster.masters.find(({ id }) => id !== master.id) as LabMachine;
+}

@@ -1,0 +1,44 @@
+import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { type Drill, recovery } from "./drill";
+import { giveNewSecrets, mesosAnswers } from "./new-secrets";
+import type { LabCluster } from "../lab-cluster";
+import { killProcess } from "./recoveries";
+
+const PEM = "/etc/cdktf-mesos/secrets/tls.pem";
+
+/** Turns on TLS in a running cluster. Later drills run with TLS too. */
+export const TLS: Drill = recovery(
+  "tls",
+  "TLS is switched on in Mesos: clients without a certificate of the cluster are refused, and the services start again",
+  async (cluster) => {
+    await giveNewSecrets(cluster, { tls: true }, async () => {
+      await mesosAnswers(cluster, "000", 'proto-default = "http"');
+      await mesosAnswers(cluster, "000", `proto-default = "https"\ncacert = "${PEM}"`);
+      await mesosAnswers(cluster, "401", `proto-default = "https"\ncacert = "${PEM}"\ncert = "${PEM}"`);
+    });
+  },
+  { short: false },
+);
+
+/** Only with TLS do executors reach their agent through a socket of systemd, so this case differs from the one without TLS. */
+export const TLS_AGENT_KILLED: Drill = recovery(
+  "tls-agent-killed",
+  "the process of mesos-agent is killed on an agent with TLS, and its tasks keep running",
+  async (cluster) => {
+    const agent = cluster.agents[0] as LabMachine;
+    const before = await frameworksOn(cluster, agent);
+    await killProcess(agent, "mesos-agent");
+    await cluster.untilWell();
+    const after = await frameworksOn(cluster, agent);
+    if (after !== before) throw new Error(`tasks must go on in ${before}, got ${after}`);
+  },
+  { short: false },
+);
+
+async function frameworksOn(cluster: LabCluster, agent: LabMachine): Promise<string> {
+  const tasks = (await cluster.tasks()).filter(({ machine }) => machine.id === agent.id);
+  return tasks
+    .map(({ framework }) => framework)
+    .sort()
+    .join(" ");
+}

@@ -1,0 +1,125 @@
+import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { prepareHost } from "../../../tools/simulation/lab/host";
+import {
+  type Blob,
+  blobOf,
+  contentOf,
+  imageConfig,
+  packLayer,
+} from "../../../tools/simulation/lab/programs/package/image-registry";
+import { FORMATS } from "../../../tools/simulation/mesos/registry/registry-server";
+import type { AppImage } from "./app-images";
+import { packageLayer, type PackageLayer } from "./package-layer";
+
+const FILES = path.join(__dirname, "files");
+const [CONFIG, LAYER] = [
+  "application/vnd.oci.image.config.v1+json",
+  "application/vnd.oci.image.layer.v1.tar+gzip",
+];
+
+/** Registry in the lab from which machines pull these images. */
+const REGISTRY = "registry.example/apps";
+
+/** Name by which a task pulls an image. */
+export function pullName({ image }: AppImage): string {
+  return `${REGISTRY}/${image}`;
+}
+
+/**
+ * Builds images in the folder of an OCI layout, each as Docker 29 pushes it: an index with the image, and an attestation of how it was
+ * built.
+ *
+ * @param source folder of the project
+ * @returns the folder, for the option `images` of a lab
+ * @see https://github.com/opencontainers/image-spec/blob/v1.1.1/image-layout.md
+ */
+export async function buildImages(
+  images: readonly AppImage[],
+  source: string,
+  print: (line: string) => void,
+): Promise<[string]> {
+  prepareHost(print);
+  const directory = path.join(source, ".lab/images");
+  fs.rmSync(directory, { recursive: true, force: true });
+  const layout = new ImageLayout(directory);
+  const entries = [];
+  for (const image of images) {
+    const digest = await layout.add(image, await packageLayer(image.packages, print));
+    const annotations = { "io.containerd.image.name": pullName(image) };
+    entries.push({ mediaType: FORMATS.ociIndex, ...digest, annotations });
+  }
+  const index = { schemaVersion: 2, mediaType: FORMATS.ociIndex, manifests: entries };
+  fs.writeFileSync(path.join(directory, "index.json"), JSON.stringify(index));
+  fs.writeFileSync(path.join(directory, "oci-layout"), '{"imageLayoutVersion":"1.0.0"}');
+  return [directory];
+}
+
+/** What refers to a blob by its content. */
+interface Reference {
+  readonly size: number;
+  readonly digest: string;
+}
+
+class ImageLayout {
+  private readonly blobs: string;
+
+  constructor(private readonly directory: string) {
+    this.blobs = path.join(directory, "blobs/sha256");
+    fs.mkdirSync(this.blobs, { recursive: true });
+  }
+
+  /** Adds an image, and returns its index. */
+  public async add(image: AppImage, packages: PackageLayer): Promise<Reference> {
+    const files = await this.ownFiles(image);
+    const layers = [this.link(packages), this.put(files.content)].map((layer) => ({
+      mediaType: LAYER,
+      ...layer,
+    }));
+    const config = imageConfig(image.settings, [packages.content, contentOf(files)]);
+    const built = this.manifest(config.content, layers);
+    const statement = { mediaType: "application/vnd.in-toto+json", ...this.put("{}") };
+    const attestation = this.manifest('{"architecture":"unknown","os":"unknown"}', [statement]);
+    const annotations = {
+      "vnd.docker.reference.type": "attestation-manifest",
+      "vnd.docker.reference.digest": built.digest,
+    };
+    const manifests = [
+      { ...built, platform: { architecture: "amd64", os: "linux" } },
+      { ...attestation, platform: { architecture: "unknown", os: "unknown" }, annotations },
+    ];
+    return this.put(JSON.stringify({ schemaVersion: 2, mediaType: FORMATS.ociIndex, manifests }));
+  }
+
+  private manifest(config: Buffer | string, layers: readonly object[]) {
+    const mediaType = FORMATS.oci;
+    const text = { schemaVersion: 2, mediaType, config: { mediaType: CONFIG, ...this.put(config) }, layers };
+    return { mediaType, ...this.put(JSON.stringify(text)) };
+  }
+
+  private async ownFiles({ files }: AppImage): Promise<Blob> {
+    const root = path.join(this.directory, "root");
+    fs.mkdirSync(root);
+    for (const folder of files) fs.cpSync(path.join(FILES, folder), root, { recursive: true });
+    const layer = await packLayer(root);
+    fs.rmSync(root, { recursive: true });
+    return layer;
+  }
+
+  private put(content: Buffer | string): Reference {
+    const { digest, content: bytes } = blobOf(Buffer.from(content));
+    fs.writeFileSync(this.fileOf(digest), bytes);
+    return { size: bytes.length, digest };
+  }
+
+  private link({ file }: PackageLayer): Reference {
+    const digest = `sha256:${createHash("sha256").update(fs.readFileSync(file)).digest("hex")}`;
+    if (!fs.existsSync(this.fileOf(digest))) fs.symlinkSync(file, this.fileOf(digest));
+    return { size: fs.statSync(file).size, digest };
+  }
+
+  private fileOf(digest: string): string {
+    return path.join(this.blobs, digest.replace("sha256:", ""));
+  }
+}

@@ -1,0 +1,232 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import { within } from "../../../tools/simulation/lab/within";
+import { launcherScript } from "../../../tools/simulation/project/launcher-directory";
+import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import type {
+  CommandRun,
+  RunOptions,
+  SimulatedProject,
+} from "../../../tools/simulation/project/simulated-project";
+import type { JobState } from "../../../tools/sock-shop/jobs/job-states";
+import { cdktf } from "../cdktf-command";
+import { changeContext } from "../change-context";
+import type { PlainHost } from "../hosts/boot-hosts";
+import { LabCluster, mustSucceed } from "../lab-cluster";
+import { sockShop } from "../sock-shop-command";
+import type { Declared } from "./declared";
+import { refuseRepeated, runsOn, type SeenRun } from "./runs";
+
+const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
+
+/** Folder of the launcher on a master. */
+export const LAUNCHER = "/opt/cdktf-mesos/launcher";
+
+/** How long a step may take on a busy machine, in seconds. */
+export const STEP_SEC = 180;
+
+/** Differences of a job from the deployed job `model`. */
+export interface JobCopy {
+  /** In UTC. */
+  readonly schedule?: string;
+  readonly workSec?: number;
+  readonly code?: number;
+  readonly tries?: number;
+  readonly limitSec?: number;
+  readonly startSec?: number;
+  /** A filter of jq for its definition. */
+  readonly change?: string;
+}
+
+const COPY = `.name = $name | .task_id.value = $name | .max_completion_time.nanoseconds = $limit * 1e9
+  | .labels.labels = [{key: "cdktf-mesos:job", value: $settings}]
+  | .command.environment.variables |= map(.value = ($values[.name] // .value))`;
+
+/** The time, in seconds since 1970. */
+export function now(): number {
+  return Date.now() / 1000;
+}
+
+/** Waits until a time, in seconds since 1970. */
+export function sleepUntil(time: number): Promise<void> {
+  return sleep(Math.max(0, time - now()) * 1000);
+}
+
+/** The schedule of a job that is due every day at the hour, minute and second of a time. */
+export function dailyAt(time: number): string {
+  return new Date(time * 1000).toISOString().slice(11, 19);
+}
+
+/** The stack of `main.ts` in a lab, and the runs of its jobs. */
+export class JobStack {
+  public readonly cluster: LabCluster;
+  private declared: Declared;
+  /** The number of runs that each job must keep to the end. */
+  private readonly counts = new Map<string, number>();
+
+  constructor(
+    public readonly project: SimulatedProject<Lab>,
+    hosts: readonly PlainHost[],
+  ) {
+    const [masters = [], agents = []] = ["master", "agent"].map((role) =>
+      hosts.filter((host) => host.role === role).map(({ host }) => host),
+    );
+    this.declared = { masters, agents, version: "1" };
+    this.cluster = new LabCluster(project.account);
+    fs.writeFileSync(path.join(project.project, "main.ts"), 'import "./development/drills/jobs/main";\n');
+  }
+
+  /** Deploys it with these changes, or without any as it was synthesized last. */
+  public deploy(changed?: Partial<Declared>, options?: RunOptions): Promise<CommandRun> {
+    this.declared = { ...this.declared, ...changed };
+    changeContext(this.project, { labJobs: this.declared });
+    return this.project.cdktf(["deploy", ...STACK, ...(changed === undefined ? [SKIP_SYNTH] : [])], options);
+  }
+
+  public async destroy(): Promise<void> {
+    await cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH]);
+  }
+
+  /** Runs the command `sock-shop`. */
+  public async sockShop(...args: string[]): Promise<CommandRun> {
+    const lines: string[] = [];
+    const code = await sockShop(this.project, args, { print: (line) => lines.push(line) }).then(
+      () => 0,
+      ({ message }: Error) => Number(/ended with (\d+)/.exec(message)?.[1]),
+    );
+    return { code, output: lines.join("\n") };
+  }
+
+  /** Runs a script as root on all masters that are on. */
+  public async onMasters(script: string, ...args: string[]): Promise<void> {
+    const masters = this.cluster.masters.filter(({ running }) => running);
+    await Promise.all(masters.map((master) => mustSucceed(master, "bash", "-c", script, "bash", ...args)));
+  }
+
+  /**
+   * Installs a copy of the job `model` with the script that a deploy calls. That takes seconds, so it can be due at a chosen time, and its
+   * definition may be one that synth refuses.
+   */
+  public async install(name: string, job: JobCopy): Promise<void> {
+    const { schedule = "", workSec = 1, code = 0, tries = 1, limitSec = 900, startSec = 600 } = job;
+    const upload = `/run/${name}.json`;
+    const generation = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
+    await this.onMasters(
+      `jq --compact-output "$@" >${upload} && ${launcherScript("install-job", name, upload, generation)}`,
+      ...["--arg", "name", name, "--argjson", "limit", String(limitSec)],
+      ...["--arg", "settings", `${tries} ${limitSec} ${startSec} UTC ${schedule}`.trim()],
+      ...["--argjson", "values", JSON.stringify({ WORK_SEC: String(workSec), CODE: String(code) })],
+      ...[`${COPY} | ${job.change ?? "."}`, `${LAUNCHER}/jobs/model.json`],
+    );
+  }
+
+  /** Asks all masters for a run, as `sock-shop run` does, without waiting for it. */
+  public async ask(name: string): Promise<void> {
+    const time = await mustSucceed(await this.leader(), `${LAUNCHER}/bin/ask-run`, name);
+    await this.onMasters(launcherScript("ask-run", name, time.trim()));
+  }
+
+  /** Installs a job, asks for a run, and waits until it has begun. */
+  public async start(name: string, job: JobCopy): Promise<SeenRun> {
+    await this.install(name, job);
+    await this.ask(name);
+    return this.begun(name);
+  }
+
+  /** Waits until one master leads, other than this one. */
+  public async leader(except?: LabMachine): Promise<LabMachine> {
+    return (await within(STEP_SEC, "a leader", () => this.cluster.leading(except))).master;
+  }
+
+  /** Waits until all machines are in the cluster, all masters follow the jobs, and the service runs. */
+  public async untilWell(): Promise<void> {
+    const { masters, agents } = this.cluster;
+    const status = `/opt/cdktf-mesos/bin/cluster-status --wait 30 ${agents.length} ${masters.length}`;
+    await within(STEP_SEC, "the cluster", async () => {
+      await mustSucceed(await this.leader(), "bash", "-c", status);
+      for (const master of masters) await mustSucceed(master, "systemctl", "is-active", "mesos-launcher");
+      if (!this.runs("app").some(({ seen }) => seen > now() - 10))
+        throw new Error("the service does not run");
+    });
+  }
+
+  /** The runs of a job or service, as the agents have seen them. */
+  public runs(name: string): SeenRun[] {
+    return runsOn(this.cluster.agents, name);
+  }
+
+  /** Waits until a job has begun its nth run on an agent. */
+  public begun(name: string, nth = 1, seconds = STEP_SEC): Promise<SeenRun> {
+    return within(seconds, `run ${nth} of ${name}`, async () => {
+      const run = this.runs(name)[nth - 1];
+      if (run !== undefined) return run;
+      await sleep(400);
+      throw new Error("no agent has begun it");
+    });
+  }
+
+  /** Waits until a run has given a new sign of life. */
+  public async goesOn(name: string, { sandbox }: SeenRun): Promise<void> {
+    const since = now();
+    await within(30, `the run of ${name}`, () => {
+      const { seen = 0 } = this.runs(name).find((run) => run.sandbox === sandbox) ?? {};
+      if (seen < since) throw new Error("it must go on, but has ended");
+    });
+  }
+
+  /** Waits until a master, by default the leading one, reports a state of a job that passes a test. */
+  public reported(
+    name: string,
+    test: (state: JobState) => boolean,
+    { master, seconds = STEP_SEC }: { readonly master?: LabMachine; readonly seconds?: number } = {},
+  ): Promise<JobState> {
+    return within(seconds, `the status of ${name}`, async () => {
+      await sleep(3000);
+      const all = await mustSucceed(master ?? (await this.leader()), `${LAUNCHER}/bin/job-status`);
+      const state = (JSON.parse(all) as JobState[]).find(({ job }) => job === name);
+      if (state !== undefined && test(state)) return state;
+      throw new Error(`got ${JSON.stringify(state)}`);
+    });
+  }
+
+  /** Waits until the agents have seen this many runs of a job, and the leader reports this exit code of the last. Then counts them. */
+  public async exited(name: string, code: number, count = 1): Promise<SeenRun[]> {
+    const { task } = await this.begun(name, count);
+    await this.reported(name, ({ last }) => last?.task === task && last.exitCode === code);
+    return this.count(name, count);
+  }
+
+  /**
+   * Counts the runs of a job on the agents, and remembers their number for `countAgain`.
+   *
+   * @throws Error unless there are this many, none twice and none beside another
+   */
+  public count(name: string, count: number): SeenRun[] {
+    const runs = this.runs(name);
+    refuseRepeated(runs);
+    if (runs.length !== count)
+      throw new Error(`${name} must have ${count} runs, got [${runs.map(({ task }) => task).join(", ")}]`);
+    this.counts.set(name, count);
+    return runs;
+  }
+
+  /**
+   * Returns the number of all counted runs.
+   *
+   * @throws Error if a job has run again since it was counted, as after a later election
+   */
+  public countAgain(): number {
+    return [...this.counts].flatMap(([name, count]) => this.count(name, count)).length;
+  }
+}
+
+/** @throws Error with the end of its output, unless a command has exited with this code and printed all these texts */
+export function expectOutput({ code, output }: CommandRun, wanted: number, ...texts: RegExp[]): void {
+  const missing = texts.filter((text) => !text.test(output));
+  if (code === wanted && missing.length === 0) return;
+  throw new Error(
+    `wanted exit code ${wanted} and [${missing.join(", ")}], got ${code}:\n${output.slice(-4000)}`,
+  );
+}

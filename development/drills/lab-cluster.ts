@@ -1,0 +1,215 @@
+import type { Lab } from "../../tools/simulation/lab";
+import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab/machine";
+import { within } from "../../tools/simulation/lab/within";
+import { differences, type MesosState, type MesosTaskState, type Served, served } from "./cluster-state";
+
+/**
+ * How long a recovery may take, in seconds. That is longer than any measured on a busy machine with two cores: see
+ * docs/contributing/lab.md.
+ */
+const RECOVERY_SEC = 150;
+
+const STATUS = "/opt/cdktf-mesos/bin/node-status";
+const CLUSTER_STATUS = "/opt/cdktf-mesos/bin/cluster-status";
+
+/** Earlier releases have a unit for each task. */
+const LAUNCHER_UNITS = ["mesos-launcher.service", "mesos-task@*"];
+const FAILED_UNITS = ["list-units", "--plain", "--no-legend", "--state=failed", ...LAUNCHER_UNITS];
+
+/** Requests a master's state. A master that does not lead answers with a redirect, which is not followed. */
+const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mesos/secrets/curl "$1:5050/state"`;
+
+/**
+ * Runs a command in namespaces of a task. Arguments: the task's id, options of nsenter, `--` and the command.
+ *
+ * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id.
+ */
+const IN_CONTAINER = `
+pid=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n | tail -n 1 | cut -d / -f 3)
+[ -n "$pid" ] || { echo "no process of $1" >&2; exit 99; }
+while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$child; done
+shift
+exec nsenter --target "$pid" "$@"`;
+
+const ENTER_TRIES = 10;
+
+/** The machines of a cluster in a lab, by role. */
+export class LabCluster {
+  private before: Served = {};
+
+  constructor(private readonly lab: Lab) {}
+
+  /** The masters, sorted by name. */
+  public get masters(): LabMachine[] {
+    return this.machines("master");
+  }
+
+  /** The agents, sorted by name. */
+  public get agents(): LabMachine[] {
+    return this.machines("agent");
+  }
+
+  /** All machines of the cluster. */
+  public get all(): LabMachine[] {
+    return [...this.masters, ...this.agents];
+  }
+
+  /** Records the tasks that serve now. They must serve again after each drill. */
+  public async remember(): Promise<void> {
+    this.before = served((await this.leading()).state);
+  }
+
+  /** Number of tasks that must serve, by service. */
+  public get declared(): Served {
+    return this.before;
+  }
+
+  /**
+   * The leading master, and its state.
+   *
+   * @param except a master to skip
+   * @throws Error unless exactly one of the running masters leads
+   */
+  public async leading(except?: LabMachine): Promise<{ master: LabMachine; state: MesosState }> {
+    const answers = await Promise.all(
+      this.masters.filter((master) => master.running && master !== except).map(stateOf),
+    );
+    const leading = answers.filter((answer) => answer !== undefined);
+    if (leading.length !== 1) throw new Error(`${leading.length} masters lead`);
+    return leading[0] as (typeof leading)[0];
+  }
+
+  /** Every task that has not ended, with the machine it runs on. */
+  public async tasks(): Promise<(MesosTaskState & { machine: LabMachine; framework: string })[]> {
+    const { slaves, frameworks } = (await this.leading()).state;
+    const hosts = new Map(slaves.map(({ id, hostname }) => [id, hostname]));
+    return frameworks.flatMap(({ id: framework, tasks }) =>
+      tasks.map((task) => {
+        const machine = this.agents.find(({ address }) => address === hosts.get(task.slave_id));
+        if (machine === undefined) throw new Error(`task ${task.id} runs on no machine of the lab`);
+        return { ...task, machine, framework };
+      }),
+    );
+  }
+
+  /**
+   * Waits until every machine that is on is healthy, one master leads, and exactly the recorded tasks serve.
+   *
+   * @throws Error with the problems that remain, when the time is up
+   */
+  public async untilWell(): Promise<void> {
+    const running = this.all.filter((machine) => machine.running);
+    await Promise.all(running.map(nodeWell));
+    if (running.length === this.all.length) await this.clusterWell();
+    await this.untilServing();
+    await Promise.all(this.masters.filter((master) => master.running).map(noneFailed));
+  }
+
+  /**
+   * Waits until one master leads, and exactly the recorded tasks serve.
+   *
+   * @param except a master to skip
+   * @throws Error with the differences that remain, when the time is up
+   */
+  public async untilServing(except?: LabMachine): Promise<void> {
+    await within(RECOVERY_SEC, "all services", async () => {
+      const wrong = differences((await this.leading(except)).state, this.before);
+      if (wrong.length > 0) throw new Error(wrong.join("; "));
+    });
+  }
+
+  /**
+   * Does something that no task may notice.
+   *
+   * @throws Error when a task has started again, or has ended
+   */
+  public async whileTasksGoOn(act: () => Promise<void>): Promise<void> {
+    const before = await this.tasks();
+    await act();
+    // mesos-execute makes a framework for each start of a task
+    const after = new Set((await this.tasks()).map(({ framework }) => framework));
+    const gone = before.filter(({ framework }) => !after.has(framework)).map(({ id }) => id);
+    if (gone.length > 0) throw new Error(`all tasks must go on, got a new start of ${gone.join(", ")}`);
+  }
+
+  private async clusterWell(): Promise<void> {
+    const counts = [this.agents.length, this.masters.length].map(String);
+    const [first] = this.masters;
+    if (first !== undefined)
+      await mustSucceed(first, CLUSTER_STATUS, "--wait", String(RECOVERY_SEC), ...counts);
+  }
+
+  private machines(role: string): LabMachine[] {
+    return this.lab
+      .machines()
+      .filter(({ name }) => name.includes(`-${role}-`))
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map(({ id }) => this.lab.machine(id) as LabMachine);
+  }
+}
+
+/** Runs a script on a machine, as root. */
+export function bash(machine: LabMachine, script: string, ...args: string[]): Promise<LabCommandResult> {
+  return machine.run(["/bin/bash", "-c", script, "bash", ...args]);
+}
+
+/**
+ * Runs a command on a machine.
+ *
+ * @returns its output
+ * @throws Error with its output and errors, when it fails
+ */
+export async function mustSucceed(machine: LabMachine, ...argv: string[]): Promise<string> {
+  const { code, stdout, stderr } = await machine.run(argv);
+  if (code !== 0) {
+    const said = `${stdout}${stderr}`.trim();
+    throw new Error(`${argv.join(" ")} on ${machine.address} must succeed, got exit code ${code}: ${said}`);
+  }
+  return stdout;
+}
+
+/** Runs a command in the container of a task. */
+export function inContainer(
+  machine: LabMachine,
+  task: string,
+  ...command: string[]
+): Promise<LabCommandResult> {
+  return enter(machine, task, "--mount", "--net", "--root", "--wd", "--", ...command);
+}
+
+/** Runs a program of the machine on the network of a task. */
+export function inNetworkOf(
+  machine: LabMachine,
+  task: string,
+  ...command: string[]
+): Promise<LabCommandResult> {
+  return enter(machine, task, "--net", "--", ...command);
+}
+
+/** Runs {@link IN_CONTAINER}, and again if it chose a short-lived process that ended before the command began. */
+async function enter(machine: LabMachine, ...args: string[]): Promise<LabCommandResult> {
+  for (let tries = 1; ; tries++) {
+    const result = await bash(machine, IN_CONTAINER, ...args);
+    if (tries === ENTER_TRIES || !result.stderr.startsWith("nsenter: cannot open /proc/")) return result;
+  }
+}
+
+async function nodeWell(machine: LabMachine): Promise<void> {
+  // a machine that was just switched on cannot run commands yet
+  await within(RECOVERY_SEC, `machine ${machine.address}`, async () => {
+    await mustSucceed(machine, STATUS, "--wait", "30");
+  });
+}
+
+/** Checks that no unit of the launcher has failed. An upgrade must not leave a failed unit of a task. */
+async function noneFailed(master: LabMachine): Promise<void> {
+  const failed = await mustSucceed(master, "systemctl", ...FAILED_UNITS);
+  if (failed !== "")
+    throw new Error(`no unit of the launcher may have failed on ${master.address}, got ${failed}`);
+}
+
+async function stateOf(master: LabMachine): Promise<{ master: LabMachine; state: MesosState } | undefined> {
+  const { code, stdout } = await bash(master, ASK, master.address);
+  const [body = "", status] = stdout.split(/\n(?=\d+$)/);
+  return code === 0 && status === "200" ? { master, state: JSON.parse(body) as MesosState } : undefined;
+}

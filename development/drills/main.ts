@@ -1,0 +1,174 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Argument, Command, InvalidArgumentError } from "commander";
+import { programsOption, systemOption } from "../../tools/cli/lab";
+import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
+import { onInterrupt } from "../../tools/terminal/interrupt";
+import { textTable } from "../../tools/terminal/text-table";
+import { withResults } from "../results/results-page";
+import { REACHED_HOSTS } from "./access/reached-hosts";
+import { SENT_ALERTS } from "./alerts/sent-alerts";
+import { CHANGED_MACHINES } from "./changes/changed-machines";
+import { APPLICATIONS } from "./images/applications";
+import { DEPLOYED_CLUSTER, keepCluster } from "./cluster/deployed-cluster";
+import { MISSED_FILES } from "./files/missed-files";
+import { OWNERS_FIREWALLS } from "./firewalls/owners-firewalls";
+import { outcomeLine } from "./outcome";
+import { keepHosts, OWN_HOSTS } from "./hosts/own-hosts";
+import { COUNTED_RUNS } from "./jobs/counted-runs";
+import { chosen, type Part, type RunOptions } from "./part";
+import { REFUSED_MACHINES } from "./refusals/refused-machines";
+import { DEFAULT_COUNT, resultsTable } from "./results-table";
+import { SERVED_ROUTES } from "./routes/served-routes";
+import { SOAK } from "./soak/soak";
+import { UPGRADES } from "./upgrades/upgrades";
+import { KEPT_DATA } from "./volumes/kept-data";
+
+const REPOSITORY = join(__dirname, "../..");
+const PAGE = join(REPOSITORY, "docs/contributing/lab.md");
+
+const PARTS: Readonly<Record<string, Part>> = {
+  drills: DEPLOYED_CLUSTER,
+  refusals: REFUSED_MACHINES,
+  files: MISSED_FILES,
+  changes: CHANGED_MACHINES,
+  hosts: OWN_HOSTS,
+  access: REACHED_HOSTS,
+  images: APPLICATIONS,
+  volumes: KEPT_DATA,
+  routes: SERVED_ROUTES,
+  jobs: COUNTED_RUNS,
+  soak: SOAK,
+  alerts: SENT_ALERTS,
+  upgrades: UPGRADES,
+  firewalls: OWNERS_FIREWALLS,
+};
+
+/** Drills that had other names, which still work. */
+const FORMER_NAMES: Readonly<Record<string, string>> = {
+  "group-added": "groups-added",
+  "spot-interrupted": "machines-ended",
+  "aws-scales": "machines-ended",
+  "group-removed": "groups-removed",
+};
+
+const HELP = `
+Parts, each in a lab of its own:
+  drills    deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
+  refusals  boots machines under faults that must stop them from joining, and checks that they report the cause
+  files     deletes or changes each of our files on a machine, and checks that this is reported
+  changes   adds, removes, replaces and reboots machines, while customers use a service with two copies
+  hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
+  access    reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
+  images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
+  volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
+  routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
+  jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  soak      leaves a cluster with routes and a job running, and checks that what its machines use stays level
+  alerts    stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
+  upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
+  firewalls deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
+
+Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
+is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.
+
+Needs Debian, root and terraform; it installs the Debian packages it needs. No account.
+
+Examples:
+  $ sudo npm run drills -- --keep
+  $ sudo npm run drills -- hosts --keep      # plain machines, for a deploy by hand
+  $ sudo npm run drills -- refusals --write
+  $ sudo npm run drills -- drills --programs ~/mesos-programs      # with a real Mesos
+  $ sudo npm run drills -- --masters 1 --agents 2 --only traffic agent-reboots`;
+
+interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "hours" | "system" | "programs"> {
+  readonly keep?: boolean;
+  readonly list?: boolean;
+  readonly write?: boolean;
+}
+
+function command(): Command {
+  return new Command("npm run drills --")
+    .description("Run the drills on Debian machines that boot on this host.")
+    .addArgument(
+      new Argument("[parts...]", "parts to run").choices(Object.keys(PARTS)).default(Object.keys(PARTS)),
+    )
+    .option("--masters <number>", "number of masters", wholeNumber, DEFAULT_COUNT)
+    .option("--agents <number>", "number of agents", wholeNumber, DEFAULT_COUNT)
+    .option(
+      "--keep",
+      "run no drills: only deploy, keep everything running until Ctrl-C, and print how to log in",
+    )
+    .option("--only <names...>", "drills to run", (name: string, names: string[] = []) => [
+      ...names,
+      FORMER_NAMES[name] ?? name,
+    ])
+    .option(
+      "--hours <number>",
+      "length of the soak, with the shipped periods instead of short ones",
+      wholeNumber,
+    )
+    .addOption(systemOption())
+    .addOption(programsOption())
+    .option("--list", "list the drills")
+    .option("--write", "put a summary of the results into docs/contributing/lab.md")
+    .addHelpText("after", HELP)
+    .action(main);
+}
+
+async function main(parts: readonly string[], options: Options): Promise<void> {
+  if (options.list) return list(parts);
+  refuseUnknown(options);
+  if (options.keep) {
+    const keep = parts.join() === "hosts" ? keepHosts : keepCluster;
+    if (!(await keep({ source: REPOSITORY, print, ...options }))) process.exitCode = 1;
+    return;
+  }
+  const interrupt = onInterrupt();
+  for (const part of parts) if (!interrupt.happened) await play(part, options);
+  interrupt.stop();
+}
+
+async function play(name: string, { write, ...options }: Options): Promise<void> {
+  const part = PARTS[name] as Part;
+  if (chosen(part.drills, options).length === 0) return;
+  const { succeeded, outcomes } = await part.play({ source: REPOSITORY, print, ...options });
+  ["", `${name}:`, ...outcomes.map(outcomeLine), ""].forEach(print);
+  if (!succeeded) process.exitCode = 1;
+  if (!write) return;
+  const results = resultsTable(outcomes, part.drills, options);
+  writeFileSync(PAGE, withResults(readFileSync(PAGE, "utf8"), name, results));
+}
+
+function list(parts: readonly string[]): void {
+  const rows = parts.flatMap((part) =>
+    (PARTS[part] as Part).drills.map(({ name, title }) => [part, name, title]),
+  );
+  textTable(["part", "drill", "description"], rows).forEach(print);
+}
+
+function refuseUnknown({ only, write }: Options): void {
+  if (only === undefined) return;
+  const names = Object.values(PARTS).flatMap(({ drills }) => drills.map(({ name }) => name));
+  const unknown = only.find((name) => !names.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`'--only' must name drills, got ${JSON.stringify(unknown)}; '--list' lists them`);
+  if (write) throw new Error("'--write' must be used with whole parts, got '--only'; omit one of them");
+}
+
+function wholeNumber(text: string): number {
+  if (!/^[1-9]\d?$/.test(text)) throw new InvalidArgumentError("it must be a whole number.");
+  return Number(text);
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+ignoreClosedOutput();
+command()
+  .parseAsync()
+  .catch((error: unknown) => {
+    process.stderr.write(`${(error as Error).message.replace(/^(?:lab: )?/, "lab: ")}\n`);
+    process.exitCode = 1;
+  });

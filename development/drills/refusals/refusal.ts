@@ -1,0 +1,25 @@
+import type { Lab } from "../../../tools/simulation/lab/index";
+import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
+
+/** Lab, stand-ins and address range for a refusal. */
+export interface RefusalWorld {
+  readonly lab: Lab;
+  readonly standIns: StandInArtifacts;
+  /** Second number of the VPC's range 10.x.0.0/16, which nothing else uses. */
+  readonly range: number;
+}
+
+/** A fault that keeps a machine from becoming a node, and the report that it must cause. */
+export interface Refusal {
+  readonly name: string;
+  /** Description for people. */
+  readonly title: string;
+  /** Whether it takes less than a minute on two cores, so that CI plays it. */
+  readonly short?: boolean;
+  /**
+   * Boots machines with this fault.
+   *
+   * @throws Error when the cause is not reported, or when a machine looks ready or does not finish its boot
+   */
+  play(world: RefusalWorld): Promise<void>;
+}

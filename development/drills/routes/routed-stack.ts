@@ -1,0 +1,125 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Lab, LabMachine } from "../../../tools/simulation/lab";
+import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
+import { within } from "../../../tools/simulation/lab/within";
+import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
+import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { cdktf } from "../cdktf-command";
+import { changeContext } from "../change-context";
+import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { takeAddresses } from "../hosts/footprint";
+import { LabCluster } from "../lab-cluster";
+import type { RunOptions } from "../part";
+import { sockShop } from "../sock-shop-command";
+import { startAuthority } from "./authority";
+import { Balancer } from "./balancer";
+import { type Declared, NAMES, SHARED_ADDRESS } from "./declared";
+import { type Reply, request, type RequestOptions } from "./request";
+
+const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
+
+/** The stack of `main.ts` in a lab, behind a load balancer. */
+export class RoutedStack {
+  /** Boots plain hosts and an authority for certificates. Nothing is deployed yet. */
+  public static async start(
+    { lab, standIns, directory }: LabPlace,
+    options: RunOptions,
+  ): Promise<RoutedStack> {
+    const { source, print } = options;
+    const hosts = await bootHosts(lab, options);
+    const masters = hosts.filter(({ role }) => role === "master").map(({ machine }) => machine);
+    const ca = await startAuthority(lab, masters, { directory, print });
+    for (const name of Object.values(NAMES)) lab.addName(name, SHARED_ADDRESS);
+    const context = { artifacts: standIns.routes };
+    return new RoutedStack(
+      await SimulatedProject.start(lab, { source, directory, context }),
+      hosts,
+      ca,
+      print,
+    );
+  }
+
+  public readonly cluster: LabCluster;
+  public readonly balancer: Balancer;
+  public declared: Declared;
+
+  /** @param ca the root of the certificates, in PEM */
+  private constructor(
+    public readonly project: SimulatedProject<Lab>,
+    public readonly hosts: readonly PlainHost[],
+    private readonly ca: string,
+    private readonly print: (line: string) => void,
+  ) {
+    const [masters = [], agents = []] = ["master", "agent"].map((role) =>
+      hosts.filter((host) => host.role === role).map(({ host }) => host),
+    );
+    this.declared = { masters, agents, version: "1", copies: 3, port: 3000 };
+    this.cluster = new LabCluster(project.account);
+    this.balancer = new Balancer(this.cluster.agents);
+    fs.writeFileSync(path.join(project.project, "main.ts"), 'import "./development/drills/routes/main";\n');
+  }
+
+  /** The first agent, which holds no volume. */
+  public get agent(): LabMachine {
+    return this.cluster.agents[0] as LabMachine;
+  }
+
+  /** How requests for a URL reach the routers through the balancer. */
+  public way(url: string): RequestOptions {
+    return { connect: () => this.balancer.connect(url.startsWith("https") ? 443 : 80), ca: this.ca };
+  }
+
+  /**
+   * Waits until a URL is answered with a status, and a body or location.
+   *
+   * @throws Error with the last answer, when that takes two minutes
+   */
+  public expect(url: string, status: number, text = /^/, way = this.way(url)): Promise<Reply> {
+    return within(120, url, async () => {
+      const reply = await request(url, way);
+      if (reply.status === status && text.test(reply.location ?? reply.body)) return reply;
+      throw new Error(`wanted ${status} and ${String(text)}, got ${JSON.stringify(reply)}`);
+    });
+  }
+
+  /**
+   * Deploys it with these changes, and prints what the launchers report about routes.
+   *
+   * @throws Error with the end of the output, if that fails
+   */
+  public async deploy(changed: Partial<Declared> = {}): Promise<void> {
+    this.declared = { ...this.declared, ...changed };
+    changeContext(this.project, { labRoutes: this.declared });
+    const output = await cdktf(this.project, ["deploy", ...STACK]);
+    for (const line of new Set(output.match(/(?:await|leave)-routes: .*/g))) this.print(`        ${line}`);
+    await takeAddresses(this.hosts);
+  }
+
+  /** @throws Error unless a deploy with these changes fails with this text */
+  public async refusedDeploy(changed: Partial<Declared>, text: RegExp): Promise<void> {
+    changeContext(this.project, { labRoutes: { ...this.declared, ...changed } });
+    const { code, output } = await this.project.cdktf(["deploy", ...STACK]);
+    if (code !== 0 && text.test(output)) return;
+    throw new Error(`the deploy must fail with ${String(text)}, got:\n${output.slice(-6000)}`);
+  }
+
+  /** Runs the command `sock-shop`, and prints and returns its output. */
+  public async sockShop(...args: string[]): Promise<string> {
+    const lines: string[] = [];
+    await sockShop(this.project, args, { print: (line) => lines.push(line) });
+    for (const line of lines) this.print(`        ${line}`);
+    return lines.join("\n");
+  }
+
+  /** Destroys it, and returns the output. */
+  public destroy(): Promise<string> {
+    return cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH]);
+  }
+
+  /** Ends the balancer and the lab. */
+  public close(): Promise<void> {
+    this.balancer.close();
+    return this.project.close();
+  }
+}

@@ -1,0 +1,189 @@
+import * as path from "node:path";
+import { lockDirectory, unlockDirectory } from "../aws/account/directory-lock";
+import { withDisks } from "../aws/account/disks";
+import { keptKeyPair } from "../aws/account/key-pair";
+import { LoopbackCloud } from "../aws/account/loopback-cloud";
+import { LoopbackNetwork, refuse } from "../aws/account/loopback-network";
+import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { endProcessesOf } from "../aws/account/stale-processes";
+import { type CloudHooks, groupOf } from "../aws/provider";
+import {
+  type Circumstances,
+  type CircumstancesByAddress,
+  circumstancesOf,
+  EVERYWHERE,
+} from "./circumstances";
+import { groupOf as controlGroupOf } from "./group-name";
+import { userDataOf } from "./instance-facts";
+import { LabNamespace } from "./lab-namespace";
+import { LoopDisks } from "./loop-disks";
+import { imageHost } from "./image-host";
+import { forward, LabMachine } from "./machine";
+import { privatePlace } from "./private-place";
+import { RESOLVER } from "./seed";
+import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
+import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
+
+export type { Circumstances } from "./circumstances";
+export type { LabCommandResult, LabMachine } from "./machine";
+
+/** Options of a lab. */
+export interface LabOptions extends Downloads {
+  /** Absolute path of the lab's own folder, which holds its keys and the machines' disks. Created if it is missing. */
+  readonly directory: string;
+  /** The tree of files machines start from. */
+  readonly tree: string;
+}
+
+/** A port in the network of a lab. */
+export interface SshTarget {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** A simulated AWS account whose instances are machines that really boot. */
+export interface Lab extends SimulatedAccount {
+  /** A machine by its instance's id. */
+  machine(id: string): LabMachine | undefined;
+  /** The network between the machines, in which servers of your own can run. */
+  readonly network: Pick<LabNamespace, "start" | "connect" | "isolate">;
+  /** From now on, Terraform and ssh reach only these places, by `ADDRESS:PORT`. Each leads to a port in the lab's network. */
+  forwardSsh(places: ReadonlyMap<string, SshTarget>): void;
+  /** Has the resolver of the machines know a name. */
+  addName(name: string, address: string): void;
+  /** Puts a subnet with one host behind a router, so that it reaches all others, but cannot be reached. */
+  hide(subnet: string, host: string): Promise<void>;
+  /** Texts that machines have written to a stream in CloudWatch, in the order they came. */
+  logTexts(group: string, stream: string): readonly string[];
+  /** Sets the circumstances of the machine at an address, before it is created or while it runs. */
+  setCircumstances(address: string, circumstances: Circumstances): Promise<void>;
+  /** Sets the circumstances of all machines, except where those of an address say something else. */
+  setForAll(circumstances: Omit<Circumstances, "resolverSilent">): void;
+}
+
+/**
+ * Starts a lab, after removing what a killed one left in the same folder.
+ *
+ * @throws Error when this host does not allow the lab's network, or the folder is in use
+ */
+export async function startLab(options: LabOptions): Promise<Lab> {
+  const { directory } = options;
+  lockDirectory(directory, "lab");
+  await endProcessesOf(directory);
+  await sweepLab(directory);
+  const lab = await LabNamespace.open(SERVICE_ADDRESSES);
+  try {
+    const circumstances: CircumstancesByAddress = new Map();
+    const services = await VpcServices.start(lab, path.join(directory, NAMES), options, circumstances);
+    return await openAccount(options, lab, services, circumstances);
+  } catch (error) {
+    await lab.close();
+    throw error;
+  }
+}
+
+async function openAccount(
+  options: LabOptions,
+  lab: LabNamespace,
+  services: VpcServices,
+  circumstances: CircumstancesByAddress,
+): Promise<Lab> {
+  const { directory, tree } = options;
+  const key = keptKeyPair(directory, "lab");
+  const network = await LoopbackNetwork.claim();
+  const cloud = new LoopbackCloud(network, (object, subnet) => {
+    const place = privatePlace(object.private_ip, subnet?.cidr_block);
+    services.register(object);
+    return LabMachine.boot({
+      directory: path.join(directory, MACHINES),
+      group: controlGroupOf(directory),
+      lab,
+      tree,
+      id: object.id,
+      place,
+      privateDns: String(object.private_dns),
+      publicKey: key.publicKey,
+      certificate: services.certificate,
+      userData: userDataOf(object),
+      image: circumstancesOf(circumstances, place.address).image,
+    });
+  });
+  const disks = new LoopDisks(lab, path.join(directory, DISKS));
+  return {
+    ...key,
+    hooks: withDisks(hooksOf(cloud, services, circumstances), disks),
+    sshPort: network.sshPort,
+    sshPorts: new Set([22, network.sshPort]),
+    ...sshServers(cloud, lab),
+    addBastion: async (address) => {
+      throw new Error(`lab: a bastion must be a machine of the stack, got ${JSON.stringify(address)}`);
+    },
+    addCluster: async ([master]) => {
+      throw new Error(`lab: a master must be a machine of the stack, got ${JSON.stringify(master?.name)}`);
+    },
+    images: imageHost(services, options.artifacts ?? path.join(directory, "artifacts")),
+    machines: () => cloud.machines(),
+    machine: (id) => cloud.instance(id),
+    network: lab,
+    addName: (name, address) => services.names.register(address, name),
+    hide: (subnet, host) => lab.hide(subnet, host),
+    logTexts: (group, stream) => services.aws.logs.texts(group, stream),
+    setForAll: (wanted) => void circumstances.set(EVERYWHERE, wanted),
+    setCircumstances: async (address, wanted) => {
+      circumstances.set(address, wanted);
+      await lab.isolate(address, RESOLVER, wanted.resolverSilent === true);
+    },
+    close: async () => {
+      await cloud.close();
+      services.close();
+      await lab.close();
+      await sweepLab(directory);
+      unlockDirectory(directory, "lab");
+    },
+  };
+}
+
+/** The SSH servers of the machines, or else the forwarded ones. Any address may then be a machine behind a jump host. */
+function sshServers(
+  cloud: LoopbackCloud<LabMachine>,
+  lab: LabNamespace,
+): Pick<Lab, "sshServerAt" | "forwardSsh"> {
+  let forwarded: ReadonlyMap<string, SshTarget> | undefined;
+  return {
+    forwardSsh: (places) => void (forwarded = places),
+    sshServerAt: (address, port) => {
+      if (forwarded === undefined) return cloud.sshServerAt(address);
+      if (port === undefined) return refuse;
+      const target = forwarded.get(`${address}:${port}`);
+      return target && ((socket) => forward(socket, lab.connect(target.address, target.port)));
+    },
+  };
+}
+
+/** Has AWS's own services learn of resources, and machines of a group leave before they are ended. */
+function hooksOf(
+  cloud: LoopbackCloud<LabMachine>,
+  { aws }: VpcServices,
+  circumstances: CircumstancesByAddress,
+): CloudHooks {
+  return {
+    created: async (type, object, written) => {
+      aws.record(type, object, written);
+      return cloud.created(type, object);
+    },
+    updated: async (type, before, after, written) => {
+      aws.record(type, after, written);
+      return cloud.updated(type, before, after);
+    },
+    deleted: async (type, object) => {
+      const address = String(object.private_ip);
+      if (type === "aws_instance" && groupOf(object) !== undefined && cloud.instance(object.id)?.running) {
+        const metadata = { "autoscaling/target-lifecycle-state": "Terminated" };
+        circumstances.set(address, { ...circumstances.get(address), metadata });
+        await aws.untilLeft(object.id);
+        circumstances.delete(address);
+      }
+      await cloud.deleted(type, object);
+    },
+  };
+}

@@ -1,0 +1,130 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { printFailure, runNarrated } from "../project/narrated-run";
+import type { SimulatedProject } from "../project/simulated-project";
+import type { Interrupt } from "../../terminal/interrupt";
+import { timedLine } from "../../terminal/timed-line";
+import { bootVerdict, isWell, NamedVerdict, verdictLines } from "./boot-verdict";
+import { howToReach } from "./how-to-reach";
+import type { Lab } from "./index";
+import { keepAllLogs } from "./machine-logs";
+import { openRoutes } from "./open-routes";
+
+/** Options of a run of the lab. */
+export interface LabRunOptions {
+  /** Folder of the cdktf project. */
+  readonly source: string;
+  /** The lab's folder. */
+  readonly directory: string;
+  /** Stacks, in the order they are deployed. */
+  readonly stacks: readonly string[];
+  readonly masters: number;
+  readonly agents: number;
+  /** Whether the machines stay up until an interrupt. */
+  readonly keep: boolean;
+  /** Prints a line for people to read. */
+  readonly print: (line: string) => void;
+  /**
+   * Called once everything is up and healthy.
+   *
+   * @param seconds duration of the deploy and the boots
+   * @param interrupt a signal to stop; do nothing more after it
+   * @returns whether it succeeded
+   */
+  readonly whileUp?: (lab: Lab, seconds: number, interrupt: Interrupt) => Promise<boolean>;
+}
+
+/** How long a node may take to boot. */
+const BOOT_TIMEOUT_MS = 15 * 60_000;
+
+const LOOK_AGAIN_MS = 200;
+
+/** One run of the lab, from the first deployment to the destruction. */
+export class LabRun {
+  private readonly started = Date.now();
+  private readonly settings: Readonly<Record<string, string>>;
+
+  constructor(
+    private readonly project: SimulatedProject<Lab>,
+    private readonly options: LabRunOptions,
+    private readonly interrupt: Interrupt,
+  ) {
+    this.settings = {
+      CDKTF_MESOS_MASTER_COUNT: String(options.masters),
+      CDKTF_MESOS_AGENT_COUNT: String(options.agents),
+    };
+  }
+
+  /** Runs all steps, and returns whether they succeeded. */
+  public async play(): Promise<boolean> {
+    const { keep, print } = this.options;
+    print(
+      "A boot lab: the real Terraform, cloud-init, systemd, sshd and apt on machines of this host, no cloud and no cost.",
+    );
+    const deployed = await this.cdktf("deploy");
+    // after a failure, the verdicts show how far each machine got
+    const verdicts = await this.verdicts(deployed ? BOOT_TIMEOUT_MS : 0);
+    verdictLines(verdicts).forEach(print);
+    const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isWell(verdict));
+    const well = booted && (await this.whileUp());
+    if (!well) await keepAllLogs(this.project.account, this.options.source, print);
+    if (keep && !this.interrupt.happened) await this.stayUp();
+    return (await this.cdktf("destroy")) && well;
+  }
+
+  private async whileUp(): Promise<boolean> {
+    const { whileUp } = this.options;
+    if (whileUp === undefined || this.interrupt.happened) return true;
+    return whileUp(this.project.account, (Date.now() - this.started) / 1000, this.interrupt);
+  }
+
+  private async cdktf(verb: "deploy" | "destroy"): Promise<boolean> {
+    const { stacks, print } = this.options;
+    if (this.interrupt.happened) return false;
+    const options = { verb, stacks, print, interrupt: this.interrupt, env: this.settings };
+    const run = await runNarrated(this.project, options);
+    if (run.code !== 0) printFailure(run, print);
+    return run.code === 0;
+  }
+
+  /** Waits for the boots of all machines at the same time. */
+  private verdicts(timeoutMs: number): Promise<NamedVerdict[]> {
+    this.options.print("");
+    const deadline = Date.now() + timeoutMs;
+    const machines = this.project.account.machines().sort((a, b) => (a.name < b.name ? -1 : 1));
+    return Promise.all(machines.map(({ id, name }) => this.verdict(id, name, deadline)));
+  }
+
+  private async verdict(id: string, name: string, deadline: number): Promise<NamedVerdict> {
+    const machine = this.project.account.machine(id);
+    const address = machine?.address ?? "";
+    while (machine?.running) {
+      const verdict = bootVerdict(machine);
+      if (verdict !== undefined) {
+        this.tell(`${name} has booted${isWell(verdict) ? "" : ", with errors"}`);
+        return { name, address, verdict };
+      }
+      if (this.interrupt.happened || Date.now() >= deadline) break;
+      await sleep(LOOK_AGAIN_MS);
+    }
+    return { name, address, verdict: undefined };
+  }
+
+  private async stayUp(): Promise<void> {
+    const { print, directory, stacks } = this.options;
+    print("");
+    const routes = await openRoutes(this.project.account);
+    howToReach({
+      project: this.project,
+      directory,
+      stacks,
+      settings: this.settings,
+      url: routes.url,
+    }).forEach(print);
+    await this.interrupt.wait();
+    routes.close();
+  }
+
+  private tell(text: string): void {
+    this.options.print(timedLine((Date.now() - this.started) / 1000, text));
+  }
+}

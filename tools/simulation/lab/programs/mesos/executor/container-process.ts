@@ -1,0 +1,117 @@
+import { ChildProcess, spawn } from "node:child_process";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Outcome } from "../../../../mesos/status-update";
+import type { CheckResult } from "../../../../mesos/task/health-log";
+import { probeHealth } from "../../../../mesos/task/health-probe";
+import { launchArguments, outcomeOf } from "../../../../mesos/task/launch-info";
+import type { TaskProcess } from "../../../../mesos/task/task-run";
+import type { HealthCheck } from "../../../../mesos/task-info";
+import { mountFirst } from "../../../../mesos/task/volumes";
+import type { ExecutorSettings } from "./settings";
+
+/** The processes of a task, in namespaces of their own. */
+export class ContainerProcess implements TaskProcess {
+  public readonly ended: Promise<Outcome>;
+  private readonly child: ChildProcess;
+  private readonly hasOwnPids: boolean;
+  private readonly root: string;
+
+  constructor(settings: ExecutorSettings, files: string) {
+    const { root = "/", isWhole, sandbox, cgroup, isolators, hostname } = settings;
+    this.root = root;
+    this.hasOwnPids = isolators.includes("namespaces/pid");
+    const unshare = [
+      "unshare",
+      "--mount",
+      "--propagation",
+      "private",
+      "--uts",
+      // without a PID namespace of its own, a container sees its host's processes
+      ...(this.hasOwnPids
+        ? ["--pid", "--fork", "--kill-child=SIGKILL", path.join(__dirname, "first-process.sh")]
+        : []),
+    ];
+    const nnp = isolators.includes("linux/nnp") ? ["setpriv", "--no-new-privs"] : [];
+    const join = cgroup === undefined ? "" : `echo $$ >${cgroup}; `;
+    const rename = settings.network === undefined ? "" : `hostname ${hostname}; `;
+    const containerizer = path.join(settings.launcherDir, "mesos-containerizer");
+    const limits = isolators.includes("linux/capabilities") ? settings.capabilities : undefined;
+    const start = [containerizer, ...launchArguments(settings.program, settings.root, limits)];
+    const inside = [
+      "bash",
+      "-c",
+      `${rename}exec "$@"`,
+      "container",
+      ...settings.mounts.flatMap(mountFirst),
+      ...start,
+    ];
+    this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...unshare, ...nnp, ...inside], {
+      env: {
+        PATH: process.env.PATH,
+        TASK_SANDBOX: sandbox,
+        TASK_FILES: files,
+        TASK_IMAGE: isWhole ? "whole" : "simulated",
+      },
+      cwd: sandbox,
+      detached: true,
+      stdio: ["ignore", openLog(sandbox, "stdout"), openLog(sandbox, "stderr")],
+    });
+    // for the agent, which may outlive this process
+    fs.writeFileSync(path.join(files, "pid"), String(this.child.pid ?? ""));
+    this.ended = new Promise((resolve) => {
+      this.child.on("exit", (code, signal) => resolve(outcomeOf(code, signal)));
+      this.child.on("error", () => resolve({ code: 127 }));
+    });
+  }
+
+  /** Sends SIGTERM to the command, and kills all that is left after the grace period. */
+  public async stop(graceSec: number): Promise<void> {
+    this.signal("SIGTERM");
+    const timer = setTimeout(() => this.signal("SIGKILL"), graceSec * 1000);
+    await this.ended;
+    clearTimeout(timer);
+  }
+
+  /** Makes a health check, one with a command inside the container. */
+  public probe(check: HealthCheck): Promise<CheckResult> {
+    const target = ["--target", String(this.task), "--mount"];
+    return probeHealth(check, {
+      // this process is in the task's network
+      network: (argv) => argv,
+      container: (argv) => ["nsenter", ...target, "chroot", this.root, ...argv],
+    });
+  }
+
+  /** Sends a signal to the command. SIGKILL goes to the whole process group, which contains everything in the container. */
+  private signal(signal: NodeJS.Signals): void {
+    try {
+      const target = signal === "SIGKILL" && this.child.pid !== undefined ? -this.child.pid : this.first;
+      if (target !== undefined) process.kill(target, signal);
+    } catch {
+      // it has ended already
+    }
+  }
+
+  /** Process id of the container's first process, which is a child of the process that created its namespaces. */
+  private get first(): number | undefined {
+    const { pid } = this.child;
+    return pid === undefined || !this.hasOwnPids ? pid : childOf(pid);
+  }
+
+  /** Process id of the command itself. */
+  private get task(): number | undefined {
+    const { first } = this;
+    return first === undefined || !this.hasOwnPids ? first : childOf(first);
+  }
+}
+
+/** The first child of a process; itself if it has none. */
+function childOf(pid: number): number {
+  const [child] = fs.readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").trim().split(" ");
+  return child ? Number(child) : pid;
+}
+
+function openLog(sandbox: string, name: string): number {
+  return fs.openSync(path.join(sandbox, name), "a");
+}

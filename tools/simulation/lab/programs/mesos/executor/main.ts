@@ -1,0 +1,118 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { StatusUpdate } from "../../../../mesos/status-update";
+import { TaskRun } from "../../../../mesos/task/task-run";
+import { LineStream, post, postForLines } from "../../wire/json-lines";
+import { log } from "../program";
+import { ContainerProcess } from "./container-process";
+import { EXECUTOR_PATHS, ExecutorHello, ExecutorSettings, ToExecutor } from "./settings";
+
+/** How long it waits before it tries again to reach its agent, in milliseconds. */
+const RETRY_MS = 500;
+
+/** Runs one task in its container and reports the task's state to the agent. It can outlive the agent's process. */
+class CommandExecutor {
+  private run?: TaskRun;
+  private stream?: LineStream;
+  private updates: Promise<unknown> = Promise.resolve();
+  private connected?: () => void;
+  private isKilled = false;
+
+  constructor(
+    private readonly settings: ExecutorSettings,
+    private readonly files: string,
+  ) {}
+
+  /** Runs the task to its end. */
+  public async execute(): Promise<void> {
+    const registered = new Promise<void>((resolve) => (this.connected = resolve));
+    this.register();
+    await registered;
+    const { task, agent, address = agent.ip, network } = this.settings;
+    this.run = new TaskRun(new ContainerProcess(this.settings, this.files), {
+      task,
+      address,
+      network,
+      pid: process.pid,
+      // this process shares its standard error with the task
+      log: (text) => process.stderr.write(text),
+      update: (update) => this.tell(update),
+    });
+    const followed = this.run.follow();
+    if (this.isKilled) void this.run.kill();
+    await followed;
+    await this.updates;
+    this.stream?.close();
+    process.exit(0);
+  }
+
+  private register(): void {
+    const { agent, container } = this.settings;
+    const hello: ExecutorHello = { container, pid: process.pid };
+    const again = () => {
+      if (agent.socketPath !== undefined && !this.run) {
+        log("E", "executor.cpp:671", "Request for call type SUBSCRIBE failed: Connection reset by peer");
+      }
+      if (!this.settings.checkpoint && this.run) return void this.shutdown();
+      setTimeout(() => this.register(), RETRY_MS);
+    };
+    this.stream = postForLines<ToExecutor>(peerOf(agent), EXECUTOR_PATHS.register, hello, {
+      opened: () => this.connected?.(),
+      message: ({ kind }) => void (kind === "kill" ? this.kill() : this.shutdown()),
+      refused: again,
+      closed: again,
+    });
+  }
+
+  /** Ends the task, as soon as it has started. */
+  private kill(): void {
+    this.isKilled = true;
+    void this.run?.kill();
+  }
+
+  /** Ends the task and this program without a report, as when its framework is gone. */
+  private async shutdown(): Promise<void> {
+    await this.run?.shutdown();
+    process.exit(0);
+  }
+
+  /** Sends an update, and repeats it until the agent has accepted it. */
+  private tell(update: StatusUpdate): void {
+    const { agent, container } = this.settings;
+    const send = () => post(peerOf(agent), EXECUTOR_PATHS.update, { container, update });
+    this.updates = this.updates.then(() => insist(send));
+  }
+}
+
+async function insist(send: () => Promise<{ status: number }>): Promise<void> {
+  for (;;) {
+    const answer = await send().catch(() => undefined);
+    if (answer?.status === 202) return;
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+function peerOf({ ip, port, socketPath }: ExecutorSettings["agent"]) {
+  return { host: ip, port, socketPath };
+}
+
+/** Exits if the container's host name has no address, as libprocess does. */
+function checkHostname({ hostname, network }: ExecutorSettings, files: string): void {
+  if (network === undefined) return;
+  const names = fs.readFileSync(path.join(files, "hosts"), "utf8").split(/\s+/);
+  if (names.includes(hostname)) return;
+  const text =
+    `Failed to obtain the IP address for '${hostname}'; ` + "the DNS service may not be able to resolve it";
+  process.stderr.write(`EXIT with status 1: ${text}\n`);
+  process.exit(1);
+}
+
+function main(): void {
+  const [, , file = ""] = process.argv;
+  const settings = JSON.parse(fs.readFileSync(file, "utf8")) as ExecutorSettings;
+  const files = path.dirname(file);
+  checkHostname(settings, files);
+  void new CommandExecutor(settings, files).execute();
+}
+
+main();

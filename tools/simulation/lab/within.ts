@@ -1,0 +1,28 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { pauseAfter } from "../aws/account/eventually";
+
+/** The shortest pause between two looks, each of which may start many processes. */
+const LOOK_AGAIN_MS = 100;
+
+/**
+ * Calls `look` repeatedly until it no longer throws an error.
+ *
+ * @param what description of the awaited state, for the error
+ * @returns the result of `look`
+ * @throws Error with the last error of `look`, when the time is up
+ */
+export async function within<T>(seconds: number, what: string, look: () => Promise<T> | T): Promise<T> {
+  const deadline = Date.now() + seconds * 1000;
+  for (;;) {
+    const began = Date.now();
+    try {
+      return await look();
+    } catch (error) {
+      if (Date.now() >= deadline)
+        throw new Error(`${what}: still failing after ${seconds} s: ${(error as Error).message}`, {
+          cause: error,
+        });
+    }
+    await sleep(pauseAfter(Date.now() - began, LOOK_AGAIN_MS));
+  }
+}

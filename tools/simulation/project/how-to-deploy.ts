@@ -1,0 +1,48 @@
+import * as path from "node:path";
+import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { stackFolder } from "../../stacks/stack-files";
+import { shellWord } from "../../terminal/shell-word";
+import { SHOP_URL_VARIABLE } from "../../terminal/shop-url";
+import type { SimulatedProject } from "./simulated-project";
+
+/** Options with which ssh asks no questions and records no host keys: the machines are soon gone. */
+const SSH_OPTIONS =
+  "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR";
+
+/** Settings for a shell that uses a project that stays up. */
+export interface KeptProject {
+  /** The project's folder, where the environment file for the shell is written. */
+  readonly directory: string;
+  /**
+   * URL of the shop.
+   *
+   * @default - the addresses in the stacks' outputs
+   */
+  readonly shopUrl?: string;
+}
+
+/** Instructions for deploying again onto machines that stay up, and for destroying what runs there. */
+export function howToDeploy(
+  project: SimulatedProject,
+  stacks: readonly string[],
+  { directory, shopUrl }: KeptProject,
+): readonly string[] {
+  const environment = path.join(directory, "environment.sh");
+  const names = stacks.map(shellWord).join(" ");
+  const folders = stacks.map((stack) => path.relative(project.project, stackFolder(project.project, stack)));
+  project.writeEnvironment(environment, shopUrl === undefined ? {} : { [SHOP_URL_VARIABLE]: shopUrl });
+  return [
+    "Everything keeps running until you press Ctrl-C here, and is then destroyed. In another shell (bash):",
+    "",
+    `  source ${shellWord(environment)}`,
+    `  cd ${shellWord(project.project)}`,
+    `  npx ${project.cdktfCommand} deploy ${names} --skip-provider-lock`,
+    `  npx ${project.cdktfCommand} destroy ${names} --skip-provider-lock`,
+    ...folders.map((folder) => `  terraform -chdir=${shellWord(folder)} state list`),
+  ];
+}
+
+/** A command that opens a shell on a machine. */
+export function sshCommand({ privateKeyFile, sshPort }: SimulatedAccount, address: string): string {
+  return `ssh -i ${shellWord(privateKeyFile)} -p ${sshPort} ${SSH_OPTIONS} ubuntu@${address}`;
+}

@@ -1,0 +1,190 @@
+import * as fs from "node:fs";
+import type { Socket } from "node:net";
+import * as path from "node:path";
+import { lockDirectory, unlockDirectory } from "../aws/account/directory-lock";
+import { withDisks } from "../aws/account/disks";
+import { keptKeyPair } from "../aws/account/key-pair";
+import { LoopbackCloud, type MachineSummary } from "../aws/account/loopback-cloud";
+import { LoopbackNetwork } from "../aws/account/loopback-network";
+import { type NamespaceMode, namespaceMode } from "../aws/account/namespace";
+import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { addImageArchive } from "../mesos/registry/image-archive";
+import { isOnPath } from "../../terminal/find-program";
+import { Bastions } from "./bastions";
+import { FolderDisks } from "./disks";
+import { ExistingHosts } from "./existing-hosts";
+import { Instance } from "./instance";
+import { Machine, sweepMachine } from "./machine";
+import type { ClusterOptions } from "./mesos/cluster";
+import { Clusters, Placement } from "./mesos/clusters";
+import { type Faults, planFaults } from "./mesos/faults";
+import { OwnImages } from "./mesos/own-images";
+import type { Forwarding } from "./ssh-server";
+import { userDataFiles } from "./user-data";
+
+export type { CommandOptions, CommandResult, Machine } from "./machine";
+export type { MachineSummary } from "../aws/account/loopback-cloud";
+export type { Faults } from "./mesos/faults";
+
+/** Default port of an image's SSH server. */
+const SSH_PORT = 22;
+
+/** Options for starting a rehearsal. */
+export interface RehearsalOptions extends Pick<ClusterOptions, "seed" | "startDelaySec" | "connected"> {
+  /** Folder for its keys and the machines' root directories, used by nothing else. Created if it is missing. */
+  readonly directory: string;
+  /**
+   * Archives with images, in which tasks run as they are. This needs root.
+   *
+   * @default - all images are simulated
+   */
+  readonly images?: readonly string[];
+}
+
+/** A simulated AWS account whose instances are machines on loopback. */
+export interface Rehearsal extends SimulatedAccount {
+  /** Machines of existing clusters, which no stack creates. */
+  existingMachines(): MachineSummary[];
+  /** A running machine by its id. */
+  machine(id: string): Machine | undefined;
+  /** Where tasks run now. */
+  placements(): readonly Placement[];
+  /** Ids of the agents whose router serves routes now. */
+  routers(): string[];
+  /** Says which images did not run, and what they need; undefined if there is nothing to say. */
+  imageAdvice(): string | undefined;
+  /**
+   * Opens a connection to a port at a machine's private address, by its instance's id.
+   *
+   * @param address of a task, to connect to that task from the machine instead
+   * @returns undefined when no agent of this id is connected to a task network
+   */
+  dial(id: string, port: number, address?: string): Socket | undefined;
+  /** Sets the faults of tasks on current and future machines, and replaces those set before. */
+  plan(faults: Faults): void;
+  /** Makes the machines accept connections without ever answering, as if they hung; or makes them answer again. */
+  hang(hangs: boolean): void;
+  /** Number of connections opened to a machine's SSH server, by its instance's id; without an id, to all machines. */
+  connections(id?: string): number;
+}
+
+/**
+ * Starts a rehearsal. It first removes machines that a killed rehearsal left in the same folder.
+ *
+ * @throws Error that names the fix, when this host does not allow isolated machines or the folder is in use
+ */
+export async function startRehearsal(options: RehearsalOptions): Promise<Rehearsal> {
+  const { directory } = options;
+  const mode = await namespaceMode();
+  lockDirectory(directory, "rehearsal");
+  const machines = await sweptFolder(directory);
+  const { privateKeyFile, publicKey } = keptKeyPair(directory, "rehearsal");
+  // may fail, so it comes before anything that would keep this process running
+  const images = await ownImages(options, mode);
+  const network = await LoopbackNetwork.claim();
+  const clusters = new Clusters(clusterOptions(options, images));
+  const sshPorts = new Set([SSH_PORT, network.sshPort]);
+  const forwardTo: Forwarding = (host, port) =>
+    sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined;
+  const ofMachines = { directory: machines, mode, publicKey, forwardTo };
+  const bastions = new Bastions(ofMachines);
+  const existing = new ExistingHosts({ ...ofMachines, clusters });
+  let faults: Faults = {};
+  const cloud = new LoopbackCloud<Instance>(network, ({ id, private_ip, user_data_base64 }) =>
+    Instance.launch({
+      ...ofMachines,
+      id,
+      faults,
+      clusters,
+      files: userDataFiles(user_data_base64),
+      address: typeof private_ip === "string" ? private_ip : undefined,
+    }),
+  );
+  const sshServerAt = (address: string) => existing.at(address) ?? cloud.sshServerAt(address);
+  const instance = (id: string) => existing.instance(id) ?? cloud.instance(id);
+  const disks = new FolderDisks(path.join(directory, "disks"), (id) => instance(id)?.machine);
+  return {
+    hooks: withDisks(cloud, disks),
+    sshPort: network.sshPort,
+    sshPorts,
+    sshServerAt: (address) => bastions.at(address) ?? sshServerAt(address),
+    addBastion: (address) => bastions.add(address),
+    addCluster: (masters) => existing.add(masters),
+    ...{ privateKeyFile, publicKey, images },
+    machines: () => cloud.machines(),
+    placements: () => clusters.placements(),
+    routers: () => withRouters(cloud.instances()),
+    imageAdvice: () => images.advice,
+    existingMachines: () => existing.machines(),
+    machine: (id) => instance(id)?.machine,
+    dial: (id, port, address) => dialTasks(instance(id), port, address),
+    plan: (planned) => {
+      faults = planned;
+      for (const one of [...cloud.instances(), ...existing.instances()]) planFaults(one.machine.root, faults);
+    },
+    hang: (hangs) => cloud.hang(hangs),
+    connections: (id) => cloud.connections(id),
+    close: async () => {
+      await cloud.close();
+      disks.clear();
+      await bastions.powerOff();
+      await existing.powerOff();
+      clusters.close();
+      unlockDirectory(directory, "rehearsal");
+    },
+  };
+}
+
+/** Real tasks need their network, and only the synth shows whether images from folders will run. */
+function clusterOptions(options: RehearsalOptions, images: OwnImages): ClusterOptions {
+  return {
+    ...options,
+    images,
+    get connected() {
+      return options.connected === true || images.runsFolderImages;
+    },
+  };
+}
+
+/** Puts images into registries, unless this host cannot run them. */
+async function ownImages(
+  { directory, images: archives = [] }: RehearsalOptions,
+  mode: NamespaceMode,
+): Promise<OwnImages> {
+  const lacks = lackedForImages(mode);
+  if (lacks !== undefined) return new OwnImages(undefined, lacks, archives);
+  const registries = path.join(directory, "registries");
+  if (archives.length > 0) fs.mkdirSync(registries, { recursive: true, mode: 0o700 });
+  const names: string[] = [];
+  for (const archive of archives) names.push(...(await addImageArchive(archive, registries)));
+  return new OwnImages(registries, undefined, names);
+}
+
+/** The missing requirement of this host for tasks in images, if any. Their files belong to many users, and a user namespace has only one. */
+function lackedForImages(mode: NamespaceMode): string | undefined {
+  if (mode.unshare.includes("--user")) return "root; use sudo";
+  if (process.arch !== "x64") return "an x86 processor, as agents have";
+  return isOnPath("python3") ? undefined : "the program python3";
+}
+
+/** Ids of the instances that serve routes. */
+function withRouters(instances: readonly Instance[]): string[] {
+  return instances.filter(({ servesRoutes }) => servesRoutes).map(({ machine }) => machine.name);
+}
+
+/** Connects to a port of the tasks on an agent. */
+function dialTasks(
+  agent: Instance | undefined,
+  port: number,
+  address?: string,
+): ReturnType<Rehearsal["dial"]> {
+  return agent?.cluster.network?.dial(agent.machine.name, address ?? agent.machine.address, port);
+}
+
+/** The folder of the machines, without those that a killed rehearsal left there. */
+async function sweptFolder(directory: string): Promise<string> {
+  const machines = path.join(directory, "machines");
+  const stale = fs.existsSync(machines) ? fs.readdirSync(machines) : [];
+  await Promise.all(stale.map((name) => sweepMachine(path.join(machines, name))));
+  return machines;
+}

@@ -1,0 +1,234 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Duplex } from "node:stream";
+import type { CloudMachine } from "../aws/account/loopback-cloud";
+import { USERS } from "../aws/account/machine-root";
+import { NamespaceMode } from "../aws/account/namespace";
+import { authorize } from "./authorized-keys";
+import { Machine } from "./machine";
+import type { Cluster } from "./mesos/cluster";
+import type { Clusters, Membership } from "./mesos/clusters";
+import { type Faults, planFaults } from "./mesos/faults";
+import { API_PORTS, ApiServer } from "./mesos/http/api-server";
+import { mesosAgent } from "./mesos/mesos-agent";
+import { mesosExecute } from "./mesos/mesos-execute";
+import { type NodeSettings, nodeSettings } from "./mesos/node-settings";
+import { standInForNode } from "./node-stand-ins";
+import { Router, ROUTER_PORT } from "./router/router";
+import { type Forwarding, SshServer } from "./ssh-server";
+import { StandIns } from "./stand-in/stand-ins";
+import { Journal } from "./systemd/journal";
+import { journalctl } from "./systemd/journalctl";
+import { Supervisor } from "./systemd/supervisor";
+import { systemctl } from "./systemd/systemctl";
+import { RESOLV_CONF } from "./task-network/resolv-conf";
+import { DNS_PORT } from "./task-network/task-network";
+import { type UserDataFile, writeUserDataFiles } from "./user-data";
+
+/** Options for starting an instance. */
+export interface InstanceOptions {
+  /** Folder for the machines of a rehearsal. */
+  readonly directory: string;
+  /** Instance id, which is also the machine's name. */
+  readonly id: string;
+  /** Kind of namespaces that this host allows. */
+  readonly mode: NamespaceMode;
+  /** Public key that may log in, as root and as the user of the image. */
+  readonly publicKey: string;
+  /**
+   * Finds the machine for a connection that this one forwards.
+   *
+   * @default - there are no other machines
+   */
+  readonly forwardTo?: Forwarding;
+  /** The clusters of the rehearsal; it joins its own. */
+  readonly clusters: Clusters;
+  /**
+   * Files from its user-data, which define its role and its cluster.
+   *
+   * @default - none: it is not a node, but a cluster of its own
+   */
+  readonly files?: readonly UserDataFile[];
+  /**
+   * Its part in a Mesos cluster.
+   *
+   * @default - as its user-data says
+   */
+  readonly node?: NodeSettings;
+  /**
+   * Its private address.
+   *
+   * @default - the default address of `Machine`
+   */
+  readonly address?: string;
+  /**
+   * Faults of tasks on this machine.
+   *
+   * @default - none
+   */
+  readonly faults?: Faults;
+}
+
+const HOMES = ["/root", ...USERS.map((user) => `/home/${user}`)];
+
+/** A machine with an SSH server, systemd and the other programs that the rehearsal simulates. */
+export class Instance implements CloudMachine {
+  /** Starts an instance and waits until it answers. If its power was cut before, it boots from its old disk. */
+  public static async launch({
+    directory,
+    id,
+    mode,
+    publicKey,
+    faults = {},
+    clusters,
+    files,
+    node,
+    address,
+    forwardTo,
+  }: InstanceOptions): Promise<Instance> {
+    const folder = path.join(directory, id);
+    const isMaster = nodeSettings(files ?? [])?.role === "master";
+    const ports = [
+      ...API_PORTS,
+      ...(clusters.connected ? [DNS_PORT] : []),
+      ...(isMaster ? [ROUTER_PORT] : []),
+    ];
+    const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports });
+    try {
+      return await Instance.equip(machine, folder, { publicKey, faults, clusters, files, node, forwardTo });
+    } catch (error) {
+      await machine.powerOff();
+      throw error;
+    }
+  }
+
+  private static async equip(
+    machine: Machine,
+    folder: string,
+    {
+      publicKey,
+      faults = {},
+      clusters,
+      files = [],
+      node,
+      forwardTo,
+    }: Omit<InstanceOptions, "directory" | "id" | "mode">,
+  ): Promise<Instance> {
+    planFaults(machine.root, faults);
+    authorize(machine.root, HOMES, publicKey);
+    const sshServer = new SshServer(machine, forwardTo);
+    const supervisor = new Supervisor(machine, new Journal(path.join(folder, "journal.log")));
+    const fromUserData = nodeSettings(files);
+    const settings = node ?? fromUserData;
+    writeUserDataFiles(machine.root, files);
+    if (fromUserData !== undefined) standInForNode(machine);
+    const membership = clusters.join(machine, settings);
+    if (settings?.role === "agent") await connect(machine, membership.cluster);
+    const router = addNode(machine, membership.cluster, fromUserData?.role);
+    const standIns = StandIns.install(machine, {
+      systemctl: systemctl(supervisor),
+      journalctl: journalctl(supervisor.journal, machine.name),
+      "mesos-execute": mesosExecute(machine, membership.cluster),
+      ...(fromUserData?.role === "agent" && { "mesos-agent": mesosAgent(machine, membership) }),
+      ...(router && { "simulated-router": router.program }),
+    });
+    const apiServer = new ApiServer(machine, membership.cluster, settings === undefined);
+    void supervisor.startEnabled();
+    return new Instance(machine, sshServer, supervisor, standIns, membership, apiServer);
+  }
+
+  private constructor(
+    /** The machine on which its commands run. */
+    public readonly machine: Machine,
+    private readonly sshServer: SshServer,
+    private readonly supervisor: Supervisor,
+    private readonly standIns: StandIns,
+    private readonly membership: Membership,
+    private readonly apiServer: ApiServer,
+  ) {}
+
+  /** The cluster it is in. */
+  public get cluster(): Cluster {
+    return this.membership.cluster;
+  }
+
+  /** Whether it is an agent whose router serves routes. */
+  public get servesRoutes(): boolean {
+    return this.cluster.nodes.get(this.machine.address)?.router?.running === true;
+  }
+
+  /** Its public host key. */
+  public get hostKey(): string {
+    return this.sshServer.hostKey;
+  }
+
+  public accept(socket: Duplex): void {
+    this.sshServer.accept(socket);
+  }
+
+  /** Stops its Mesos master or agent; everything else on it keeps running. */
+  public stopMesos(): void {
+    this.membership.stop();
+  }
+
+  /** Starts its Mesos again. */
+  public startMesos(): void {
+    this.membership.start();
+  }
+
+  public async terminate(): Promise<void> {
+    this.leave();
+    await this.machine.powerOff();
+  }
+
+  /** Cuts the power; the disk stays for the next launch with this id. */
+  public async cutPower(): Promise<void> {
+    this.leave();
+    await this.machine.cutPower();
+  }
+
+  private leave(): void {
+    this.supervisor.close();
+    // before the stand-ins: a leader that loses its power does not see the mesos-execute on its own machine end
+    this.membership.leave();
+    this.apiServer.close();
+    this.standIns.close();
+    this.sshServer.close();
+    this.cluster.network?.disconnect(this.machine);
+    const { nodes } = this.cluster;
+    // its successor may have the address already
+    if (nodes.get(this.machine.address)?.machine === this.machine) nodes.delete(this.machine.address);
+  }
+}
+
+/** Adds a machine to the nodes of its cluster. An agent gets a router, which is returned, and a master can ask all routers. */
+function addNode(
+  machine: Machine,
+  { nodes, network }: Cluster,
+  role?: NodeSettings["role"],
+): Router | undefined {
+  const router =
+    role === "agent" ? new Router(machine, (...target) => network?.dial(machine.name, ...target)) : undefined;
+  nodes.set(machine.address, { machine, router });
+  machine.listener(ROUTER_PORT)?.on("connection", (socket) => {
+    const asked = nodes.get(socket.localAddress ?? "")?.router;
+    if (asked === undefined) socket.on("error", () => undefined).resetAndDestroy();
+    else asked.accept(socket);
+  });
+  return router;
+}
+
+/** Connects an agent to the task network of its cluster, if there is one. */
+async function connect(machine: Machine, { network }: Cluster): Promise<void> {
+  if (network === undefined) return;
+  fs.writeFileSync(path.join(machine.root, "etc/resolv.conf"), RESOLV_CONF);
+  provideNode(machine.root);
+  network.connect(machine, await machine.openNetwork());
+}
+
+/** Copies the host's Node to the machine for its tasks, unless it is in the part of `/usr` that machines share. */
+function provideNode(root: string): void {
+  const node = fs.realpathSync(process.execPath);
+  if (/^\/usr\/(?!local\/)/.test(node)) return;
+  fs.copyFileSync(node, path.join(root, "local/bin/node"), fs.constants.COPYFILE_FICLONE);
+}

@@ -1,0 +1,157 @@
+import { runningAnywhere } from "../../mesos/cluster-state";
+import { BAD_HABITS } from "../../mesos/habits";
+import { parseResources, type Resources } from "../../mesos/resources";
+import { agentTimeoutSec, REFUSE_SEC, REREGISTER_TIMEOUT_SEC } from "../../mesos/running-cluster";
+import type { Machine } from "../machine";
+import { Cluster, type ClusterOptions } from "./cluster";
+import type { NodeSettings } from "./node-settings";
+
+/** A master's session with ZooKeeper lasts 10 s, and agents usually register again in one. */
+const FAIL_OVER = { electionSec: 10, reregisterSec: 1, reregisterTimeoutSec: REREGISTER_TIMEOUT_SEC };
+
+/** Resources of a machine that is a cluster of its own. */
+const ALONE = parseResources("cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000]");
+
+/** A machine's part in a cluster. */
+export interface Membership {
+  readonly cluster: Cluster;
+  /** Stops the machine's master or agent; everything else on it keeps running. */
+  stop(): void;
+  /** Starts the master or agent again. @param resources those of an agent from now on */
+  start(resources?: Resources): void;
+  /** Removes the machine from the cluster. */
+  leave(): void;
+}
+
+/** Where a task runs. */
+export interface Placement {
+  /** Task id. Each copy of a service has its own. */
+  readonly task: string;
+  /** Name of the machine, which is its instance's id. */
+  readonly machine: string;
+  /** Id of the framework that runs it. */
+  readonly framework: string;
+  /** Its own address; undefined until its container has started, or if it is on its agent's network. */
+  readonly address?: string;
+}
+
+/** The clusters of a rehearsal: machines whose user-data names the same cluster and masters form one. */
+export class Clusters {
+  private readonly clusters = new Map<string, Cluster>();
+  /** Names of each cluster's machines. */
+  private readonly members = new Map<string, Set<string>>();
+  private readonly alone = new Set<Cluster>();
+
+  /** @param options for each cluster */
+  constructor(private readonly options: ClusterOptions = {}) {}
+
+  /** Whether tasks can reach each other. */
+  public get connected(): boolean {
+    return this.options.connected === true;
+  }
+
+  /**
+   * Makes a machine master or agent of its cluster.
+   *
+   * @param settings undefined for a machine that is no node: it is a cluster of its own, master and agent at once
+   */
+  public join(machine: Machine, settings: NodeSettings | undefined): Membership {
+    if (settings === undefined) return this.joinAlone(machine);
+    const key = keyOf(settings);
+    const cluster = this.clusterOf(key, settings);
+    const members = this.members.get(key) ?? new Set();
+    this.members.set(key, members.add(machine.name));
+    const part = settings.role === "agent" ? asAgent(cluster, machine, settings) : asMaster(cluster, machine);
+    part.start();
+    const leave = () => {
+      part.leave();
+      members.delete(machine.name);
+      // a later cluster of this name must not have its tasks
+      if (members.size === 0) this.forget(key, cluster);
+    };
+    return { ...part, cluster, leave };
+  }
+
+  /** Lists where each task runs now. */
+  public placements(): readonly Placement[] {
+    return [...this.clusters.values(), ...this.alone].flatMap(({ state }) =>
+      runningAnywhere(state).map(({ info, machine, framework, statuses }): Placement => {
+        const container = statuses.at(-1)?.container;
+        const own = container?.network === undefined ? {} : { address: container.address };
+        return { task: info.task_id.value, machine, framework, ...own };
+      }),
+    );
+  }
+
+  /** Stops all of them. */
+  public close(): void {
+    for (const cluster of this.clusters.values()) cluster.close();
+  }
+
+  private joinAlone(machine: Machine): Membership {
+    const cluster = newCluster([machine.address], 1, this.options);
+    const master = asMaster(cluster, machine);
+    const agent = asAgent(cluster, machine, { resources: ALONE });
+    this.alone.add(cluster);
+    master.start();
+    agent.start();
+    const leave = () => {
+      this.alone.delete(cluster);
+      agent.leave();
+      cluster.close();
+    };
+    return { ...master, cluster, leave };
+  }
+
+  private forget(key: string, cluster: Cluster): void {
+    this.clusters.delete(key);
+    this.members.delete(key);
+    cluster.close();
+  }
+
+  private clusterOf(key: string, { cluster: name, masters, quorum }: NodeSettings): Cluster {
+    const cluster = this.clusters.get(key) ?? newCluster(masters, quorum, this.options, name);
+    this.clusters.set(key, cluster);
+    return cluster;
+  }
+}
+
+function keyOf({ cluster, masters }: NodeSettings): string {
+  return [cluster, ...masters].join(" ");
+}
+
+/** A machine's master or agent in its cluster. */
+type Part = Omit<Membership, "cluster">;
+
+function asAgent(cluster: Cluster, machine: Machine, first: Pick<NodeSettings, "resources">): Part {
+  let total = first.resources;
+  return {
+    start: (resources = total) => cluster.agentUp(machine, (total = resources)),
+    stop: () => cluster.agentSilent(machine),
+    leave: () => cluster.agentDown(machine),
+  };
+}
+
+function asMaster(cluster: Cluster, { address }: Machine): Part {
+  const down = () => cluster.masterDown(address);
+  return { start: () => cluster.masterUp(address), stop: down, leave: down };
+}
+
+function newCluster(
+  masters: readonly string[],
+  quorum: number,
+  options: ClusterOptions,
+  name?: string,
+): Cluster {
+  const rules = {
+    name,
+    habits: BAD_HABITS,
+    masters,
+    quorum,
+    agentTimeoutSec: agentTimeoutSec(),
+    refuseSec: REFUSE_SEC,
+    failOver: FAIL_OVER,
+    ...options.patience,
+  };
+  return new Cluster(rules, options);
+}

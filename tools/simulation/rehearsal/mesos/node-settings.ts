@@ -1,0 +1,37 @@
+import { parseResources, Resources } from "../../mesos/resources";
+import type { UserDataFile } from "../user-data";
+
+/** Role and cluster of a node, from its user-data. */
+export interface NodeSettings {
+  readonly cluster: string;
+  readonly role: "master" | "agent";
+  /** Addresses of all masters. */
+  readonly masters: readonly string[];
+  readonly quorum: number;
+  /** Resources of an agent. */
+  readonly resources: Resources;
+}
+
+const FILE = "/etc/cdktf-mesos/node.env";
+
+/**
+ * Reads a node's settings from a file in its user-data.
+ *
+ * @returns undefined for a machine that is not a node
+ */
+export function nodeSettings(files: readonly UserDataFile[]): NodeSettings | undefined {
+  const text = files.find(({ path }) => path === FILE)?.content;
+  if (text === undefined) return undefined;
+  const lines = text.matchAll(/^([A-Z0-9_]+)="(.*)"$/gm);
+  const { CLUSTER_NAME, NODE_ROLE, MASTERS, MESOS_QUORUM, MESOS_RESOURCES } = Object.fromEntries(
+    [...lines].map(([, key = "", value = ""]) => [key, value]),
+  ) as Partial<Record<string, string>>;
+  if (NODE_ROLE !== "master" && NODE_ROLE !== "agent") return undefined;
+  return {
+    cluster: CLUSTER_NAME ?? "",
+    role: NODE_ROLE,
+    masters: (MASTERS ?? "").split(" ").filter((address) => address !== ""),
+    quorum: Number(MESOS_QUORUM ?? 1),
+    resources: parseResources(MESOS_RESOURCES ?? ""),
+  };
+}

@@ -1,0 +1,253 @@
+import { namespaceHoldersOf } from "../aws/account/leftovers";
+import {
+  type NarratedRun,
+  printFailure,
+  printLastLines,
+  runNarrated,
+  SKIP_SYNTH,
+} from "../project/narrated-run";
+import type { Interrupt } from "../../terminal/interrupt";
+import { textTable } from "../../terminal/text-table";
+import { howToReach } from "./how-to-reach";
+import type { MachineSummary } from "./index";
+import type { NamedFault } from "./rehearsal-faults";
+import type { RehearsalStep, RehearsedService } from "./rehearsal-report";
+import type { RehearsedProject } from "./rehearsed-project";
+import { serviceStatus } from "./service-status";
+import { openShop } from "./shop";
+
+/** Options for the steps of a rehearsal. */
+export interface PlayOptions {
+  /** The rehearsal's folder. */
+  readonly directory: string;
+  /** Stacks, in the order they are deployed. */
+  readonly stacks: readonly string[];
+  /** Called with each line to print for people. */
+  readonly print: (line: string) => void;
+  readonly fault?: NamedFault;
+  readonly keep?: boolean;
+  /** Tries the deployed application at its URL, and returns whether it works. */
+  readonly visit?: Visit;
+}
+
+type Visit = (url: string, print: (line: string) => void) => Promise<boolean>;
+
+/** Terraform's parallelism. Services wait for each other, so with the default of 10 they would start in waves. */
+const PARALLELISM = 40;
+
+/** Number of lines shown from the output of a command that failed as expected. */
+const SHOWN_IF_EXPECTED = 12;
+
+/** One rehearsal from its first deployment to its destruction, with its results. */
+export class Play {
+  public readonly steps: RehearsalStep[] = [];
+  /** The services after the last deployment. */
+  public services: readonly RehearsedService[] = [];
+  /** The machines after the last deployment. */
+  public machines: readonly MachineSummary[] = [];
+  /** Resources still in a state after all was destroyed. */
+  public stillInState: readonly string[] = [];
+  /** Holders of its machines' namespaces, collected at the end of each step. */
+  public readonly namespaceHolders = new Set<string>();
+  private readonly secondsToRunning = new Map<string, number>();
+
+  constructor(
+    private readonly project: RehearsedProject,
+    private readonly options: PlayOptions,
+    private readonly interrupt: Interrupt,
+  ) {}
+
+  /** Runs the steps. Returns false if an interrupt or a step with an unexpected result has stopped them early. */
+  public async run(): Promise<boolean> {
+    const { print } = this.options;
+    for (const [step, play] of this.plot()) {
+      if (this.interrupt.happened) return false;
+      const asTold = await this.step(step, play);
+      if (!asTold) {
+        print(`The step "${step}" did not have the expected result.`);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Prints and returns the running machines that are in no Terraform state. */
+  public tellOrphans(): readonly MachineSummary[] {
+    const orphans = this.project.orphans(this.options.stacks);
+    for (const { id, name } of orphans) {
+      this.options.print(
+        `${name} (${id}) runs, but is in no Terraform state: on a real account, find it by the tag cdktf-mesos:cluster and terminate it`,
+      );
+    }
+    return orphans;
+  }
+
+  private plot(): (readonly [step: string, play: () => Promise<boolean>])[] {
+    const { fault, keep, visit } = this.options;
+    const first = fault && ([`deploy with ${fault.name}`, () => this.deployWith(fault)] as const);
+    return [
+      ...(first ? [first] : []),
+      [first ? "deploy again" : "deploy", () => this.deploy()],
+      ...(visit ? [["visit", () => this.visitShop(visit)] as const] : []),
+      ...(keep ? [["keep", () => this.keepUp()] as const] : []),
+      ["destroy", () => this.destroy()],
+    ];
+  }
+
+  private async step(step: string, play: () => Promise<boolean>): Promise<boolean> {
+    const started = Date.now();
+    const asTold = await play();
+    for (const holder of namespaceHoldersOf(this.options.directory)) this.namespaceHolders.add(holder);
+    this.steps.push({ step, seconds: Number(((Date.now() - started) / 1000).toFixed(1)), asTold });
+    return asTold;
+  }
+
+  private async deploy(): Promise<boolean> {
+    const run = await this.cdktf("deploy");
+    if (run.code !== 0) {
+      printFailure(run, this.options.print);
+      return false;
+    }
+    await this.look();
+    this.printServices();
+    const advice = this.project.account.imageAdvice();
+    if (advice !== undefined) this.options.print(advice);
+    if (this.services.length === 0 && this.declaresServices()) {
+      this.options.print("no service was started, although the stacks declare some");
+      return false;
+    }
+    return this.services.every(isRunning);
+  }
+
+  /** Whether a stack has a service. Its resource has both of these triggers; a job has them in two resources. */
+  private declaresServices(): boolean {
+    const resources = this.options.stacks.flatMap((stack) => this.project.state(stack).resources);
+    return resources
+      .flatMap(({ instances }) => instances.map(({ attributes }) => Object.keys(attributes.triggers ?? {})))
+      .some((triggers) => triggers.includes("definition") && triggers.includes("repair"));
+  }
+
+  private async deployWith(fault: NamedFault): Promise<boolean> {
+    const { account } = this.project;
+    const must = fault.outcome === "fails" ? "fail" : "succeed by itself";
+    this.options.print(`The fault ${fault.name}: ${fault.description}. The deployment must ${must}.`);
+    account.plan(fault.tasks ?? {});
+    account.hang(fault.hang === true);
+    const run = await this.cdktf("deploy", fault);
+    const asTold = await this.judge(fault, run);
+    await this.look();
+    this.options.print(`running tasks: ${this.services.filter(isRunning).length}`);
+    if (this.tellOrphans().length === 0) this.options.print("machines in no Terraform state: none");
+    account.plan({});
+    account.hang(false);
+    if (asTold) this.options.print("The fault is removed.");
+    return asTold;
+  }
+
+  private async judge(
+    { outcome, texts }: NamedFault,
+    { code, output, narrator }: NarratedRun,
+  ): Promise<boolean> {
+    const { print } = this.options;
+    const ended = code === 0 ? "succeeded" : `failed with exit code ${code}`;
+    const asTold = (code === 0) === (outcome === "recovers");
+    print(`cdktf deploy ${ended}${asTold ? ", as expected" : ", which was not expected"}`);
+    const said = singleLine(`${output}\n${await this.journals()}`);
+    for (const text of texts) print(`${said.includes(text) ? "it printed" : "it did not print"}: ${text}`);
+    const tellsAll = texts.every((text) => said.includes(text));
+    if (code !== 0) printLastLines(narrator, print, asTold && tellsAll ? SHOWN_IF_EXPECTED : undefined);
+    return asTold && tellsAll;
+  }
+
+  private async visitShop(visit: Visit): Promise<boolean> {
+    const shop = await openShop(this.project.account);
+    return visit(shop.url, this.options.print).finally(() => shop.close());
+  }
+
+  private async keepUp(): Promise<boolean> {
+    const { print, stacks, directory } = this.options;
+    print("");
+    const shop = await openShop(this.project.account);
+    howToReach(this.project, stacks, { directory, shopUrl: shop.url }).forEach(print);
+    print(`Your application, or Sock Shop: ${shop.url}`);
+    if (this.project.account.routers().length > 0)
+      print(`Any route, over HTTP: curl --header 'Host: NAME' ${shop.url}`);
+    print("");
+    print(`To destroy everything and remove its files, press Ctrl-C here, or run: kill ${process.pid}`);
+    await this.interrupt.wait();
+    shop.close();
+    return true;
+  }
+
+  private async destroy(): Promise<boolean> {
+    const { print, stacks } = this.options;
+    const run = await this.cdktf("destroy");
+    if (run.code !== 0) printFailure(run, print);
+    this.stillInState = stacks.flatMap((stack) =>
+      this.project.state(stack).resources.map(({ type, name }) => `${type}.${name}`),
+    );
+    const isEmpty = this.stillInState.length === 0;
+    print(isEmpty ? "every state is empty" : `still in a state: ${this.stillInState.join(", ")}`);
+    return run.code === 0 && isEmpty;
+  }
+
+  private async cdktf(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
+    const { print, stacks, directory } = this.options;
+    const args = ["--terraform-parallelism", String(PARALLELISM)];
+    // what was deployed is what must go; in Python, another synth takes half a minute
+    if (verb === "destroy") args.push(SKIP_SYNTH);
+    const run = await runNarrated(this.project, {
+      ...{ verb, stacks, args, print, interrupt: this.interrupt },
+      env: fault?.env?.(directory),
+      onLine: ({ secondsToRunning }, child) => {
+        if (secondsToRunning.size !== fault?.interruptAfter || child.killed) return;
+        print(`Ctrl-C, while ${secondsToRunning.size} tasks run`);
+        child.kill("SIGINT");
+      },
+    });
+    for (const [task, seconds] of run.narrator.secondsToRunning) this.secondsToRunning.set(task, seconds);
+    return run;
+  }
+
+  private async look(): Promise<void> {
+    const { account } = this.project;
+    this.machines = account.machines();
+    this.services = (await serviceStatus(account)).map((service) => ({
+      ...service,
+      secondsToRunning: this.secondsToRunning.get(service.service),
+    }));
+  }
+
+  private printServices(): void {
+    const rows = this.services.map(({ service, state, secondsToRunning, unit, agent, launcher }) => [
+      service,
+      state,
+      secondsToRunning === undefined ? "" : `${secondsToRunning.toFixed(1)} s`,
+      unit,
+      agent,
+      launcher,
+    ]);
+    this.options.print("");
+    textTable(["service", "state", "after", "unit", "runs on", "launched by"], rows).forEach(
+      this.options.print,
+    );
+  }
+
+  /** Output of the units on all machines. */
+  private async journals(): Promise<string> {
+    const { account } = this.project;
+    const texts = account
+      .machines()
+      .map(({ id }) => account.machine(id)?.run(["journalctl", "--no-pager", "--output=cat"]));
+    return (await Promise.all(texts)).map((result) => result?.stdout ?? "").join("\n");
+  }
+}
+
+function isRunning({ state, unit }: RehearsedService): boolean {
+  return state === "TASK_RUNNING" && unit === "active";
+}
+
+/** Joins the lines of a text, because Terraform wraps its errors at 78 characters. */
+function singleLine(text: string): string {
+  return text.replace(/\s+/g, " ");
+}

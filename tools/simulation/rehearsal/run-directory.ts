@@ -1,0 +1,30 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { endProcessesOf } from "../aws/account/stale-processes";
+import { makeRunDirectory } from "../project/run-directory";
+import { requireProject } from "../project/staged-project";
+import { sweepMachine } from "./machine";
+
+/**
+ * Creates a folder for one rehearsal in a project's `.rehearsal`, and cleans up after killed ones there.
+ *
+ * @param source the project's folder
+ * @throws Error when it is not a project, without creating anything there
+ */
+export async function makeRehearsalDirectory(source: string): Promise<string> {
+  requireProject(source);
+  return makeRunDirectory(path.join(source, ".rehearsal"), sweepRehearsal);
+}
+
+/**
+ * Ends the remaining processes of a rehearsal and removes its folder.
+ *
+ * @throws Error when a process does not end
+ */
+async function sweepRehearsal(directory: string): Promise<void> {
+  const machines = path.join(directory, "machines");
+  const names = fs.existsSync(machines) ? fs.readdirSync(machines) : [];
+  await Promise.all(names.map((name) => sweepMachine(path.join(machines, name))));
+  await endProcessesOf(directory);
+  fs.rmSync(directory, { recursive: true, force: true });
+}

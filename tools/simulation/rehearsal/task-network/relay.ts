@@ -1,0 +1,81 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import * as net from "node:net";
+import * as path from "node:path";
+import type { NamespaceMode } from "../../aws/account/namespace";
+import { findProgram } from "../../../terminal/find-program";
+
+/** Sockets of other relays, by the `ADDRESS PORT` that each can reach. */
+export type Ways = Readonly<Record<string, string>>;
+
+/** Options for starting a relay. */
+export interface RelayOptions {
+  /** Host id of the process that holds the machine's network. */
+  readonly pid: number;
+  readonly mode: Pick<NamespaceMode, "network">;
+  /** The machine's folder. */
+  readonly directory: string;
+}
+
+/** A process in a machine's network that relays connections into and out of it. It ends with this process. */
+export class Relay {
+  /**
+   * Starts a relay.
+   *
+   * @throws Error with its output, when it does not get ready
+   */
+  public static async start({ pid, mode, directory }: RelayOptions): Promise<Relay> {
+    // relative to this folder, because a socket's path may have at most 108 characters
+    const folder = path.dirname(directory);
+    const socket = path.join(path.basename(directory), "relay.sock");
+    // left from before the machine's power was cut
+    fs.rmSync(path.join(folder, socket), { force: true });
+    const program = [process.execPath, path.join(__dirname, "relay.js"), socket];
+    const child = spawn(
+      findProgram("nsenter"),
+      ["--target", String(pid), ...mode.network, "--", ...program],
+      {
+        cwd: folder,
+        stdio: ["ignore", "ignore", "pipe", "ipc"],
+        env: { PATH: process.env.PATH },
+        detached: true,
+      },
+    );
+    let complained = "";
+    child.stderr?.on("data", (chunk: Buffer) => (complained += chunk.toString()));
+    const ready = await Promise.race([once(child, "message"), once(child, "close")]);
+    if (ready[0] === "ready") return new Relay(child, folder, socket);
+    throw new Error(
+      `rehearsal: no connection into a machine's network, got ${JSON.stringify(complained.trim())}`,
+    );
+  }
+
+  private constructor(
+    private readonly child: ChildProcess,
+    private readonly folder: string,
+    /** Path of its socket for connections from outside, in the folder of all machines. */
+    public readonly socket: string,
+  ) {}
+
+  /** Sets the sockets for addresses that are not in this network. */
+  public tell(ways: Ways): void {
+    if (this.child.connected) this.child.send(ways);
+  }
+
+  /** Opens a connection in the machine's network. */
+  public connect(address: string, port: number): net.Socket {
+    // a relative path is shorter
+    const socket = net.connect(path.relative(process.cwd(), path.join(this.folder, this.socket)));
+    socket.write(`${address} ${port}\n`);
+    return socket;
+  }
+
+  /** Ends it; settles when it has ended. */
+  public async close(): Promise<void> {
+    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
+    const ended = once(this.child, "exit");
+    this.child.kill("SIGKILL");
+    await ended;
+  }
+}

@@ -1,0 +1,247 @@
+import * as fs from "node:fs";
+import type { Socket } from "node:net";
+import * as path from "node:path";
+import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
+import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
+import { terraformProgram } from "../../terraform/provide-terraform";
+import type { RealProvider } from "../real-provider/real-provider";
+import { addressesIn } from "./connections";
+import { keepImagesOnMasters } from "./ecr-images";
+import { type ExistingCluster, existingClusters } from "./existing-clusters";
+import { type Evaluate, evaluate } from "./expressions";
+import { fillHome, placeKey } from "./key-files";
+import { addressInName } from "./names";
+import { makeUpPasswords } from "./passwords";
+import { prepareConnections } from "./prepare-connections";
+import { Sandbox } from "./sandbox";
+import { keepStatesIn, type Stacks } from "./state-backend";
+
+/** Options for running Terraform. */
+export interface TerraformSandboxOptions {
+  /** Folder of the rehearsal. */
+  readonly directory: string;
+  /** Folder of the rehearsed project in it. */
+  readonly project: string;
+  /** Home of Terraform, in the folder of the rehearsal. */
+  readonly home: string;
+  readonly account: Pick<
+    SimulatedAccount,
+    "privateKeyFile" | "sshPorts" | "sshServerAt" | "addBastion" | "addCluster"
+  >;
+  /** Addresses of servers that the providers need, or of the providers themselves, as `host:port`. */
+  readonly providers: readonly string[];
+  /** Finds the address in a DNS record of the stacks; undefined if there is none. */
+  readonly recordOf: (name: string) => string | undefined;
+  /**
+   * The real AWS provider.
+   *
+   * @default - a simulated one
+   */
+  readonly realProvider?: Pick<RealProvider, "pluginCache" | "prepare">;
+  /**
+   * Called with all stacks before Terraform works on one. It may put a builder into `bin` of `builderFolder`.
+   *
+   * @default - scripts find a builder themselves, inside the sandbox
+   */
+  readonly prepareImages?: (stacks: readonly Template[]) => Promise<void>;
+  /** Called with a message about a refused connection to an address without a machine. */
+  readonly warn: (line: string) => void;
+}
+
+/** Unused addresses for hosts outside the stacks that are given by name. */
+const UNUSED_ADDRESSES = "192.0.2.";
+
+/** Folder of a rehearsal for the builder of images. It is removed with the sandbox. */
+export function builderFolder(directory: string): string {
+  return path.join(directory, OWN_PROGRAMS, "builder");
+}
+
+/** Runs Terraform for a rehearsal. A stack can connect only to machines of the rehearsal. */
+export class TerraformSandbox {
+  /**
+   * Creates the sandbox.
+   *
+   * @throws Error that names the fix, when this host does not allow isolation
+   */
+  public static async start(options: TerraformSandboxOptions): Promise<TerraformSandbox> {
+    const prepared = new TerraformSandbox(options);
+    const { directory, home, account, providers } = options;
+    prepared.sandbox = await Sandbox.start({
+      directory,
+      home,
+      covers: fillHome(home, account.privateKeyFile),
+      servers: providers,
+      ports: [...account.sshPorts],
+      answer: (socket, address, port) => prepared.answer(socket, address, port),
+      addressOf: (name) => prepared.addressOf(name),
+      prepare: (folder, env) => prepared.prepareInTurn(folder, env),
+      pluginCache: options.realProvider?.pluginCache,
+    });
+    return prepared;
+  }
+
+  /** Stacks that are deployed together. None is deployed unless all of them can be. */
+  public together: readonly string[] = [];
+  private sandbox!: Sandbox;
+  /** Addresses of the hosts outside the stacks that the rehearsal provides. */
+  private readonly provided = new Map<string, string>();
+  private readonly placed = new Set<string>();
+  private readonly warned = new Set<string>();
+  private readonly done = new Map<string, string>();
+  private turn: Promise<unknown> = Promise.resolve();
+
+  private constructor(private readonly options: TerraformSandboxOptions) {}
+
+  /** Folder to put first in `PATH`. */
+  public get programs(): string {
+    return this.sandbox.programs;
+  }
+
+  /** Address of a provider inside the sandbox. */
+  public inside(provider: string): string {
+    return this.sandbox.reached.get(provider) ?? provider;
+  }
+
+  /** Ends the sandbox. */
+  public close(): Promise<void> {
+    return this.sandbox.close();
+  }
+
+  private answer(socket: Socket, address: string, port: number): boolean {
+    const server = this.options.account.sshServerAt(address, port);
+    server?.(socket);
+    const place = `${address}, port ${port}`;
+    if (server === undefined && !this.warned.has(place)) {
+      this.warned.add(place);
+      this.options.warn(`refused a connection to ${place}: no machine of this rehearsal has that address`);
+    }
+    return server !== undefined;
+  }
+
+  private addressOf(name: string): string | undefined {
+    return this.provided.get(name) ?? this.options.recordOf(name);
+  }
+
+  /** Prepares one stack after another, because Terraform may work on several at once. */
+  private prepareInTurn(folder: string, env: Readonly<Record<string, string>>): Promise<string> {
+    const turn = this.turn.then(() => this.prepare(folder, env));
+    this.turn = turn.catch(() => undefined);
+    return turn;
+  }
+
+  private async prepare(folder: string, variables: Readonly<Record<string, string>>): Promise<string> {
+    const stacks = readStacksAround(folder);
+    const state = () => JSON.stringify([variables, ...stacks]);
+    // Terraform is started several times for one deployment
+    if (stacks.size === 0 || this.done.get(folder) === state()) return "";
+    const foreign = keepStatesIn(this.options.project, stacks);
+    const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
+    const problems: string[] = [];
+    for (const name of names) {
+      problems.push(...(foreign.get(name) ?? []));
+      problems.push(...(await this.prepareStack(name, folder, { stacks, variables })));
+    }
+    if (problems.length > 0) return problems.map((problem) => `Error: ${problem}`).join("\n");
+    await this.options.prepareImages?.([...stacks.values()]);
+    writeStacksAround(folder, stacks);
+    this.done.set(folder, state());
+    return "";
+  }
+
+  private async prepareStack(
+    stack: string,
+    folder: string,
+    { stacks, variables }: { stacks: Stacks; variables: Readonly<Record<string, string>> },
+  ): Promise<readonly string[]> {
+    const { account, directory, home } = this.options;
+    const configuration = stacks.get(stack) ?? {};
+    makeUpPasswords(configuration);
+    const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
+    const terraform = findOriginal(terraformProgram());
+    const isMachine = (host: string) => account.sshServerAt(this.addressFor(host)) !== undefined;
+    const evaluateTexts: Evaluate = (texts) =>
+      evaluate(texts, { stack: configuration, env, terraform, directory });
+    keepImagesOnMasters(configuration);
+    await this.options.realProvider?.prepare(configuration, evaluateTexts, variables);
+    const made = new Set([...stacks.values()].flatMap((one) => [...addressesIn(one)]));
+    for (const cluster of await existingClusters(configuration, evaluateTexts)) {
+      const isOwn = cluster.hosts.some((host) => isMachine(host) || made.has(host));
+      if (!isOwn && setsUpHosts(configuration)) return [NO_HOSTS];
+      if (!isOwn) await this.addCluster(cluster);
+    }
+    const needs = await prepareConnections(configuration, {
+      stack,
+      privateKeyFile: account.privateKeyFile,
+      isMachine,
+      evaluate: evaluateTexts,
+    });
+    if (needs.problems.length > 0) return needs.problems;
+    await this.sandbox.listen(needs.ports);
+    for (const port of needs.ports) account.sshPorts.add(port);
+    for (const bastion of needs.bastions) await this.addBastion(bastion);
+    const place = path.join(path.dirname(folder), stack);
+    const problems = await Promise.all(needs.keyFiles.map((file) => this.placeKeyAt(file, place)));
+    return problems.flatMap((problem) => (problem === undefined ? [] : [`${stack}: ${problem}`]));
+  }
+
+  private async addBastion(host: string): Promise<void> {
+    await this.options.account.addBastion(this.provideAddress(host));
+  }
+
+  private async addCluster({ hosts, masters }: ExistingCluster): Promise<void> {
+    const addresses = hosts.map((host) => this.provideAddress(host));
+    // an address translation may be between Terraform and the masters
+    const own = masters.length === hosts.length && masters.every(isAddress) ? masters : addresses;
+    await this.options.account.addCluster(
+      hosts.map((name, index) => {
+        const address = addresses[index] ?? "";
+        return { name, address, mesosAddress: own[index] ?? address };
+      }),
+    );
+  }
+
+  /** Finds an address for a host that the rehearsal provides. */
+  private provideAddress(host: string): string {
+    const address = host === "localhost" ? "127.0.0.1" : `${UNUSED_ADDRESSES}${this.provided.size + 1}`;
+    const known = this.provided.get(host) ?? (isAddress(host) ? host : address);
+    this.provided.set(host, known);
+    return known;
+  }
+
+  /** The address of a host, if it is known, or else the host itself. */
+  private addressFor(host: string): string {
+    return this.provided.get(host) ?? addressInName(host) ?? host;
+  }
+
+  /** Puts the rehearsal's key where the stack expects one. @returns the reason if that is impossible */
+  private async placeKeyAt(written: string, folder: string): Promise<string | undefined> {
+    const { directory, project, account } = this.options;
+    const file = path.resolve(folder, written);
+    if (this.placed.has(file)) return undefined;
+    this.placed.add(file);
+    const isOwn = file.startsWith(`${directory}/`);
+    if (isOwn && !file.startsWith(`${project}/`) && fs.existsSync(file)) return undefined;
+    try {
+      if (isOwn) placeKey(file, account.privateKeyFile);
+      else await this.sandbox.placeFile(account.privateKeyFile, file);
+      return undefined;
+    } catch (error) {
+      this.placed.delete(file);
+      return `the private key ${JSON.stringify(written)} must be a file the rehearsal can replace, got ${JSON.stringify((error as Error).message)}; give a path below your home`;
+    }
+  }
+}
+
+/** Whether a stack installs Mesos on hosts that are there already. */
+function setsUpHosts(configuration: object): boolean {
+  return JSON.stringify(configuration).includes("/bin/adopt-host");
+}
+
+const NO_HOSTS =
+  "the stack installs Mesos on hosts of your own, which a rehearsal cannot simulate; deploy it to virtual machines instead";
+
+function isAddress(host: string): boolean {
+  return /^[\d.]+$/.test(host);
+}
