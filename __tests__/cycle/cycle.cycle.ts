@@ -6,7 +6,7 @@ import { synthesizedMachines } from "../../development/drills/synthesized-user-d
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
-import { plainText } from "../../tools/simulation/project/deploy-log";
+import { plainText } from "../../tools/terraform/deploy-log";
 import {
   type RehearsedProject,
   startRehearsedProject,

@@ -1,4 +1,4 @@
-import { plainText } from "../../tools/simulation/project/deploy-log";
+import { plainText } from "../../tools/terraform/deploy-log";
 
 /** What Terraform would do, or did, in one command, by stack order. */
 export function plans(output: string): string[] {

@@ -3,7 +3,7 @@ import { Testing } from "cdktf";
 import type { AgentGroupProps } from "../../lib/mesos/agent-group";
 import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
-import { userDataFiles } from "../../tools/simulation/rehearsal/user-data";
+import { userDataFiles } from "../../tools/stacks/user-data";
 import { definitionsOf } from "../support/connecting";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";

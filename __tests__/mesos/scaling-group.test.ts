@@ -5,7 +5,7 @@ import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmana
 import { TerraformVariable } from "cdktf";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { ScalingGroupProps } from "../../lib/mesos/agent-group";
-import { userDataFiles } from "../../tools/simulation/rehearsal/user-data";
+import { userDataFiles } from "../../tools/stacks/user-data";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 

@@ -6,7 +6,7 @@ import type { NodeRole } from "../../lib/mesos/node/node-files";
 import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { deployEvent } from "../../tools/simulation/project/deploy-log";
+import { deployEvent } from "../../tools/terraform/deploy-log";
 import { startRehearsal, type Rehearsal } from "../../tools/simulation/rehearsal";
 import type { Machine } from "../../tools/simulation/rehearsal/machine";
 import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";

@@ -8,7 +8,7 @@ import { TerraformStack } from "cdktf";
 import { type IMesosCluster, MesosCluster, type MesosClusterAttributes } from "../../lib";
 import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
 import type { Machine } from "../../tools/simulation/rehearsal/machine";
-import type { UserDataFile } from "../../tools/simulation/rehearsal/user-data";
+import type { UserDataFile } from "../../tools/stacks/user-data";
 import { type TerraformProject, terraformProject } from "../support/terraform";
 import { nodeFiles } from "../tools/simulation/rehearsal/node-files";
 

@@ -1,4 +1,4 @@
-import type { DeployEvent } from "../../tools/simulation/project/deploy-log";
+import type { DeployEvent } from "../../tools/terraform/deploy-log";
 
 /** An event in the output of a deploy. */
 export interface LogEntry {

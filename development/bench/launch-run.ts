@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { deployEvent, plainText } from "../../tools/simulation/project/deploy-log";
+import { deployEvent, plainText } from "../../tools/terraform/deploy-log";
 import {
   type RehearsedProject,
   startRehearsedProject,

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { listOf, resourcesOf, type Template } from "../stacks/template";
-import { userDataFiles } from "../simulation/rehearsal/user-data";
+import { userDataFiles } from "../stacks/user-data";
 
 /** Where Packer makes an image. */
 export interface ImagePlace {

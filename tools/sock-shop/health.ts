@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, InvalidArgumentError } from "commander";
-import { LAUNCHER_DIRECTORY } from "../simulation/project/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../cluster-client/launcher-directory";
 import { firstToAnswer, onMaster, runScript } from "./connection/run";
 import type { DeployedCluster } from "./deployed-cluster";
 import { healthAddresses, healthLines, healthOf, type ServiceHealth } from "./service-health";

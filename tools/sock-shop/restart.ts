@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../simulation/project/launcher-directory";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../cluster-client/launcher-directory";
 import { onMaster } from "./connection/run";
 import { copiesOf, copyName, type CopyStatus } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";

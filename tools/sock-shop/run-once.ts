@@ -2,7 +2,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { LAUNCHER_DIRECTORY } from "../simulation/project/launcher-directory";
+import { LAUNCHER_DIRECTORY } from "../cluster-client/launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import { loginShellLine } from "./connection/login-shell";

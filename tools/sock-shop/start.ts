@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { launcherScript } from "../simulation/project/launcher-directory";
+import { launcherScript } from "../cluster-client/launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { loginShellLine } from "./connection/login-shell";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./connection/ssh-args";

@@ -1,4 +1,4 @@
-import { launcherScript } from "../simulation/project/launcher-directory";
+import { launcherScript } from "../cluster-client/launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { copiesOf } from "./copies";
 import type { DeployedCluster } from "./deployed-cluster";

@@ -1,5 +1,5 @@
 import { lastStack, type LogEntry, serviceSeconds } from "../../../development/bench/launch-log";
-import { deployEvent } from "../../../tools/simulation/project/deploy-log";
+import { deployEvent } from "../../../tools/terraform/deploy-log";
 
 const APPLIED = "Apply complete! Resources: 2 added, 0 changed, 0 destroyed.";
 

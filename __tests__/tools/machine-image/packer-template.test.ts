@@ -1,6 +1,6 @@
 import { MachineImage } from "../../../lib/machine/machine-image";
 import { imageParts } from "../../../tools/machine-image/packer-template";
-import { userDataFiles } from "../../../tools/simulation/rehearsal/user-data";
+import { userDataFiles } from "../../../tools/stacks/user-data";
 import { testCluster, testStack } from "../../support/stacks";
 import { type Block, configurationOf } from "../../support/template";
 

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LabCluster, mustSucceed } from "../../drills/lab-cluster";
 import { inLab } from "../../../tools/simulation/lab/run-lab";
-import { deployEvent } from "../../../tools/simulation/project/deploy-log";
+import { deployEvent } from "../../../tools/terraform/deploy-log";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 
 /** Part of a deploy, in seconds since the deploy began. */

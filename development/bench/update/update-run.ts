@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { plainText } from "../../../tools/simulation/project/deploy-log";
+import { plainText } from "../../../tools/terraform/deploy-log";
 import type { Rehearsal } from "../../../tools/simulation/rehearsal";
 import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
 import { onBothStacks } from "../launch-run";

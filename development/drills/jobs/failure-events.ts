@@ -5,7 +5,7 @@ import type { LabMachine } from "../../../tools/simulation/lab";
 import { controlGroups } from "../../../tools/simulation/lab/control-groups";
 import { groupOf } from "../../../tools/simulation/lab/group-name";
 import { within } from "../../../tools/simulation/lab/within";
-import { launcherScript } from "../../../tools/simulation/project/launcher-directory";
+import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { CUT, UNCUT } from "../cluster/recoveries";
 import { mustSucceed } from "../lab-cluster";
 import { UNTIL_ENDED } from "./declared";

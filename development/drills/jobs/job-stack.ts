@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
-import { launcherScript } from "../../../tools/simulation/project/launcher-directory";
+import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type {
   CommandRun,

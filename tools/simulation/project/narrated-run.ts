@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import type { Interrupt } from "../../terminal/interrupt";
-import { Narrator } from "./narrator";
+import { Narrator, printLastLines } from "../../terraform/narrator";
 import type { CommandRun, SimulatedProject } from "./simulated-project";
 
 /** Options for running `cdktf deploy` or `cdktf destroy`. */
@@ -40,9 +40,6 @@ const ALONE = "--ignore-missing-stack-dependencies";
 
 /** Argument of cdktf for stacks that are synthesized already. */
 export const SKIP_SYNTH = "--skip-synth";
-
-/** Number of lines shown from the end of a failed command's output. */
-const SHOWN = 40;
 
 /** Deploys or destroys stacks and prints the progress. */
 export async function runNarrated(
@@ -100,9 +97,4 @@ export function printFailure(
   print(`${command} failed with exit code ${code}; its last output:`);
   printLastLines(narrator, print);
   if (output.includes("Could not find stack")) print(`the project has these stacks: ${known.join(", ")}`);
-}
-
-/** Prints the end of a command's output. */
-export function printLastLines(narrator: Narrator, print: (line: string) => void, count = SHOWN): void {
-  for (const line of narrator.lastLines(count)) print(`  ${line}`);
 }

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
+import { userDataFiles } from "../../stacks/user-data";
 import { lockDirectory, unlockDirectory } from "../aws/account/directory-lock";
 import { withDisks } from "../aws/account/disks";
 import { keptKeyPair } from "../aws/account/key-pair";
@@ -20,7 +21,6 @@ import { Clusters, Placement } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
 import { OwnImages } from "./mesos/own-images";
 import type { Forwarding } from "./ssh-server";
-import { userDataFiles } from "./user-data";
 
 export type { CommandOptions, CommandResult, Machine } from "./machine";
 export type { MachineSummary } from "../aws/account/loopback-cloud";

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Duplex } from "node:stream";
+import type { UserDataFile } from "../../stacks/user-data";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { USERS } from "../aws/account/machine-root";
 import { NamespaceMode } from "../aws/account/namespace";
@@ -23,7 +24,7 @@ import { Supervisor } from "./systemd/supervisor";
 import { systemctl } from "./systemd/systemctl";
 import { RESOLV_CONF } from "./task-network/resolv-conf";
 import { DNS_PORT } from "./task-network/task-network";
-import { type UserDataFile, writeUserDataFiles } from "./user-data";
+import { writeUserDataFiles } from "./user-data";
 
 /** Options for starting an instance. */
 export interface InstanceOptions {

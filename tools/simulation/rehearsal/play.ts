@@ -1,11 +1,6 @@
+import { printLastLines } from "../../terraform/narrator";
 import { namespaceHoldersOf } from "../aws/account/leftovers";
-import {
-  type NarratedRun,
-  printFailure,
-  printLastLines,
-  runNarrated,
-  SKIP_SYNTH,
-} from "../project/narrated-run";
+import { type NarratedRun, printFailure, runNarrated, SKIP_SYNTH } from "../project/narrated-run";
 import type { Interrupt } from "../../terminal/interrupt";
 import { textTable } from "../../terminal/text-table";
 import { howToReach } from "./how-to-reach";

@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { launcherScript } from "../../simulation/project/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { COMMAND } from "../../terminal/command-name";
 import { onEach, type RemoteRun } from "../connection/run";
 import { streamOn } from "../connection/stream";

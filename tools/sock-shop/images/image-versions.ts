@@ -1,4 +1,4 @@
-import { launcherScript } from "../../simulation/project/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { onEach } from "../connection/run";
 import type { DeployedCluster } from "../deployed-cluster";
 

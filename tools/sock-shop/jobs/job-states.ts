@@ -1,4 +1,4 @@
-import { LAUNCHER_DIRECTORY, launcherScript } from "../../simulation/project/launcher-directory";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
 import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../connection/run";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { launcherScript } from "../../simulation/project/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { onEach, type RemoteRun } from "../connection/run";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { launcherScript } from "../../simulation/project/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, type CopyStatus } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";

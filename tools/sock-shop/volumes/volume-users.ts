@@ -1,4 +1,4 @@
-import { launcherScript } from "../../simulation/project/launcher-directory";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { declaredCopies } from "../copies";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onLaunchers } from "../launcher-scripts";

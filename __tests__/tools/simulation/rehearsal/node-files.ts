@@ -1,5 +1,5 @@
 import { NODE_ENV_PATH, nodeEnv } from "../../../../lib/mesos/node/node-env";
-import type { UserDataFile } from "../../../../tools/simulation/rehearsal/user-data";
+import type { UserDataFile } from "../../../../tools/stacks/user-data";
 
 /** The one file of user-data that makes a machine a node of a cluster. */
 export function nodeFiles(settings: Record<string, string>): UserDataFile[] {

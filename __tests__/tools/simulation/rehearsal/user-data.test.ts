@@ -3,11 +3,8 @@ import { join } from "node:path";
 
 import { Instance as AwsInstance } from "@cdktf/provider-aws/lib/instance";
 
-import {
-  type UserDataFile,
-  userDataFiles,
-  writeUserDataFiles,
-} from "../../../../tools/simulation/rehearsal/user-data";
+import { writeUserDataFiles } from "../../../../tools/simulation/rehearsal/user-data";
+import { type UserDataFile, userDataFiles } from "../../../../tools/stacks/user-data";
 import { testCluster, testStack } from "../../../support/stacks";
 import { resourcesById } from "../../../support/template";
 import { temporaryDirectory } from "./support";

@@ -1,5 +1,5 @@
+import type { UserDataFile } from "../../../stacks/user-data";
 import { parseResources, Resources } from "../../mesos/resources";
-import type { UserDataFile } from "../user-data";
 
 /** Role and cluster of a node, from its user-data. */
 export interface NodeSettings {

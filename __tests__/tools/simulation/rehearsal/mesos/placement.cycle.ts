@@ -7,7 +7,7 @@ import { Instance } from "../../../../../tools/simulation/rehearsal/instance";
 import { Clusters } from "../../../../../tools/simulation/rehearsal/mesos/clusters";
 import type { Fault } from "../../../../../tools/simulation/rehearsal/mesos/faults";
 import { nodeSettings } from "../../../../../tools/simulation/rehearsal/mesos/node-settings";
-import { userDataFiles } from "../../../../../tools/simulation/rehearsal/user-data";
+import { userDataFiles } from "../../../../../tools/stacks/user-data";
 import { expectEventually, temporaryDirectory } from "../support";
 
 const SETTINGS = { CLUSTER_NAME: "demo", MASTERS: "10.0.0.4 10.0.1.4 10.0.2.4", MESOS_QUORUM: "2" };

@@ -1,4 +1,4 @@
-import { Narrator } from "../../../../tools/simulation/project/narrator";
+import { Narrator } from "../../../tools/terraform/narrator";
 
 /** What is told of some lines, without the time. */
 function told(...lines: string[]): string[] {

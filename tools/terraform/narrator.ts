@@ -1,4 +1,4 @@
-import { timedLine } from "../../terminal/timed-line";
+import { timedLine } from "../terminal/timed-line";
 import { type DeployEvent, deployEvent, plainText } from "./deploy-log";
 
 /** Resources whose creation and removal get a line each: machines, and the launchers on them. */
@@ -82,4 +82,12 @@ export class Narrator {
   public tell(text: string): void {
     this.print(timedLine((Date.now() - this.started) / 1000, text));
   }
+}
+
+/** Number of lines shown from the end of a failed command's output. */
+const SHOWN = 40;
+
+/** Prints the end of a command's output. */
+export function printLastLines(narrator: Narrator, print: (line: string) => void, count = SHOWN): void {
+  for (const line of narrator.lastLines(count)) print(`  ${line}`);
 }

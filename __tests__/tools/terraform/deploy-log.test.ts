@@ -1,4 +1,4 @@
-import { deployEvent, plainText } from "../../../../tools/simulation/project/deploy-log";
+import { deployEvent, plainText } from "../../../tools/terraform/deploy-log";
 
 describe("plainText", () => {
   test.each([
