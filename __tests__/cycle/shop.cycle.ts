@@ -11,7 +11,7 @@ import {
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
 import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
-import { VISIT } from "../../tools/sock-shop/load-test/visit";
+import { VISIT } from "../../tools/sock-shop/visit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { expectInDocs } from "./transcript";
 import { withoutCli } from "./without-cli";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { launcherScript } from "../../tools/cluster-client/launcher-directory";
-import { readableLine } from "../../tools/sock-shop/connection/login-shell";
+import { readableLine } from "../../tools/cluster-client/ssh/login-shell";
 import { BEGINS } from "../support/login-shells";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 

@@ -9,7 +9,7 @@ import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
-import type { CopyStatus } from "../../tools/sock-shop/copies";
+import type { CopyStatus } from "../../tools/cluster-client/replicas";
 import { freePort } from "../support/free-port";
 import { describeTerraform } from "../support/terraform";
 import { expectInDocs } from "./transcript";

@@ -6,9 +6,9 @@ import { Inbox } from "../../development/drills/alerts/messages";
 import { TaskSecret } from "../../lib";
 import { URL_CHANNELS } from "../../lib/monitoring/alert-options";
 import { alertsTask } from "../../lib/monitoring/own-tasks";
-import { alertReport, testReport } from "../../tools/sock-shop/monitoring/alert-commands";
-import { answersIn, askArgs, type AskService } from "../../tools/sock-shop/monitoring/ask-service";
-import { endSilences, silence } from "../../tools/sock-shop/monitoring/silences";
+import { alertReport, testReport } from "../../tools/commands/alerts/index";
+import { answersIn, askArgs, type AskService } from "../../tools/cluster-client/monitoring/ask-service";
+import { endSilences, silence } from "../../tools/cluster-client/monitoring/silences";
 import { testWith } from "../rootfs/test-with";
 import { StartedTask, until } from "./started-task";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
-const SCRIPT = readFileSync(join(__dirname, "../../tools/sock-shop/bin/enter-task"), "utf8");
+const SCRIPT = readFileSync(join(__dirname, "../../tools/commands/exec/bin/enter-task"), "utf8");
 
 /** Like Mesos' executor, it stays in the sandbox. The task gets a root with this host's programs, and fewer rights. */
 const EXECUTOR = `

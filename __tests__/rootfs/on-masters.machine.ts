@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, readdirSync } from "node:fs";
 
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { readableLine } from "../../tools/sock-shop/connection/login-shell";
+import { readableLine } from "../../tools/cluster-client/ssh/login-shell";
 import { shellWord } from "../../tools/terminal/shell-word";
 import { BEGINS, inEachLoginShell, sshInto } from "../support/login-shells";
 import { Sandbox, shipped } from "./sandbox";

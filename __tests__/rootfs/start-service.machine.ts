@@ -1,5 +1,5 @@
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
-import { readableLine } from "../../tools/sock-shop/connection/login-shell";
+import { readableLine } from "../../tools/cluster-client/ssh/login-shell";
 import { BEGINS, inEachLoginShell } from "../support/login-shells";
 import { Sandbox, shipped } from "./sandbox";
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { isLive, type Task } from "../../tools/simulation/mesos/cluster-state";
 import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
-import type { JobState } from "../../tools/sock-shop/jobs/job-states";
+import type { JobState } from "../../tools/cluster-client/jobs";
 import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 import { END_PIPE } from "./service";
 import { StayUpCluster, uploadOf } from "./stay-up-cluster";

@@ -12,7 +12,7 @@ import {
 } from "../../lib";
 import { keptKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { stopInstance } from "../../tools/simulation/aws/provider";
-import { outdatedMachines, targetsBesideSubnets } from "../../tools/sock-shop/renew/outdated";
+import { outdatedMachines, targetsBesideSubnets } from "../../tools/cluster-client/machines/outdated";
 import {
   describeTerraform,
   type Json,

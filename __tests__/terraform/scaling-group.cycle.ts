@@ -7,7 +7,7 @@ import { Network } from "../../lib";
 import { NodeInstanceProfile } from "../../lib/mesos/cluster/instance-profile";
 import { ScalingGroup } from "../../lib/mesos/cluster/scaling-group";
 import { outdatedMachines } from "../../lib/mesos/live-cluster-rules/outdated-machines";
-import { outdatedGroups } from "../../tools/sock-shop/renew/scaling-groups";
+import { outdatedGroups } from "../../tools/cluster-client/machines/scaling-groups";
 import {
   describeTerraform,
   type StackFolder,

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Argument, Command, InvalidArgumentError } from "commander";
-import { programsOption, systemOption } from "../../tools/cli/lab";
+import { programsOption, systemOption } from "../../tools/commands/lab";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";

@@ -17,7 +17,7 @@ if (tools.some((tool) => tool.name() === process.argv[2])) {
   // loaded only here, so that the tools start faster
   const { clusterCommands } = require("./cluster-commands") as typeof import("./cluster-commands");
   const { addClusterCommands, runClusterCommand } =
-    require("./cluster-program") as typeof import("./cluster-program");
+    require("../bin/programs") as typeof import("../bin/programs");
   program.commandsGroup("Commands for a deployed cluster:");
   addClusterCommands(clusterCommands());
   program.commandsGroup("Other commands:").helpCommand(true);

@@ -1,8 +1,8 @@
 import { program } from "commander";
-import { loadTestCommand } from "../sock-shop/load-test";
-import { cluster } from "./chosen-cluster";
+import { loadTestCommand } from "../commands/load-test";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { clusterCommands } from "./cluster-commands";
-import { addClusterCommands, runClusterCommand } from "./cluster-program";
+import { addClusterCommands, runClusterCommand } from "../bin/programs";
 
 program
   .name("sock-shop")

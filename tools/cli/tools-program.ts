@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Command, program } from "commander";
 import { ignoreClosedOutput } from "../terminal/closed-output";
 import { TOOLS_COMMAND } from "../terminal/command-name";
-import { requireUnixLineEnds } from "./require-unix-line-ends";
+import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
 
 /** Gives the program these tools, and the option `--version`. */
 export function addTools(commands: readonly Command[]): void {

@@ -1,4 +1,4 @@
-import type { DeployedCluster } from "./deployed-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 
 /** A project with a deployed cluster. */
 export interface DeployedProject {

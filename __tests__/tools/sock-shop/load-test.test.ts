@@ -5,16 +5,16 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { loadTestTask } from "../../../tools/sock-shop/load-test/load-test-task";
+import { loadTestTask } from "../../../tools/sock-shop/load-test-task";
 import {
   type LoadResult,
   misses,
   percentile,
   reportLines,
   type Thresholds,
-} from "../../../tools/sock-shop/load-test/report";
-import { runLoad } from "../../../tools/sock-shop/load-test/run-load";
-import { pickItem, VISIT } from "../../../tools/sock-shop/load-test/visit";
+} from "../../../tools/sock-shop/report";
+import { runLoad } from "../../../tools/sock-shop/run-load";
+import { pickItem, VISIT } from "../../../tools/sock-shop/visit";
 
 const COMMAND = join(__dirname, "../../../tools/bin/sock-shop.js");
 

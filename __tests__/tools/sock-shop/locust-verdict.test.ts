@@ -1,4 +1,4 @@
-import { verdictOf } from "../../../tools/sock-shop/load-test/locust-verdict";
+import { verdictOf } from "../../../tools/sock-shop/locust-verdict";
 
 /** The end of what Locust 0.7.5 prints, with these errors, and this number of orders that succeeded. */
 const reportOf = (orders: number, ...errors: string[]) =>

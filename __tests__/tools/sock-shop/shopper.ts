@@ -1,4 +1,4 @@
-import { MAX_PRICE, VISIT } from "../../../tools/sock-shop/load-test/visit";
+import { MAX_PRICE, VISIT } from "../../../tools/sock-shop/visit";
 
 /** A customer of a rehearsed shop, who comes back later. */
 export class Shopper {

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { showVisit } from "../../../tools/sock-shop/load-test/show-visit";
-import { VISIT } from "../../../tools/sock-shop/load-test/visit";
+import { showVisit } from "../../../tools/sock-shop/show-visit";
+import { VISIT } from "../../../tools/sock-shop/visit";
 
 /** Visits a shop on loopback, in which one path may fail. */
 async function visit(failing?: string, catalogue = [{ id: "sock", price: 10 }]) {

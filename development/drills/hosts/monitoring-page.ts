@@ -6,7 +6,7 @@ import type { Lab } from "../../../tools/simulation/lab";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { pickItem, VISIT } from "../../../tools/sock-shop/load-test/visit";
+import { pickItem, VISIT } from "../../../tools/sock-shop/visit";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 

@@ -10,7 +10,7 @@ import type {
   RunOptions,
   SimulatedProject,
 } from "../../../tools/simulation/project/simulated-project";
-import type { JobState } from "../../../tools/sock-shop/jobs/job-states";
+import type { JobState } from "../../../tools/cluster-client/jobs";
 import { cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import type { PlainHost } from "../hosts/boot-hosts";

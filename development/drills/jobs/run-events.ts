@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
-import type { JobState } from "../../../tools/sock-shop/jobs/job-states";
+import type { JobState } from "../../../tools/cluster-client/jobs";
 import { mustSucceed } from "../lab-cluster";
 import { NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
 import { expectSeconds, type JobEvent } from "./job-event";

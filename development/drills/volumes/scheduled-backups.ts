@@ -7,7 +7,7 @@ import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { LabMachine } from "../../../tools/simulation/lab";
-import type { Backup } from "../../../tools/sock-shop/volumes/restic";
+import type { Backup } from "../../../tools/cluster-client/volumes/restic";
 import { mustSucceed } from "../lab-cluster";
 import { DATABASE, KEEP, PASSWORD } from "./declared";
 import type { VolumeStack } from "./volume-stack";

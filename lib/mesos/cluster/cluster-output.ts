@@ -22,7 +22,7 @@ export interface ClusterOutputProps {
 }
 
 /**
- * The output in which the command `cdktf-mesos` finds a cluster; `tools/sock-shop/cluster-outputs.ts` reads it.
+ * The output in which the command `cdktf-mesos` finds a cluster; `tools/cluster-client/outputs/cluster-outputs.ts` reads it.
  *
  * It has only addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
  * sensitive because Terraform would otherwise refuse it if one of them comes from a sensitive variable.

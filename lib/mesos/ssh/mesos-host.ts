@@ -53,7 +53,7 @@ export function hasOwnLogin({ name, port, user, privateKeyFile }: MesosHost): bo
   return [name, port, user, privateKeyFile].some((value) => value !== undefined);
 }
 
-/** A machine in the outputs; `tools/sock-shop/cluster-outputs.ts` reads it. */
+/** A machine in the outputs; `tools/cluster-client/outputs/cluster-outputs.ts` reads it. */
 export function machineOutput(machine: MesosHost): object {
   const { host, name, port, user, privateKeyFile } = machine;
   return { host, instance_id: instanceIdOf(machine), name, port, user, key_file: privateKeyFile };

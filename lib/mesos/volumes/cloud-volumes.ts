@@ -22,7 +22,7 @@ export interface CloudVolumesProps extends VolumesProps {
 
 /**
  * Variable with the volumes, as `CLUSTER/NAME`, that may get another disk or machine in this plan, and the snapshot for a new disk. The
- * same as in `tools/sock-shop/volumes/deployed-volumes.ts`.
+ * same as in `tools/cluster-client/volumes/deployed-volumes.ts`.
  */
 const SOURCES = "mesos_volume_sources";
 

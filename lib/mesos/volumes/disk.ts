@@ -23,7 +23,7 @@ export interface DiskProps extends VolumeOptions {
   readonly dependsOn: ITerraformDependable[];
 }
 
-/** Tag of a disk and its snapshots with the name of the volume, the same as in `tools/sock-shop/volumes/snapshots.ts`. */
+/** Tag of a disk and its snapshots with the name of the volume, the same as in `tools/cluster-client/volumes/snapshots.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
 
 /** The EBS disk of a volume, attached to its agent. AWS makes a snapshot before it deletes the disk, unless the data may go. */

@@ -39,7 +39,7 @@ export interface RegisteredVolume {
   readonly facts?: Readonly<Record<string, unknown>>;
 }
 
-/** Beginning of the output that lists the volumes of a cluster, the same as in `tools/sock-shop/volumes/deployed-volumes.ts`. */
+/** Beginning of the output that lists the volumes of a cluster, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
 const OUTPUT = "mesos_volumes_";
 
 /**

@@ -1,3 +1,3 @@
 export { masterLosses } from "./master-losses";
-export { readPlan } from "./plan";
+export { readPlan } from "../../terraform/plan";
 export { isTooMuch, refusal } from "./refusal";

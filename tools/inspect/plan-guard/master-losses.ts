@@ -5,7 +5,7 @@ import {
   type ResourceChange,
   type StateResource,
   tagOf,
-} from "./plan";
+} from "../../terraform/plan";
 
 /** Effect of a plan on a master. */
 export type Loss = "destroyed" | "replaced" | "stopped";

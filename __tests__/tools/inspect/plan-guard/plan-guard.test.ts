@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 import { isTooMuch, masterLosses, readPlan, refusal } from "../../../../tools/inspect/plan-guard";
-import type { Plan, ResourceChange } from "../../../../tools/inspect/plan-guard/plan";
+import type { Plan, ResourceChange } from "../../../../tools/terraform/plan";
 
 const COMMAND = join(__dirname, "../../../../tools/bin/cdktf-mesos-tools.js");
 

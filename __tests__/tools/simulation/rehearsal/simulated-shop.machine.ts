@@ -1,5 +1,5 @@
 import { SOCK_SHOP_SERVICES } from "../../../../lib/sock-shop/services";
-import { runLoad } from "../../../../tools/sock-shop/load-test/run-load";
+import { runLoad } from "../../../../tools/sock-shop/run-load";
 import { SimulatedShop } from "./simulated-shop";
 
 let shop: SimulatedShop;

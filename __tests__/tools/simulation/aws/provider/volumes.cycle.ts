@@ -1,7 +1,7 @@
 import type { VolumeProps } from "../../../../../lib";
-import type { Plan } from "../../../../../tools/inspect/plan-guard/plan";
+import type { Plan } from "../../../../../tools/terraform/plan";
 import type { CloudObject } from "../../../../../tools/simulation/aws/provider";
-import { removedVolumes } from "../../../../../tools/sock-shop/volumes/deployed-volumes";
+import { removedVolumes } from "../../../../../tools/cluster-client/volumes/deployed-volumes";
 import {
   awsChanges,
   refused,

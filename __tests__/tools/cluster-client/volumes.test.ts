@@ -1,0 +1,282 @@
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { buffer } from "node:stream/consumers";
+import { ownBytes } from "../../../tools/cluster-client/ssh/login-shell";
+import { outputOf, streamOf } from "../../../tools/cluster-client/ssh/stream";
+import type { CopyStatus } from "../../../tools/cluster-client/replicas";
+import { machineNamed } from "../../../tools/commands/replace";
+import { allowingLoss, volumesIn } from "../../../tools/cluster-client/volumes/deployed-volumes";
+import { lacksRoom, mayRestart } from "../../../tools/commands/move-data/make-room";
+import { runningTask } from "../../../tools/commands/move-data/index";
+import { readState, volumeRemarks, volumeTable } from "../../../tools/cluster-client/volumes/volume-states";
+import { eventually, Sandbox } from "../../rootfs/sandbox";
+
+const TOOL = join(__dirname, "../../../tools/sock-shop");
+const FOLDER = { id: "1", agent: "agent-1", host: "192.0.2.1", machine: "shop-agent-1" };
+const DISK = {
+  ...FOLDER,
+  disk: { id: "vol-1", region: "eu-west-1", address: "aws_ebs_volume.a", kept: true },
+};
+
+let box: Sandbox;
+beforeEach(() => void (box = new Sandbox()));
+afterEach(() => box.remove());
+
+describe("volumes of a stack", () => {
+  const volumes = volumesIn(
+    {
+      mesos_volumes_shop: { value: { a: DISK, b: FOLDER, c: FOLDER, d: DISK, e: FOLDER, f: FOLDER } },
+      mesos_volumes_other: { value: { z: { ...FOLDER, host: "192.0.2.9" } } },
+    },
+    ["192.0.2.1"],
+  );
+
+  it("are those of the cluster", () => {
+    expect(volumes).toHaveLength(6);
+    expect(volumes[1]).toMatchObject({
+      folder: "/var/lib/cdktf-mesos-volumes/shop/b",
+      resource: "volume-b@agent-1",
+    });
+    expect(allowingLoss(volumes.slice(0, 1), "snap-1")).toEqual({
+      TF_VAR_mesos_volume_sources: '{"shop/a":"snap-1"}',
+    });
+  });
+
+  it("are listed with their problems and fixes", () => {
+    const output = `a ok ${9 * 2 ** 30} ${2 ** 30} failed 1000\nb ok 89 11 none 0\nc no-data 0 0 ok 19000\nd no-disk 0 0 none 0\n`;
+    const seen = volumes.map((one) => ({
+      ...one,
+      seen: one.name < "e" ? readState(output, one.name) : { state: "no-answer" },
+    }));
+
+    expect(volumeTable(seen.slice(0, 5), 19_060_000)).toEqual([
+      "volume  agent    used             last backup",
+      "a       agent-1  90% of 10.0 GiB  5 h ago",
+      "b       agent-1  89% of 0.0 GiB   never",
+      "c       agent-1  no-data          1 min ago",
+      "d       agent-1  no-disk          never",
+      "e       agent-1  no-answer        -",
+    ]);
+    expect(volumeRemarks(seen)).toEqual([
+      "the disk of a is 90% full; deploy a larger 'sizeGiB'",
+      expect.stringMatching(/^c has lost its data.* restore c\n/),
+      expect.stringMatching(/^the disk of d is not mounted/),
+      "agent-1 has volumes and does not answer; if it is lost, run: npx sock-shop replace agent-1",
+      expect.stringMatching(/^the last backup of a failed/),
+    ]);
+  });
+});
+
+it("replace finds a machine by the end of its name", () => {
+  const machine = (cluster: string, node: string) => ({
+    tags: { "cdktf-mesos:cluster": cluster, Name: `${cluster}-${node}` },
+  });
+  const aws_instance = {
+    a: machine("x", "agent-1"),
+    b: machine("x", "agent-big-1"),
+    c: machine("y", "agent-1"),
+    d: {},
+  };
+  const find = (node: string) => machineNamed({ resource: { aws_instance } }, node).address;
+
+  expect(["agent-big-1", "y-agent-1"].map(find)).toEqual(["aws_instance.b", "aws_instance.c"]);
+  expect(() => find("agent-1")).toThrow("NODE must be one of x-agent-1, x-agent-big-1, y-agent-1");
+  expect(() => find("big-1")).toThrow('got "big-1"');
+});
+
+it("move-data copies only a single task that has no volumes", () => {
+  const copy = (more: object) =>
+    ({ service: "db", task: "db-1-1", mesos: [{ agent: "10.0.0.5" }], ...more }) as unknown as CopyStatus;
+
+  expect(runningTask([copy({})], "db")).toMatchObject({ task: "db-1-1", agent: "10.0.0.5" });
+  expect(runningTask([copy({ mesos: [] })], "db")).toBeUndefined();
+  expect(runningTask([copy({}), copy({ volumes: [] })], "db")).toBeUndefined();
+  expect(() => runningTask([copy({}), copy({})], "db")).toThrow("must have one task");
+});
+
+it("move-data makes room only for tasks with volumes, and only with services of the shop that keep no data", () => {
+  const copy = (more: object) => ({ mesos: [{}], ...more }) as unknown as CopyStatus;
+  const why = "no agent has this free: 0.2 CPUs";
+  const images = ["mirror/weaveworksdemos/user:0.4.7", "weaveworksdemos/user-db:0.3.0", "redis:6"];
+
+  expect([copy({ why, volumes: [] }), copy({ why }), copy({ volumes: [] })].map(lacksRoom)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(images.map((image) => mayRestart(copy({ image })))).toEqual([true, false, false]);
+});
+
+describe("binary output", () => {
+  const read = (...chunks: string[]) =>
+    buffer(ownBytes(Readable.from(chunks.map((chunk) => Buffer.from(chunk, "latin1"))), Promise.resolve()));
+
+  it("loses the greeting of the login shell, and nothing else", async () => {
+    const own = "\xff\0cdktf-mesos: begin\n";
+    expect((await read("hello\ncdktf-me", "sos: begin\n\xff", own.slice(1))).toString("latin1")).toBe(own);
+    await expect(read("this account is not available\n")).rejects.toThrow("the command did not run");
+  });
+
+  it("is kept if the program ends before it is read", async () => {
+    const child = spawn("echo", ["early"]);
+    const stream = streamOf("echo", child);
+    await once(child, "exit");
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    expect(String(await buffer(outputOf(stream)))).toBe("early\n");
+  });
+});
+
+/** Runs code in a process of its own, whose environment its programs get. It prints the value of the code, or its error. */
+function evaluate(code: string, env: Record<string, string> = {}): string {
+  const run = `(async () => { ${code} })().then(console.log, (error) => console.log(error.message))`;
+  return spawnSync(process.execPath, ["--require", "tsx/cjs", "-e", run], {
+    cwd: TOOL,
+    encoding: "utf8",
+    env: { HOME: box.directory, PATH: `${box.path("bin")}:${process.env.PATH}`, ...env },
+  }).stdout;
+}
+
+it("a snapshot has the tags of its volume, and is awaited", () => {
+  const state = `[[ $2 == create-snapshot ]] && echo '{"SnapshotId":"snap-1","State":"pending"}' || echo "{\\"Snapshots\\":[{\\"State\\":\\"$END\\"}]}"`;
+  box.command("aws", state);
+  const code = `return require("./volumes/snapshots").makeSnapshot({ cluster: "shop", name: "a" }, ${JSON.stringify(DISK.disk)}, 1)`;
+
+  expect(evaluate(code, { END: "completed" })).toBe("snap-1\n");
+  expect(evaluate(code, { END: "error" })).toMatch(/^the snapshot snap-1 has the state error/);
+  expect(JSON.parse(box.calls("aws")[0]?.[5] ?? "")[0].Tags).toEqual([
+    { Key: "cdktf-mesos:cluster", Value: "shop" },
+    { Key: "cdktf-mesos:volume", Value: "a" },
+    { Key: "Name", Value: "shop-volume-a" },
+  ]);
+});
+
+it.each([
+  [3, /^snap-1\n$/],
+  [12, /^AWS goes on with the snapshot snap-1, but its state is unknown: .*throttled/],
+])("a snapshot is awaited through %i failed questions", (failures, result) => {
+  box.command(
+    "aws",
+    `if [[ $2 == create-snapshot ]]; then echo '{"SnapshotId":"snap-1","State":"pending"}'; exit; fi
+    (($(wc -l <'${box.path("aws.calls")}') > ${failures + 1})) || { echo throttled >&2; exit 1; }
+    echo '{"Snapshots":[{"State":"completed"}]}'`,
+  );
+
+  expect(
+    evaluate(
+      `return require("./volumes/snapshots").makeSnapshot({ cluster: "shop", name: "a" }, ${JSON.stringify(DISK.disk)}, 1)`,
+    ),
+  ).toMatch(result);
+});
+
+it("restic stores nothing of an archive that breaks off", () => {
+  box.command(
+    "restic",
+    `[[ $1 == version ]] || { trap 'exit 1' INT; while read -r _; do :; done; touch '${box.path("stored")}'; }`,
+  );
+  const code = `const { outputOf, streamOf } = require("./connection/stream");
+    const ssh = streamOf("ssh", require("child_process").spawn("sh", ["-c", "echo part; sleep 0.3; echo broken >&2; exit 255"]));
+    return new (require("./volumes/restic").Restic)("repository").store({ cluster: "shop", name: "a" }, outputOf(ssh))`;
+
+  expect(evaluate(code, { RESTIC_PASSWORD: "x" })).toBe("ssh: broken\n");
+  expect(fs.existsSync(box.path("stored"))).toBe(false);
+  expect(evaluate(code)).toMatch(/^restic needs the password/);
+});
+
+describe("the script volume-data", () => {
+  const id = `db-1-${process.pid}`;
+  const executor = { id, tasks: [{ resources: { "volume-a": 1 } }] };
+  const run = (...args: string[]) => box.run(box.path("volume-data"), args);
+  let folder: string;
+
+  beforeEach(() => {
+    folder = box.path("volumes/a");
+    box.write("volumes/a/data/rows", "old");
+    box.write("volume-data", fs.readFileSync(join(TOOL, "bin/volume-data"), "utf8"));
+    box.relocate("volume-data", "/opt/cdktf-mesos");
+    box.write("opt/cdktf-mesos/bin/volumes", '#!/bin/sh\necho "a ${STATE:-ok} 0 0 none 0"', 0o755);
+    box.write("opt/cdktf-mesos/lib/node.sh", "node_settings() { NODE_ADDRESS=agent; }");
+    box.write("opt/cdktf-mesos/lib/services.sh", `mesos_get() { cat '${box.path("state")}'; }`);
+    box.write("state", JSON.stringify({ frameworks: [{ id: "F", executors: [executor] }] }));
+  });
+
+  it("stops all processes of the task during a copy, and lets them go on, also if tar fails", async () => {
+    const task = box.write("task", `env -i sleep 60 & echo $! >'${box.path("child")}'; wait`);
+    const { pid } = box.start(task, [], { MESOS_EXECUTOR_ID: id });
+    await eventually(() => fs.existsSync(box.path("child")) && box.read("child") !== "");
+    const states = `grep -h ^State /proc/${pid}/status /proc/${box.read("child").trim()}/status | cut -f 2 | cut -c 1`;
+
+    box.command("tar", states);
+    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\nT\n", stderr: "" });
+    box.command("tar", "exit 2");
+    expect(await run("copy", folder, "volume-a")).toMatchObject({ code: 2, stdout: "" });
+
+    expect(String(spawnSync("sh", ["-c", states]).stdout)).toMatch(/^[RS]\n[RS]\n$/);
+    expect(fs.readdirSync(box.path("volumes"))).toEqual(["a"]);
+  });
+
+  it.each([
+    [
+      "a task starts meanwhile",
+      "tar",
+      () => `sed -i 's/"F"/"G"/' '${box.path("state")}'`,
+      "started or restarted",
+    ],
+    ["there is no room", "stat", () => "echo '4096 * 1'", "which has less free"],
+    ["the agent does not answer", "jq", () => "exit 5", "does not say what runs"],
+  ])("prints no copy if %s", async (_, command, body, words) => {
+    box.command(command, body());
+    expect(await run("copy", folder, "volume-a")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: expect.stringContaining(words),
+    });
+  });
+
+  it("does not take a silent agent for one whose task has ended", async () => {
+    fs.rmSync(box.path("state"));
+    expect(await run("await-end", "volume-a")).toMatchObject({ code: 1 });
+  });
+
+  it("neither packs lost data, nor unpacks without the disk", async () => {
+    const script = box.path("volume-data");
+    expect(await box.run(script, ["pack", folder], { STATE: "no-data" })).toMatchObject({
+      code: 1,
+      stdout: "",
+    });
+    expect(await box.run(script, ["unpack", folder], { STATE: "no-disk" })).toMatchObject({ code: 1 });
+    expect(await run("switch", folder)).toMatchObject({ code: 1 });
+    expect(fs.readdirSync(folder)).toEqual(["data"]);
+  });
+
+  it("keeps modes, and the data that a restore replaces", async () => {
+    fs.chmodSync(join(folder, "data"), 0o750);
+    const both = spawn("bash", [
+      "-c",
+      'bash "$0" pack "$1" | bash "$0" unpack "$1"',
+      box.path("volume-data"),
+      folder,
+    ]);
+    await once(both, "close");
+    box.write("volumes/a/data/rows", "new");
+
+    const { stdout } = await run("switch", folder);
+
+    expect([box.read("volumes/a/data/rows"), fs.readFileSync(`${stdout.trim()}/rows`, "utf8")]).toEqual([
+      "old",
+      "new",
+    ]);
+    expect(fs.statSync(join(folder, "data")).mode & 0o777).toBe(0o750);
+  });
+
+  it("refuses a link in the path of a container", async () => {
+    fs.symlinkSync(folder, box.path("link"));
+    const { code, stderr } = await run("pack-container", "self", box.path("link/data"));
+    expect({ code, stderr }).toEqual({
+      code: 1,
+      stderr: expect.stringContaining("/link is a symbolic link"),
+    });
+  });
+});

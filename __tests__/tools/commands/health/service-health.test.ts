@@ -1,0 +1,80 @@
+import { healthAddresses, healthLines, healthOf } from "../../../../tools/commands/health/service-health";
+
+const definition = (
+  name: string,
+  http: object | null = { port: 80, path: "/health" },
+  discovery: object | null = { name },
+) => JSON.stringify({ name, discovery, http });
+
+const url = (service: string) => `http://${service}.mesos-executeinstance.weave.local:80/health`;
+
+describe("healthAddresses", () => {
+  it("are those of the services that are checked over HTTP, each once, by their names in the cluster", () => {
+    const definitions = [
+      definition("user"),
+      definition("carts"),
+      definition("carts"),
+      definition("carts-db", null),
+      definition("front-end", { port: 8079 }),
+      definition("old", undefined, null),
+    ];
+
+    expect(healthAddresses(`${definitions.join("\n")}\n`)).toEqual([
+      { service: "carts", url: url("carts") },
+      { service: "front-end", url: "http://front-end.mesos-executeinstance.weave.local:8079/" },
+      { service: "old", url: url("old") },
+      { service: "user", url: url("user") },
+    ]);
+  });
+});
+
+describe("healthOf", () => {
+  const of = (...fields: string[]) =>
+    healthOf([{ service: "carts", url: url("carts") }], `${[url("carts"), ...fields].join("\t")}\n`)[0]
+      ?.trouble;
+  const parts = (...statuses: string[]) =>
+    JSON.stringify({ health: statuses.map((status, index) => ({ service: `part-${index}`, status })) });
+
+  it.each([
+    ["a page", ["200", "", "<html></html>"], ""],
+    ["JSON of another kind", ["200", "", '{"status":"UP"}'], ""],
+    ["all parts that are OK", ["200", "", parts("OK", "OK")], ""],
+    ["a part that is not", ["200", "", parts("OK", "err")], "part-1 is err"],
+    ["two", ["200", "", parts("err", "OK", "down")], "part-0 is err, part-2 is down"],
+    ["an error", ["503", "", "{}"], "answered 503"],
+    ["no answer", ["000", "Could not resolve host: x", ""], "no answer: Could not resolve host: x"],
+    ["no answer, and no reason", ["000", "", ""], "no answer: unknown cause"],
+  ])("makes of %s %j -> %j", (_what, fields, trouble) => {
+    expect(of(...fields)).toBe(trouble);
+  });
+
+  it("is sick of whom nothing was said", () => {
+    expect(healthOf([{ service: "user", url: url("user") }], "")).toEqual([
+      { service: "user", trouble: "no answer: unknown cause" },
+    ]);
+  });
+});
+
+describe("healthLines", () => {
+  it("fit 80 columns, whatever is told of a service", () => {
+    const trouble =
+      "no answer: Failed to connect to queue-master.mesos-executeinstance.weave.local port 80 after 3 ms";
+
+    expect(
+      healthLines([
+        { service: "carts", trouble: "" },
+        { service: "queue-master", trouble },
+        { service: "user", trouble: "x".repeat(99) },
+      ]),
+    ).toEqual([
+      "service       health  because",
+      "carts         well",
+      "queue-master  sick    no answer: Failed to connect to",
+      "                      queue-master.mesos-executeinstance.weave.local port 80",
+      "                      after 3 ms",
+      `user          sick    ${"x".repeat(99)}`,
+      "",
+      "1 of 3 are well",
+    ]);
+  });
+});

@@ -1,0 +1,84 @@
+import { onEach, type RemoteRun } from "../../../../tools/cluster-client/ssh/run";
+import type { CopyStatus } from "../../../../tools/cluster-client/replicas";
+import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
+import { launcherRemarks, machineRemarks } from "../../../../tools/commands/status/machine-problems";
+
+jest.mock("../../../../tools/cluster-client/ssh/run");
+
+const CLUSTER = { name: "notes", masters: ["m1", "m2", "m3"], agents: ["a1"] } as unknown as DeployedCluster;
+
+function df(used: number, folder = "/"): string {
+  const line = `/dev/nvme0n1p1 1050 ${used} ${1000 - used} ${Math.ceil(used / 10)}% ${folder}\n`;
+  return `Filesystem 1024-blocks Used Available Capacity Mounted on\n${line.repeat(3)}`;
+}
+
+/** All other machines are healthy. */
+function remarks(runs: Record<string, Partial<RemoteRun>>, cluster = CLUSTER): Promise<string[]> {
+  jest
+    .mocked(onEach)
+    .mockImplementation((_, hosts) =>
+      Promise.resolve(hosts.map((host) => ({ host, status: 0, stdout: df(899), stderr: "", ...runs[host] }))),
+    );
+  return machineRemarks(cluster);
+}
+
+beforeEach(() => jest.resetAllMocks());
+
+describe("the remarks of status on machines", () => {
+  it("are empty for healthy machines, and for those of a rehearsal", async () => {
+    expect(await remarks({ m1: { stdout: "" } })).toEqual([]);
+  });
+
+  it("name a master that does not answer, and leave agents to Mesos", async () => {
+    const gone = { status: 255, stdout: "", stderr: "ssh: connect to host m2 port 22: Connection timed out" };
+
+    expect(await remarks({ m2: gone, a1: gone })).toEqual([
+      `master-2 cannot be reached, and Mesos needs 2 of 3 masters; start or replace it\n  ${gone.stderr}`,
+    ]);
+  });
+
+  it("name units that do not run, with the command for their log", async () => {
+    expect(await remarks({ m3: { stdout: `down zookeeper\ndown mesos-master\n${df(1)}` } })).toEqual([
+      expect.stringMatching(
+        /^master-3 does not run zookeeper, mesos-master; .* ssh master-3 -- sudo journalctl -n 50 -u zookeeper -u mesos-master$/,
+      ),
+    ]);
+  });
+
+  it("name each full disk once, also if df misses a folder", async () => {
+    expect(await remarks({ m1: { stdout: df(900), status: 1 }, a1: { stdout: df(1000, "/var") } })).toEqual([
+      "the disk of master-1 is 90% full; delete files in / there",
+      "the disk of agent-1 is 100% full; delete files in /var there",
+    ]);
+  });
+
+  it.each([
+    [undefined, 0],
+    ["vol-1", 1],
+  ])("leave a disk with folders of volumes to their remarks: disk %s", async (disk, count) => {
+    const cluster = { ...CLUSTER, volumes: [{ host: "a1", disk }] } as unknown as DeployedCluster;
+
+    expect(await remarks({ a1: { stdout: df(950) } }, cluster)).toHaveLength(count);
+  });
+
+  it("cost at most 20 logins to agents", async () => {
+    await remarks({}, { ...CLUSTER, agents: Array.from({ length: 100 }, (_, index) => `a${index}`) });
+
+    expect(jest.mocked(onEach).mock.calls[0]?.[1]).toHaveLength(23);
+  });
+
+  it("cost no login for a cluster that is described by hand", async () => {
+    expect(await remarks({}, { ...CLUSTER, name: undefined })).toEqual([]);
+    expect(onEach).not.toHaveBeenCalled();
+  });
+});
+
+it("status says once that the launcher does not run", async () => {
+  const down = [{ launcher_down: true }] as CopyStatus[];
+  const onMachines = await remarks({ m1: { stdout: "down mesos-launcher\n" } });
+
+  expect(onMachines).toEqual([expect.stringContaining("master-1 does not run mesos-launcher")]);
+  expect(launcherRemarks(down, onMachines)).toEqual([]);
+  expect(launcherRemarks(down, [])).toEqual([expect.stringContaining("the launcher does not run")]);
+  expect(launcherRemarks([{}] as CopyStatus[], [])).toEqual([]);
+});

@@ -1,0 +1,51 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { program } from "commander";
+import { synthesize } from "../stacks/synthesize";
+import { startKeyAgent } from "./ssh/key-agent";
+import { otherKeyFiles } from "./ssh/login";
+import { type DeployedCluster, findCluster } from "./deployed-cluster";
+import type { DeployedProject } from "../sock-shop/deployed-project";
+import { defaultStack } from "./outputs/default-stack";
+import { stackNames } from "../stacks/stack-files";
+import { provideTerraform } from "../terraform/provide-terraform";
+
+/** The options that choose a cluster, and the key for it. */
+interface Choice {
+  readonly stack?: string;
+  readonly cluster?: string;
+  readonly key?: string;
+}
+
+/** The cluster that the command line chooses, in the project of the current folder. */
+export async function cluster(): Promise<DeployedCluster> {
+  const project = process.cwd();
+  const { cluster: name, key } = program.opts<Choice>();
+  if (key !== undefined && !existsSync(key))
+    throw new Error(
+      `--key must be the file of a private key, got ${JSON.stringify(key)}, which does not exist`,
+    );
+  const found = findCluster(project, stackOf(project), name);
+  const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
+  const otherKeyAgents = new Map<string, string | undefined>();
+  for (const file of otherKeyFiles(found)) otherKeyAgents.set(file, await startKeyAgent(file));
+  return { ...found, privateKeyFile, keyAgent: await startKeyAgent(privateKeyFile), otherKeyAgents };
+}
+
+/** The project of the current folder, with that cluster. */
+export function deployedProject(): DeployedProject {
+  const folder = process.cwd();
+  return { folder, stack: stackOf(folder), cluster };
+}
+
+/** Name of the stack with that cluster. A fresh clone is synthesized first. */
+export function stackOf(project: string): string {
+  if (stackNames(project).length === 0 && existsSync(join(project, "cdktf.json"))) {
+    process.stderr.write("running cdktf synth, because this folder has no synthesized stacks yet\n");
+    provideTerraform();
+    const failure = synthesize(project);
+    if (failure !== undefined) throw new Error(`cdktf synth failed:\n${failure}`);
+  }
+  const { stack, cluster: name } = program.opts<Choice>();
+  return stack ?? defaultStack(project, name);
+}

@@ -1,0 +1,97 @@
+import { stackFolder } from "../stacks/stack-files";
+import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
+import { chooseCluster, type MachineOutput } from "./outputs/cluster-outputs";
+import type { Bastion } from "./ssh/bastion";
+import { keyFileOf } from "./outputs/key-file";
+import { missingOutputs } from "./outputs/missing-outputs";
+import { readOutputs } from "./outputs/read-outputs";
+import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
+
+/** A deployed cluster: addresses of its machines, and how to log in to them. */
+export interface DeployedCluster {
+  /** Absent if the program describes the cluster in outputs of its own. */
+  readonly name?: string;
+  readonly user: string;
+  /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
+  readonly masters: readonly string[];
+  readonly agents: readonly string[];
+  /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
+  readonly nodeAddresses?: readonly string[];
+  /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
+  readonly shopUrls: readonly string[];
+  /** Whether the stack names these URLs, so that something answers there even without routes. */
+  readonly hasFront?: boolean;
+  readonly privateKeyFile: string;
+  /** Socket of an ssh-agent that holds the private key; without one, ssh reads the file. */
+  readonly keyAgent?: string;
+  /** The same for the keys of single machines and of the bastion, by their files. */
+  readonly otherKeyAgents?: ReadonlyMap<string, string | undefined>;
+  readonly sshPort: string;
+  /** Machines with a name, port, user or key of their own, by host; absent if there are none. */
+  readonly ownLogins?: ReadonlyMap<string, MachineOutput>;
+  /** Instance ids by host: a replaced machine may keep its address, but has another host key. */
+  readonly instanceIds: ReadonlyMap<string, string>;
+  /** Names of the machines that differed from their declaration at the last deploy. */
+  readonly outdated: readonly string[];
+  /** Hours in which machines reboot for updates by themselves; absent if they do not. */
+  readonly rebootHours?: string;
+  /** Host through which ssh connects; without one, it connects directly. */
+  readonly bastion?: Bastion;
+  /** Absent if it has none. */
+  readonly volumes?: readonly DeployedVolume[];
+}
+
+/**
+ * Finds the cluster of a project in the outputs of a stack.
+ *
+ * @param wanted name of the cluster or path of its construct, if the stack has several
+ * @throws Error with the fix, if the stack is not deployed, or has no such cluster
+ */
+export function findCluster(project: string, stack: string, wanted?: string): DeployedCluster {
+  const outputs = readOutputs(project, stack);
+  const cluster = chooseCluster(outputs, wanted);
+  if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
+  const { name, masters, agents, outdated, bastion, urls } = cluster;
+  const machines = [...masters, ...agents];
+  const hostOf = (machine: MachineOutput) => hostAmong(machines, machine);
+  const addresses = [...new Set(agents.map(({ host }) => host))];
+  const volumes = volumesIn(outputs, addresses)
+    .filter((volume) => name === undefined || volume.cluster === name)
+    .map((volume) => ({
+      ...volume,
+      host: hostOf(agents.find((one) => one.name === volume.agent) ?? { host: volume.host }),
+    }));
+  const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
+  return {
+    name,
+    user: cluster.ssh_user,
+    masters: masters.map(hostOf),
+    agents: agents.map(hostOf),
+    nodeAddresses: cluster.node_addresses,
+    shopUrls: shopUrls(urls.length > 0 ? urls : addresses.map((agent) => `http://${agent}`)),
+    hasFront: urls.length > 0,
+    privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),
+    sshPort: String(cluster.ssh_port),
+    instanceIds: new Map(
+      machines.map((one) => [hostOf(one), (one.instance_id ?? one.host).replaceAll("/", "_")]),
+    ),
+    ...(own.length > 0 && { ownLogins: new Map(own.map((one) => [hostOf(one), one])) }),
+    outdated,
+    rebootHours: cluster.reboot_hours,
+    bastion,
+    ...(volumes.length > 0 && { volumes }),
+  };
+}
+
+/** The address of a machine, or its name if the address could mean another one. */
+function hostAmong(machines: readonly MachineOutput[], machine: MachineOutput): string {
+  const { host, name } = machine;
+  if (name === undefined) return host;
+  return machines.some((other) => other !== machine && [other.host, other.name].includes(host)) ? name : host;
+}
+
+/** URLs of the shop: `SOCK_SHOP_URL` if it is set, or else those of the deployed stack. */
+function shopUrls(deployed: readonly string[]): readonly string[] {
+  const { [SHOP_URL_VARIABLE]: url } = process.env;
+  return url ? [url] : deployed;
+}

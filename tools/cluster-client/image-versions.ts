@@ -1,0 +1,113 @@
+import { launcherScript } from "./launcher-directory";
+import { onEach } from "./ssh/run";
+import type { DeployedCluster } from "./deployed-cluster";
+
+/** A service or a job, with the image that it should run now. */
+export interface ImageUser {
+  readonly name: string;
+  readonly isJob: boolean;
+  readonly image: string;
+}
+
+/** A version of an image from a folder. */
+export interface ImageVersion {
+  /** With its tag. */
+  readonly image: string;
+  readonly tag: string;
+  /** When a deploy brought it, in UTC like `20261226120000`. Absent for that of the last deploy, after a rollback. */
+  readonly generation?: string;
+}
+
+/** An image from a folder. */
+export interface FolderImage {
+  /** Without registry and tag. */
+  readonly name: string;
+  /** The newest first. */
+  readonly versions: readonly ImageVersion[];
+  readonly users: readonly ImageUser[];
+}
+
+/**
+ * The images from folders that tasks and jobs use, as the masters know them.
+ *
+ * @throws Error if no master answers
+ */
+export async function askImages(cluster: DeployedCluster): Promise<FolderImage[]> {
+  const runs = await onEach(cluster, cluster.masters, launcherScript("list-images"));
+  const answers = runs.filter(({ status }) => status === 0);
+  if (answers.length > 0) return readImages(answers.map(({ stdout }) => stdout).join(""));
+  if (runs.some(({ stderr }) => /list-images.*(not found|No such file)/.test(stderr))) return [];
+  throw new Error(
+    `no master could be queried: ${runs.map(({ host, stderr }) => `${host}: ${stderr}`).join("; ")}`,
+  );
+}
+
+/** Reads what the launchers' `list-images` prints. Where masters differ, the newest fact counts. */
+export function readImages(text: string): FolderImage[] {
+  const facts = text.split("\n").map((line) => line.split(" "));
+  const users = new Map<string, ImageUser>();
+  const generations = new Map<string, string | undefined>();
+  const byTime = facts.sort(([, , one = ""], [, , other = ""]) => one.localeCompare(other));
+  for (const [kind, image, generation, name, declared = image] of byTime) {
+    if (image === undefined || declared === undefined) continue;
+    if (name !== undefined) users.set(name, { name, isJob: kind === "job", image });
+    if (image === declared) generations.set(image, generation);
+    else if (!generations.has(declared) || kind === "service") generations.set(declared, undefined);
+  }
+  const versions = [...generations].map(([image, generation]) => ({
+    image,
+    tag: image.slice(-16),
+    generation,
+  }));
+  versions.sort(({ generation: one = "9" }, { generation: other = "9" }) => other.localeCompare(one));
+  return [...new Set([...users.values()].map(repositoryOf))].sort().map((repository) => ({
+    name: repository.replace(/.*\//, ""),
+    versions: versions.filter((version) => repositoryOf(version) === repository),
+    users: [...users.values()].filter((user) => repositoryOf(user) === repository),
+  }));
+}
+
+function repositoryOf({ image }: { readonly image: string }): string {
+  return image.replace(/:[^:]*$/, "");
+}
+
+/**
+ * The image with a name, or that of a service or a job with that name; without a name, the only one.
+ *
+ * @throws Error that lists the images
+ */
+export function chooseImage(images: readonly FolderImage[], name?: string): FolderImage {
+  const found =
+    name === undefined
+      ? images.find(() => images.length === 1)
+      : (images.find((image) => image.name === name) ??
+        images.find(({ users }) => users.some((user) => user.name === name)));
+  if (found !== undefined) return found;
+  if (images.length === 0)
+    throw new Error(`${NO_IMAGES}; to return to another image, change its tag in your program and deploy`);
+  const got = name === undefined ? "nothing" : JSON.stringify(name);
+  throw new Error(`IMAGE must be one of ${images.map((image) => image.name).join(", ")}, got ${got}`);
+}
+
+/** Message for a cluster without any. */
+export const NO_IMAGES = "no service or job has an image from TaskImage.fromFolder";
+
+/**
+ * The version whose tag begins with a text; without one, the version before the one that the services run.
+ *
+ * @throws Error that lists the versions
+ */
+export function chooseVersion({ name, versions, users }: FolderImage, tag?: string): ImageVersion {
+  const running = (users.find(({ isJob }) => !isJob) ?? users[0])?.image;
+  const [found, ...others] =
+    tag === undefined
+      ? versions.slice(versions.findIndex(({ image }) => image === running) + 1).slice(0, 1)
+      : versions.filter((version) => version.tag.startsWith(tag));
+  if (found !== undefined && others.length === 0) return found;
+  const kept = `the cluster keeps ${versions.map((version) => version.tag).join(", ")}`;
+  throw new Error(
+    tag === undefined
+      ? `${name} has no version before the one that runs; ${kept}`
+      : `--to must be the beginning of one version of ${name}, got ${JSON.stringify(tag)}; ${kept}`,
+  );
+}

@@ -1,0 +1,127 @@
+import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
+import { COMMAND } from "../terminal/command-name";
+import { textTable } from "../terminal/text-table";
+import { onEach } from "./ssh/run";
+import type { UnknownService } from "./replicas";
+import type { DeployedCluster } from "./deployed-cluster";
+import { localTime } from "../terminal/past-time";
+
+/** A job as a master reports it. Times are in seconds since 1970. */
+export interface JobState {
+  readonly job: string;
+  readonly schedule: string | null;
+  readonly timeZone: string | null;
+  /** When its next run is due, or was if it has not begun. */
+  readonly next: number | null;
+  /** Whether its last run has failed, and has no try left. */
+  readonly failed: boolean;
+  /** Whether a run has been due for five minutes. */
+  readonly late: boolean;
+  /** Why that run does not start, if the master knows. */
+  readonly waits: string | null;
+  /** End of its last success. */
+  readonly succeeded: number | null;
+  readonly last: JobRun | null;
+}
+
+/** A run of a job. */
+export interface JobRun {
+  readonly task: string;
+  readonly state: string;
+  readonly began: number;
+  /** Null while it runs. */
+  readonly ended: number | null;
+  readonly seconds: number;
+  readonly exitCode: number | null;
+  readonly message: string | null;
+}
+
+/** The jobs of a cluster, and the master that has reported them. */
+export interface KnownJobs {
+  readonly jobs: readonly JobState[];
+  readonly master?: string;
+}
+
+const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
+
+/** Masters of earlier releases have a unit for jobs alone. */
+const LOG = "sudo journalctl -u mesos-launcher -u mesos-jobs";
+
+/** Exit code of a master that does not lead. */
+const FOLLOWS = 3;
+
+/** Masters without jobs print nothing, also those of an earlier release. */
+const ASK =
+  `sudo ls ${LAUNCHER_DIRECTORY}/jobs 2>/dev/null | grep -q '[.]job$' || exit 0; ` +
+  `${launcherScript("job-status")} || exit 1; ${launcherScript("is-leading")} || exit ${FOLLOWS}`;
+
+/** Asks the masters in turn. The leading one knows best; if none leads, any that answers will do. */
+export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
+  let known: KnownJobs = { jobs: [] };
+  for (const master of cluster.masters) {
+    const [run] = await onEach(cluster, [master], ASK);
+    if (run?.status !== 0 && run?.status !== FOLLOWS) continue;
+    if (run.stdout !== "") known = { jobs: JSON.parse(run.stdout) as JobState[], master };
+    if (run.status === 0) break;
+  }
+  return known;
+}
+
+/** Names of all jobs. */
+export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
+  return (await askJobs(cluster)).jobs.map(({ job }) => job);
+}
+
+/** Adds to the message about an unknown service what the jobs have to do with it. */
+export function withJobs({ service, message }: UnknownService, jobs: readonly string[]): string {
+  if (jobs.includes(service))
+    return `${service} is a job, not a service; the commands for jobs are run, logs and status`;
+  return jobs.length === 0 ? message : `${message}; jobs: ${jobs.join(", ")}`;
+}
+
+/** Whether a job needs nobody's attention. */
+export function isJobWell({ failed, late }: JobState): boolean {
+  return !failed && !late;
+}
+
+/** Lines of a table with the last and the next run of each job, in local time; none without jobs. */
+export function jobTable(jobs: readonly JobState[]): string[] {
+  if (jobs.length === 0) return [];
+  const rows = jobs.map(({ job, last, next, late }) => [
+    job,
+    last === null ? "never" : minuteOf(last.began),
+    last === null ? "-" : resultOf(last),
+    last?.exitCode?.toString() ?? "-",
+    last === null ? "-" : `${last.seconds} s`,
+    next === null ? "-" : `${minuteOf(next)}${late ? " late" : ""}`,
+  ]);
+  return textTable(["job", "last run", "result", "exit", "took", "next run"], rows);
+}
+
+/** Why jobs have failed or wait, and what to do. */
+export function jobRemarks(jobs: readonly JobState[]): string[] {
+  return jobs.flatMap(({ job, failed, late, waits, last }) => [
+    ...(failed
+      ? [`${job} has failed: ${failureOf(last)}; for its output, run: npx ${COMMAND} logs ${job}`]
+      : []),
+    ...(waits === null ? [] : [`${job} waits: ${waits}`]),
+    ...(late && waits === null ? [`${job} is late; see, on the leading master: ${LOG}`] : []),
+  ]);
+}
+
+function failureOf(run: JobRun | null): string | undefined {
+  return run?.message?.includes(TIMED_OUT)
+    ? "it has reached its 'timeLimitSec'"
+    : (run?.message ?? run?.state);
+}
+
+function resultOf({ state, ended, message }: JobRun): string {
+  if (ended === null) return state === "TASK_RUNNING" ? "running" : "starting";
+  if (message?.includes(TIMED_OUT)) return "timed out";
+  if (state.startsWith("TASK_UNREACHABLE")) return "lost";
+  return state === "TASK_FINISHED" ? "succeeded" : state.replace("TASK_", "").toLowerCase();
+}
+
+function minuteOf(time: number): string {
+  return localTime(time).slice(0, "2026-12-24T03:00".length);
+}

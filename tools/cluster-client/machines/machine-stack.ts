@@ -1,0 +1,131 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { masterLosses } from "../../inspect/plan-guard";
+import type { Plan } from "../../terraform/plan";
+import { COMMAND } from "../../terminal/command-name";
+import type { DeployedCluster } from "../deployed-cluster";
+import type { StackFolder } from "../stack-folder";
+import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
+import {
+  changedMachines,
+  type NamedMachine,
+  type OutdatedMachine,
+  outdatedMachines,
+  targetsBesideSubnets,
+} from "./outdated";
+import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
+
+/** A stack with machines, and those that differ from what it declares. */
+export class MachineStack {
+  /**
+   * Plans to replace every machine, because only then does Terraform tell what a new one would be. Nothing is applied.
+   *
+   * @throws Error if Terraform fails
+   */
+  public static async plan(folder: StackFolder, cluster: DeployedCluster): Promise<MachineStack> {
+    await folder.read("init", "-input=false");
+    const addresses = (await folder.read("state", "list")).split("\n");
+    const instances = addresses.filter((address) => /^(?:module\..+\.)?aws_instance\./.test(address));
+    const allowed = folder.withEnvironment(allowingLoss(foldersOnAws(cluster)));
+    return withPlan(allowed, replacing(instances), async (plan) => {
+      const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
+      const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
+      const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan)];
+      return new MachineStack(folder, machines, groups, onlyMasters, targetsBesideSubnets(plan));
+    });
+  }
+
+  private constructor(
+    private readonly folder: StackFolder,
+    /** The machines that differ, in the order in which they can be replaced. */
+    public readonly outdated: readonly OutdatedMachine[],
+    /** Groups that AWS scales, with machines that differ. Terraform cannot replace these. */
+    public readonly groups: readonly OutdatedGroup[],
+    /** Addresses of masters that are the only one of their cluster. */
+    public readonly onlyMasters: readonly string[],
+    /** Resources to which plans are limited, so that they keep subnets with machines; none if they need no limit. */
+    private readonly targets: readonly string[],
+  ) {}
+
+  /** Whether it has subnets that it no longer declares. Replacing machines keeps these. */
+  public get hasFormerSubnets(): boolean {
+    return this.targets.length > 0;
+  }
+
+  /**
+   * Replaces machines.
+   *
+   * @param folders the folder volumes that go with them
+   * @param before runs once the plan is accepted
+   * @throws Error if the stack would change other machines at the same time
+   */
+  public async replace(
+    machines: readonly NamedMachine[],
+    folders: readonly DeployedVolume[],
+    before?: () => Promise<void>,
+  ): Promise<void> {
+    const addresses = machines.map(({ address }) => address);
+    const limits = this.targets.map((address) => `-target=${address}`);
+    const folder = this.folder.withEnvironment(allowingLoss(folders));
+    await applyKeepingMachines(folder, [...replacing(addresses), ...limits], { except: addresses, before });
+  }
+}
+
+/** Options for `applyKeepingMachines`. */
+export interface ApplyOptions {
+  /** Addresses of the machines that the plan may change. */
+  readonly except?: readonly string[];
+  /** Runs once the plan is accepted, so that a refused one stops no task. */
+  readonly before?: () => Promise<void>;
+}
+
+/**
+ * Applies a plan with these options of Terraform.
+ *
+ * @throws Error if it would change machines or remove volumes
+ */
+export async function applyKeepingMachines(
+  folder: StackFolder,
+  options: readonly string[],
+  { except = [], before }: ApplyOptions = {},
+): Promise<void> {
+  await withPlan(folder, options, async (plan, file) => {
+    const others = changedMachines(plan).filter(({ address }) => !except.includes(address));
+    if (others.length > 0) {
+      const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
+      throw new Error(
+        `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
+          `If machines are lost, name them all: npx ${COMMAND} replace NODE…`,
+      );
+    }
+    const removed = removedVolumes(plan);
+    if (removed.length > 0) {
+      throw new Error(
+        `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf synth, or deploy first`,
+      );
+    }
+    await before?.();
+    await folder.run("apply", "-input=false", file);
+  });
+}
+
+function replacing(addresses: readonly string[]): string[] {
+  return addresses.map((address) => `-replace=${address}`);
+}
+
+/** Makes a plan, and uses it and its file, which is removed then. */
+export async function withPlan<T>(
+  folder: StackFolder,
+  options: readonly string[],
+  use: (plan: Plan, file: string) => Promise<T>,
+): Promise<T> {
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sock-shop-renew-"));
+  try {
+    const file = path.join(directory, "plan");
+    await folder.read("plan", "-input=false", `-out=${file}`, ...options);
+    return await use(JSON.parse(await folder.read("show", "-json", file)) as Plan, file);
+  } finally {
+    fs.rmSync(directory, { recursive: true, force: true });
+  }
+}

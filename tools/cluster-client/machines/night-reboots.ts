@@ -1,0 +1,37 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { COMMAND } from "../../terminal/command-name";
+import { onEach, type RemoteRun } from "../ssh/run";
+import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
+import type { DeployedCluster } from "../deployed-cluster";
+
+const BIN = "/opt/cdktf-mesos/bin";
+
+/** Exit codes: `hold-reboots` has found a machine that is being rebooted; the master is of an earlier release. */
+const [IS_REBOOTING, IS_OLD] = [3, 4];
+
+const AGAIN_MS = 5_000;
+
+/** The report of `status` on reboots at night. It is empty if all is well, or if they are turned off. */
+export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]> {
+  const run = await onFirstMaster(cluster, "reboot-status");
+  if (run === undefined) return [];
+  if (run.status === IS_OLD)
+    return [`no machine reboots at night until master-1 is renewed: npx ${COMMAND} renew`];
+  if (run.status === SSH_COULD_NOT_CONNECT)
+    return ["master-1 does not answer; no machine reboots at night until it is back"];
+  return run.stdout.split("\n").filter((line) => line !== "");
+}
+
+/** Keeps the first master from rebooting a machine for half an hour, and waits for one that it is rebooting. */
+export async function holdReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
+  for (let tries = 0; (await onFirstMaster(cluster, "hold-reboots"))?.status === IS_REBOOTING; tries++) {
+    if (tries === 0) say("waiting for a machine that the cluster is rebooting for updates");
+    await sleep(AGAIN_MS);
+  }
+}
+
+async function onFirstMaster(cluster: DeployedCluster, script: string): Promise<RemoteRun | undefined> {
+  if (cluster.rebootHours === undefined) return undefined;
+  const command = `test -x ${BIN}/${script} || exit ${IS_OLD}; sudo ${BIN}/${script}`;
+  return (await onEach(cluster, cluster.masters.slice(0, 1), command))[0];
+}

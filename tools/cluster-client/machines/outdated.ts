@@ -1,0 +1,153 @@
+import {
+  CLUSTER_TAG,
+  type Plan,
+  type ResourceChange,
+  tagOf,
+  type Values,
+} from "../../terraform/plan";
+
+/** A machine of a stack. */
+export interface NamedMachine {
+  /** Its address in Terraform. */
+  readonly address: string;
+  /** Its tag `Name`. */
+  readonly name: string;
+}
+
+/** A machine that differs from what its stack declares. */
+export interface OutdatedMachine extends NamedMachine {
+  /** Differences from the declaration, such as `type t3.large, now m7i.large`. */
+  readonly differences: readonly string[];
+  /** Whether it has another type than declared. Until the first machine of a kind has the new type, Terraform refuses every plan. */
+  readonly hasOldType: boolean;
+}
+
+/** A part of a machine that a deploy leaves as it is. */
+interface Part {
+  readonly read: (machine: Values) => string;
+  readonly tell: (before: string, after: string) => string;
+}
+
+const PARTS: readonly Part[] = [
+  argument("instance_type", (before, after) => `type ${before}, now ${after}`),
+  argument("ami", (before, after) => `image ${before}, now ${after}`),
+  { read: marketOf, tell: (before, after) => `${before}, now ${after}` },
+  // a master stays where its network interface is
+  {
+    read: (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id")),
+    tell: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
+  },
+  argument("user_data_base64", () => "older scripts or settings for the boot"),
+];
+
+function argument(name: string, tell: Part["tell"]): Part {
+  return { read: (machine) => argumentOf(machine, name), tell };
+}
+
+function argumentOf(machine: Values, name: string): string {
+  return String(machine[name] ?? "");
+}
+
+function marketOf({ instance_market_options: options }: Values): string {
+  const [first] = (options ?? []) as readonly Values[];
+  return first?.market_type === "spot" ? "spot instance" : "on demand";
+}
+
+/**
+ * Finds the machines of clusters that differ from their declaration.
+ *
+ * @param plan replaces every machine: only then does Terraform tell what a new one would be
+ * @param cluster name of the only cluster to look at; by default all
+ * @returns the machines in the order in which they can be replaced
+ */
+export function outdatedMachines(
+  { resource_changes: changes = [] }: Plan,
+  cluster?: string,
+): OutdatedMachine[] {
+  return changes
+    .filter(({ change }) => cluster === undefined || tagOf(change.before ?? {}, CLUSTER_TAG) === cluster)
+    .flatMap((change) => outdated(change))
+    .sort(inOrder);
+}
+
+function outdated({ address, change: { before, after } }: ResourceChange): OutdatedMachine[] {
+  if (!address.includes("aws_instance.") || !before || !after || tagOf(before, CLUSTER_TAG) === undefined)
+    return [];
+  const differences = PARTS.flatMap(({ read, tell }) => {
+    const [old, now] = [read(before), read(after)];
+    return old === now ? [] : [tell(old, now)];
+  });
+  if (differences.length === 0) return [];
+  return [
+    {
+      address,
+      name: nameOf(before),
+      differences,
+      hasOldType: before.instance_type !== after.instance_type,
+    },
+  ];
+}
+
+/** A machine that a plan changes, and how, as in "resize NAME". */
+export interface ChangedMachine extends NamedMachine {
+  readonly verb: string;
+}
+
+/** All machines that a plan changes. */
+export function changedMachines({ resource_changes: changes = [] }: Plan): ChangedMachine[] {
+  return changes.flatMap(({ address, change: { actions, before, after } }) => {
+    const verb = VERBS[actions.join()];
+    if (!address.includes("aws_instance.") || verb === undefined) return [];
+    return [{ address, name: nameOf(after ?? before ?? {}), verb }];
+  });
+}
+
+const VERBS: Readonly<Record<string, string>> = {
+  create: "add",
+  delete: "remove",
+  update: "change",
+  "delete,create": "replace",
+  "create,delete": "replace",
+};
+
+function nameOf(machine: Values): string {
+  return String(tagOf(machine, "Name"));
+}
+
+/** Agents before masters, each kind by its numbers: agents show first whether new machines work. */
+function inOrder(one: OutdatedMachine, other: OutdatedMachine): number {
+  return (
+    Number(isMaster(one)) - Number(isMaster(other)) ||
+    one.name.localeCompare(other.name, "en", { numeric: true })
+  );
+}
+
+/** Whether a machine is a master, by the name that the library gives it. */
+export function isMaster({ name }: Pick<OutdatedMachine, "name">): boolean {
+  return /-master-\d+$/.test(name);
+}
+
+/**
+ * The machines to replace next: one, or at first the first one of each kind whose type has changed, as Terraform refuses
+ * every plan without them.
+ */
+export function nextMachines(outdated: readonly OutdatedMachine[]): OutdatedMachine[] {
+  const refused = outdated.filter(({ name, hasOldType }) => hasOldType && name.endsWith("-1"));
+  return refused.length > 0 ? refused : outdated.slice(0, 1);
+}
+
+/**
+ * The resources to which plans must be limited while machines are in subnets that the stack no longer declares: all others that
+ * change with the machines. The check of the library that refuses to remove such subnets is not among them.
+ *
+ * @param plan replaces every machine
+ * @returns none if the plan removes no subnet
+ */
+export function targetsBesideSubnets({ resource_changes: changes = [] }: Plan): string[] {
+  const isRemoved = ({ change }: ResourceChange) => change.actions.join() === "delete";
+  if (!changes.some((change) => change.address.includes("aws_subnet.") && isRemoved(change))) return [];
+  return changes
+    .filter((change) => !isRemoved(change) && !["no-op", "read"].includes(change.change.actions.join()))
+    .map(({ address }) => address)
+    .filter((address) => !address.includes("_KeptSubnets_"));
+}

@@ -1,0 +1,65 @@
+import type { Plan, StateModule, Values } from "../../terraform/plan";
+
+/** A group that AWS scales, with machines that differ from what the stack declares. */
+export interface OutdatedGroup {
+  /** Name of the group in AWS. */
+  readonly name: string;
+  readonly region: string;
+  /** Ids of these machines. */
+  readonly machines: readonly string[];
+}
+
+/** Filter by which the library finds the machines of a group. */
+const GROUP_FILTER = "tag:aws:autoscaling:groupName";
+
+/**
+ * Finds the groups with outdated machines. The library declares two data sources for each group: one for all of its machines, and
+ * one, with another filter, for those that are as declared.
+ */
+export function outdatedGroups(plan: Plan): OutdatedGroup[] {
+  const searches = machineSearches(plan.prior_state?.values?.root_module ?? {});
+  return searches
+    .filter(({ filters }) => filters === 1)
+    .map(({ name, region, ids }) => {
+      const current = searches
+        .filter((one) => one.name === name && one.filters > 1)
+        .flatMap((one) => one.ids);
+      return { name, region, machines: ids.filter((id) => !current.includes(id)) };
+    })
+    .filter(({ machines }) => machines.length > 0);
+}
+
+/** Says which machines of a group are out of date, and how AWS replaces them. */
+export function refreshAdvice({ name, region, machines }: OutdatedGroup): string[] {
+  return [
+    `${name}: ${machines.join(", ")} ${machines.length === 1 ? "is" : "are"} out of date. After a deploy, this makes AWS replace ` +
+      "them, each once its successor runs:",
+    `  aws autoscaling start-instance-refresh --region ${region} --auto-scaling-group-name ${name} \\`,
+    "    --preferences MinHealthyPercentage=100,MaxHealthyPercentage=110,SkipMatching=true",
+  ];
+}
+
+/** A data source for the machines of a group. */
+interface MachineSearch {
+  readonly name: string;
+  readonly region: string;
+  readonly filters: number;
+  readonly ids: readonly string[];
+}
+
+function machineSearches({ resources = [], child_modules = [] }: StateModule): MachineSearch[] {
+  const own = resources
+    .filter(({ mode, type }) => mode === "data" && type === "aws_instances")
+    .flatMap(({ values }) => {
+      const filters = values.filter as readonly Values[];
+      const [name] = (filters.find((one) => one.name === GROUP_FILTER)?.values ?? []) as readonly string[];
+      // the id of such a data source is its region
+      const found = {
+        region: String(values.id),
+        filters: filters.length,
+        ids: values.ids as readonly string[],
+      };
+      return name === undefined ? [] : [{ name, ...found }];
+    });
+  return [...own, ...child_modules.flatMap(machineSearches)];
+}

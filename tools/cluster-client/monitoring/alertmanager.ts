@@ -1,0 +1,36 @@
+import { COMMAND } from "../../terminal/command-name";
+import { firstToAnswer } from "../ssh/run";
+import type { DeployedCluster } from "../deployed-cluster";
+import { type AskService, serviceThrough } from "./ask-service";
+
+/** The task that sends the messages, the same as in `lib/monitoring/names.ts`. */
+export const ALERTS_TASK = "monitoring-alerts";
+
+/** Alerts that are no problems: the one that always fires, and that of `alerts --test`. */
+export const [HEARTBEAT, TEST] = ["Heartbeat", "Test"];
+
+const ALERTMANAGER_PORT = 9093;
+
+/** An alert, as Alertmanager lists it. */
+export interface SentAlert {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly status: { readonly silencedBy: readonly string[]; readonly inhibitedBy: readonly string[] };
+}
+
+/** A way to Alertmanager whose calls return at least one answer. They throw an Error with the fix if no copy answers. */
+export function alertmanagerOf(cluster: DeployedCluster): AskService {
+  const ask = serviceThrough(cluster, firstToAnswer(cluster, cluster.agents), ALERTS_TASK, ALERTMANAGER_PORT);
+  return (request) => {
+    const answers = ask(request);
+    if (answers.length > 0) return answers;
+    throw new Error(
+      `${ALERTS_TASK} does not answer; it runs only if the monitoring has 'alerts'. To see its state, run: npx ${COMMAND} status`,
+    );
+  };
+}
+
+/** The alerts that fire now. */
+export function sentAlerts(ask: AskService): SentAlert[] {
+  return JSON.parse(ask({ path: "/api/v2/alerts" })[0] as string) as SentAlert[];
+}

@@ -1,0 +1,67 @@
+import * as path from "node:path";
+import { runScript } from "../ssh/run";
+import type { DeployedCluster } from "../deployed-cluster";
+import { serviceHost } from "../../commands/health/service-health";
+
+const ASK_COPIES = path.join(__dirname, "../bin/ask-replicas");
+
+/** An HTTP request to a service. */
+export interface ServiceRequest {
+  readonly path: string;
+  /** @default "POST" with a body, else "GET" */
+  readonly method?: string;
+  readonly body?: unknown;
+  /** Whether it goes to all copies, and not only to the first that answers. */
+  readonly toAll?: boolean;
+}
+
+/** Sends a request, and returns the body of each copy's answer; none if no copy answers. */
+export type AskService = (request: ServiceRequest) => string[];
+
+/**
+ * A way to a service through an agent, which works without a master. Its calls throw an Error if a copy refuses the request.
+ *
+ * @param agent host of an agent that answers
+ */
+export function serviceThrough(
+  cluster: DeployedCluster,
+  agent: string,
+  service: string,
+  port: number,
+): AskService {
+  return (request) =>
+    answersIn(
+      runScript(cluster, agent, { file: ASK_COPIES, args: askArgs(serviceHost(service), port, request) }),
+      service,
+    );
+}
+
+/** Arguments of the script `ask-copies`. */
+export function askArgs(
+  host: string,
+  port: number,
+  { path: target, body, method, toAll }: ServiceRequest,
+): string[] {
+  const json = body === undefined ? [] : [JSON.stringify(body)];
+  return [
+    toAll === true ? "all" : "one",
+    host,
+    `${port}`,
+    method ?? (json.length > 0 ? "POST" : "GET"),
+    target,
+    ...json,
+  ];
+}
+
+/**
+ * The bodies in its output.
+ *
+ * @throws Error with the answer of a copy that has refused the request
+ */
+export function answersIn(output: string, service: string): string[] {
+  return [...output.matchAll(/^(\d{3}) (\S*)$/gm)].map(([, status = "", base64 = ""]) => {
+    const text = Buffer.from(base64, "base64").toString();
+    if (!status.startsWith("2")) throw new Error(`${service} answered ${status}: ${text.trim()}`);
+    return text;
+  });
+}

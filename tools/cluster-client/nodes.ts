@@ -1,0 +1,46 @@
+import { onEach } from "./ssh/run";
+import type { DeployedCluster } from "./deployed-cluster";
+
+/**
+ * Shell command that prints the address at which other hosts of the cluster know this one. Our own nodes have noted theirs; on others, it
+ * sends no packet.
+ */
+export const PRIVATE_ADDRESS =
+  "{ sed -n 's/^NODE_ADDRESS=\"\\(.*\\)\"$/\\1/p' /etc/cdktf-mesos/facts.env 2>/dev/null | grep . || " +
+  "ip -4 -oneline route get 192.0.2.1 | sed -n 's/.* src \\([0-9.]*\\).*/\\1/p'; }";
+
+/**
+ * The host of a node, which is given by its name, such as master-1, agent-2 or its own, or by one of its addresses.
+ *
+ * @throws Error that lists all nodes, when this is none of them
+ */
+export async function hostOf(cluster: DeployedCluster, node: string): Promise<string> {
+  const host = await findHost(cluster, node);
+  if (host !== undefined) return host;
+  const names = nodeNames(cluster);
+  throw new Error(
+    `NODE must be one of ${[...names.values()].join(", ")} or one of their addresses, got ${JSON.stringify(node)}`,
+  );
+}
+
+/** The same, or undefined if no node has this name, and none that answers has this address. */
+export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
+  const names = nodeNames(cluster);
+  const hosts = [...names.keys()];
+  const found =
+    hosts.find((host) => cluster.ownLogins?.get(host)?.name === node) ??
+    hosts.find((host) => [host, names.get(host)].includes(node));
+  if (found !== undefined) return found;
+  // Mesos and status know machines by their private addresses
+  const told = await onEach(cluster, hosts, PRIVATE_ADDRESS);
+  return told.find(({ stdout }) => stdout.trim() === node)?.host;
+}
+
+/** Names of the nodes by their hosts: masters, then agents. */
+export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<string, string> {
+  return new Map([...numbered("master", masters), ...numbered("agent", agents)]);
+}
+
+function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {
+  return hosts.map((host, index) => [host, `${role}-${index + 1}`]);
+}

@@ -1,0 +1,97 @@
+import { spawnSync } from "node:child_process";
+import type { Bastion } from "../ssh/bastion";
+
+/** The outputs of a stack, as `terraform output -json` prints them, or as its configuration declares them. */
+export type StackOutputs = Readonly<Record<string, { readonly value?: unknown }>>;
+
+/** A machine, with the name and login that only some hosts of your own have. */
+export interface MachineOutput {
+  readonly host: string;
+  readonly name?: string;
+  readonly port?: number | string;
+  readonly user?: string;
+  readonly key_file?: string;
+  /** Absent if the user's own stack does not output it. */
+  readonly instance_id?: string;
+}
+
+/** A cluster as `lib/mesos/cluster/cluster-output.ts` writes it. */
+export interface ClusterOutput {
+  /** Absent for a cluster that only the outputs `DECLARED` describe. */
+  readonly name?: string;
+  /** Path of its construct; absent likewise, if an earlier release deployed it. */
+  readonly path?: string;
+  readonly ssh_user: string;
+  readonly ssh_port: number | string;
+  readonly key_file: string;
+  readonly bastion?: Bastion;
+  readonly masters: readonly MachineOutput[];
+  readonly agents: readonly MachineOutput[];
+  /** Addresses by which Mesos knows the masters, and then the agents; absent if it is imported, or an earlier release deployed it. */
+  readonly node_addresses?: readonly string[];
+  readonly outdated: readonly string[];
+  /** Absent if machines do not reboot by themselves. */
+  readonly reboot_hours?: string;
+  /** URLs of its load balancers, or of the shop. */
+  readonly urls: readonly string[];
+}
+
+/** Outputs with which a program describes a cluster itself, as the app does. */
+const DECLARED = ["cluster", "agent_addresses", "exports"] as const;
+
+const OWN = /^mesos_cluster_.+_[0-9a-f]{8}$/;
+
+/** The outputs that clusters have written. */
+export function ownOutputs(outputs: StackOutputs): ClusterOutput[] {
+  return Object.entries(outputs).flatMap(([name, { value }]) =>
+    OWN.test(name) ? (value as ClusterOutput) : [],
+  );
+}
+
+/** Whether there are all outputs of `DECLARED`. */
+export function hasDeclared(outputs: StackOutputs): boolean {
+  return DECLARED.every((name) => name in outputs);
+}
+
+/**
+ * Chooses a cluster among the outputs of a stack: the named one, or else the one that the program describes itself, or the only one.
+ *
+ * @param wanted name of a cluster, or path of its construct
+ * @returns undefined if there is none
+ * @throws Error that lists the clusters, if it is not clear which one is meant
+ */
+export function chooseCluster(outputs: StackOutputs, wanted?: string): ClusterOutput | undefined {
+  const own = ownOutputs(outputs);
+  const declared = declaredCluster(outputs);
+  if (declared !== undefined && (wanted === undefined || own.length === 0)) return declared;
+  const found = own.filter(({ name, path }) => wanted === undefined || [name, path].includes(wanted));
+  if (found.length === 1 || own.length === 0) return found[0];
+  const isAmbiguous = new Set(own.map(({ name }) => name)).size < own.length;
+  const choices = own.map(({ name, path }) => (isAmbiguous ? path : name)).join(", ");
+  throw new Error(`--cluster must be one of ${choices}, got ${JSON.stringify(wanted) ?? "none"}`);
+}
+
+/** The cluster in the outputs `DECLARED`; undefined if one is missing, or the program uses their names for something else. */
+function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
+  const cluster = outputs.cluster?.value as Partial<ClusterOutput> | undefined;
+  const { ssh_user: user, masters, agents = [], outdated = [], bastion } = cluster ?? {};
+  if (!hasDeclared(outputs) || user === undefined || masters === undefined) return undefined;
+  const [keyFile = "", port = ""] = shellVariables(String(outputs.exports?.value), ["KEY", "SSH_PORT"]);
+  const same = ownOutputs(outputs).find((own) => own.masters[0]?.host === masters[0]?.host);
+  const hosts = outputs.agent_addresses?.value as readonly string[];
+  return {
+    ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
+    reboot_hours: same?.reboot_hours,
+    node_addresses: same?.node_addresses,
+    agents: hosts.map(
+      (host, index) => [agents[index], ...agents].find((agent) => agent?.host === host) ?? { host },
+    ),
+    urls: (outputs.shop_urls?.value as readonly string[] | undefined) ?? same?.urls ?? [],
+  };
+}
+
+/** Values of variables that lines of shell code set. A shell evaluates them, because only a shell gets their quoting right. */
+function shellVariables(lines: string, names: readonly string[]): string[] {
+  const script = 'eval "$1"; shift; for name; do printf "%s\\0" "${!name}"; done';
+  return spawnSync("bash", ["-c", script, "read", lines, ...names], { encoding: "utf8" }).stdout.split("\0");
+}

@@ -1,0 +1,28 @@
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import { resolve } from "node:path";
+import { hasStack, readStack } from "../../stacks/stack-files";
+import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
+import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
+
+/**
+ * Finds the private key of a cluster on this computer. The last deploy may have run on another one, with the key at another path.
+ *
+ * @param folder folder of the synthesized stack
+ * @returns the first path that exists, or else that of the last deploy
+ */
+export function keyFileOf(cluster: ClusterOutput, folder: string): string {
+  const { output = {}, variable = {} } = hasStack(folder) ? readStack(folder) : {};
+  const declared = ownOutputs(output).find(({ path }) => path === cluster.path)?.key_file ?? "";
+  const name = /^\$\{var\.([\w-]+)\}$/.exec(declared)?.[1];
+  const paths = [
+    // only this key opens the machines of a rehearsal, whichever the program names
+    process.env[SIMULATED_VARIABLE] && process.env.TF_VAR_private_key_file,
+    name && process.env[`TF_VAR_${name}`],
+    cluster.key_file,
+    name === undefined ? declared : variable[name]?.default,
+  ];
+  const absolute = (path: string) => resolve(folder, path.replace(/^~(?=\/)/, homedir()));
+  const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
+  return files.find(existsSync) ?? cluster.key_file;
+}

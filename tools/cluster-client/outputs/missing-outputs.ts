@@ -1,0 +1,94 @@
+import { existsSync } from "node:fs";
+import { basename, isAbsolute, join, resolve } from "node:path";
+import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
+import { hasDeclared, ownOutputs } from "./cluster-outputs";
+
+/** How `terraform output` ended in the folder of a stack without the required outputs. */
+export interface FailedRead {
+  /** Exit code; null if Terraform did not start. */
+  readonly status: number | null;
+  /** Its error output, or the reason why it did not start. */
+  readonly printed: string;
+}
+
+/** Explains why the outputs of a stack could not be read, and what to do. */
+export function missingOutputs(project: string, stack: string, read: FailedRead): Error {
+  const { status, printed } = read;
+  const folder = stackFolder(project, stack);
+  const configuration = hasStack(folder) ? readStack(folder) : undefined;
+  const renamed = wasRenamed(project, configuration);
+  const { output = {} } = configuration ?? {};
+  if (
+    status === 0 &&
+    !renamed &&
+    configuration !== undefined &&
+    !hasDeclared(output) &&
+    ownOutputs(output).length === 0
+  ) {
+    return new Error(
+      `the stack ${stack} must have a cluster, got none; set --stack to the stack with the cluster, ` +
+        "or if you have added one or updated the library, deploy the stack",
+    );
+  }
+  const why =
+    configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
+  const fix = renamed
+    ? "run npx cdktf synth, because the project's folder was renamed after the last deploy"
+    : fixFor(project, stack, configuration, read);
+  return new Error(
+    `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`,
+  );
+}
+
+/**
+ * The advice for a stack without outputs. The stack may be deployed from another folder or computer. A deploy here would then create a
+ * second cluster, unless Terraform finds the state.
+ */
+function fixFor(
+  project: string,
+  stack: string,
+  configuration: Template | undefined,
+  { status, printed }: FailedRead,
+): string {
+  const others = stackNames(project).filter((name) => name !== stack);
+  if (configuration === undefined) {
+    if (others.length > 0) return `set --stack to the stack with the cluster: ${others.join(", ")}`;
+    return existsSync(join(project, "cdktf.json"))
+      ? "run npx cdktf synth, then this command again"
+      : "go to the project's folder, which has a cdktf.json";
+  }
+  const state = localState(configuration);
+  if (state !== undefined && !existsSync(resolve(stackFolder(project, stack), state)))
+    return "if it is deployed, go to the folder where that was done, because its state is there; otherwise deploy it";
+  if (status === 0) return "deploy it";
+  if (/credential|ExpiredToken|AccessDenied/i.test(printed))
+    return "set credentials that can read the state, for example with AWS_PROFILE";
+  return `run npx cdktf output ${stack}, which connects this folder to the state, then this command again`;
+}
+
+function notSynthesized(project: string): string {
+  return stackNames(project).length > 0 ? "no stack of this name" : "no synthesized stacks";
+}
+
+/** Path of the file in which a stack keeps its state, relative to the stack's folder; undefined for another backend. */
+function localState({ terraform }: Template): string | undefined {
+  const path = terraform?.backend?.local?.path;
+  return typeof path === "string" ? path : undefined;
+}
+
+/** The line that names the error in what Terraform printed. */
+function reason(printed: string): string {
+  const text = printed.trim();
+  return /^Error.*$/m.exec(text)?.[0] ?? (text.split("\n")[0] || "no outputs");
+}
+
+/**
+ * Whether the project's folder was renamed after the last synth: the state is in the folder, but the stack looks for it at an
+ * absolute path elsewhere, as cdktf writes it by default.
+ */
+function wasRenamed(project: string, configuration: Template | undefined): boolean {
+  const state = configuration && localState(configuration);
+  if (state === undefined || !isAbsolute(state) || existsSync(state)) return false;
+  return existsSync(join(project, basename(state)));
+}

@@ -1,0 +1,71 @@
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
+import { provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
+import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
+import { missingOutputs } from "./missing-outputs";
+
+const OUTPUT = ["output", "-no-color", "-json"];
+
+/** Folder in that of a stack, with a configuration that has only the stack's backend. */
+const READER = ".state-reader";
+
+/**
+ * Reads the outputs of a deployed stack, also if Terraform has never run in its folder.
+ *
+ * @throws Error with the fix, if the stack is not deployed or has no cluster
+ */
+export function readOutputs(project: string, stack: string): StackOutputs {
+  const folder = stackFolder(project, stack);
+  // a private copy is installed only for a stack that was synthesized
+  if (hasStack(folder)) provideTerraform();
+  const first = terraform(folder, OUTPUT);
+  const { status, stdout, stderr, error } = (first.status !== 0 && readWithoutProviders(folder)) || first;
+  const outputs = status === 0 ? (JSON.parse(stdout) as StackOutputs) : {};
+  if (hasDeclared(outputs) || ownOutputs(outputs).length > 0) return outputs;
+
+  throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
+}
+
+/**
+ * Reads the outputs through a configuration that has only the backend. `terraform init` for the whole stack would download the AWS
+ * provider, which is several hundred megabytes.
+ *
+ * @returns undefined if there is no state to read, or if Terraform was initialized in the folder and so knows better where the state is
+ */
+function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefined {
+  const record = path.resolve(folder, process.env.TF_DATA_DIR || ".terraform", "terraform.tfstate");
+  const place = hasStack(folder) && !fs.existsSync(record) ? placeOfState(folder) : undefined;
+  if (place === undefined) return undefined;
+  const reader = path.join(folder, READER);
+  fs.mkdirSync(reader, { recursive: true });
+  fs.writeFileSync(path.join(reader, "main.tf.json"), JSON.stringify({ terraform: place }));
+  const run = (args: readonly string[]) => terraform(reader, args, { TF_DATA_DIR: ".terraform" });
+  const read = run(OUTPUT);
+  if (read.status === 0) return read;
+  process.stderr.write(`connecting to the state of the stack ${path.basename(folder)}\n`);
+  const init = run(["init", "-no-color", "-input=false", "-reconfigure"]);
+  return init.status === 0 ? run(OUTPUT) : init;
+}
+
+/** The settings that say where the state of a stack is, for use in another folder; undefined for a file that is not there. */
+function placeOfState(folder: string): Template["terraform"] {
+  const { backend, cloud } = readStack(folder).terraform ?? {};
+  if (backend?.local === undefined) return (backend ?? cloud) && { backend, cloud };
+  const file = path.resolve(folder, String(backend.local.path));
+  return fs.existsSync(file) ? { backend: { local: { path: file } } } : undefined;
+}
+
+function terraform(
+  folder: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): SpawnSyncReturns<string> {
+  return spawnSync(terraformProgram(), [`-chdir=${folder}`, ...args], {
+    encoding: "utf8",
+    env: { ...process.env, ...env },
+    maxBuffer: 64 * 1024 * 1024,
+  });
+}

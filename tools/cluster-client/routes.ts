@@ -1,0 +1,120 @@
+import { COMMAND } from "../terminal/command-name";
+import { textTable } from "../terminal/text-table";
+import { onEach } from "./ssh/run";
+import type { CopyStatus } from "./replicas";
+import type { DeployedCluster } from "./deployed-cluster";
+
+/** A route as routers report it. The fields have the same names in `status --json`. */
+export interface RouteState {
+  /** Host name and path. */
+  readonly route: string;
+  readonly task: string;
+  /** `automatic`, `own` or `none`. */
+  readonly certificate: string;
+  /** When its certificate expires, in seconds since 1970; null without one. */
+  readonly certificateEnd: number | null;
+  /** Number of responses since the last reload, by their class, like `2xx`. */
+  readonly responses: Readonly<Record<string, number>>;
+  /** Time until the task begins to answer: the average of the last requests, and the longest since the last reload. */
+  readonly averageMs: number;
+  readonly longestMs: number;
+}
+
+/** The output of `router-status` on an agent or on a master. */
+export interface RouterReport {
+  readonly host: string;
+  readonly running?: boolean;
+  readonly routes?: readonly RouteState[];
+  readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
+}
+
+const ROUTER_STATUS = "sudo /opt/cdktf-mesos/router/bin/router-status";
+
+/** On a large cluster, some routers stand for all. */
+const ASKED_AGENTS = 20;
+
+/** Days before the end of your own certificate from which `status` warns. */
+const WARNING_DAYS = 14;
+
+/** Asks the routers and the masters, if any copy has routes. Machines that do not answer are left out. */
+export async function askRouters(
+  cluster: DeployedCluster,
+  copies: readonly CopyStatus[],
+): Promise<RouterReport[]> {
+  if (!copies.some(({ routed }) => routed)) return [];
+  const runs = await onEach(
+    cluster,
+    [...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters],
+    ROUTER_STATUS,
+  );
+  return runs.flatMap(({ host, status, stdout }) =>
+    status === 0 ? { ...(JSON.parse(stdout) as object), host } : [],
+  );
+}
+
+/** Each route once, with the requests of all routers. */
+export function routeStates(reports: readonly RouterReport[]): RouteState[] {
+  const sums = new Map<string, RouteState>();
+  for (const state of reports.flatMap(({ routes = [] }) => routes)) {
+    const known = sums.get(state.route);
+    sums.set(state.route, known === undefined ? state : sumOf(known, state));
+  }
+  return [...sums.values()];
+}
+
+function sumOf(one: RouteState, other: RouteState): RouteState {
+  const [first, second] = [requests(one), requests(other)];
+  const classes = Object.entries(one.responses).map(
+    ([name, count]) => [name, count + (other.responses[name] ?? 0)] as const,
+  );
+  return {
+    ...one,
+    responses: Object.fromEntries(classes),
+    averageMs: (one.averageMs * first + other.averageMs * second) / (first + second || 1),
+    longestMs: Math.max(one.longestMs, other.longestMs),
+  };
+}
+
+function requests({ responses }: RouteState): number {
+  return Object.values(responses).reduce((sum, count) => sum + count, 0);
+}
+
+/** Table of routes for people; no lines if there are none. */
+export function routeTable(routes: readonly RouteState[]): string[] {
+  if (routes.length === 0) return [];
+  const rows = routes.map((state) => [
+    ...[state.route, state.task, String(requests(state)), String(state.responses["5xx"] ?? 0)],
+    ...[state.averageMs, state.longestMs].map((time) =>
+      requests(state) === 0 ? "-" : `${Math.round(time)} ms`,
+    ),
+    state.certificateEnd === null ? "-" : dateOf(state.certificateEnd),
+  ]);
+  return textTable(["route", "task", "requests", "errors", "average", "longest", "HTTPS until"], rows);
+}
+
+function dateOf(seconds: number): string {
+  return new Date(seconds * 1000).toISOString().slice(0, 10);
+}
+
+/** The problems of routers and certificates, each with its fix. */
+export function routeRemarks(reports: readonly RouterReport[], now = Date.now()): string[] {
+  const ending = routeStates(reports).filter(
+    ({ certificate, certificateEnd: end }) =>
+      certificate === "own" && (end ?? 0) < now / 1000 + WARNING_DAYS * 86_400,
+  );
+  return [
+    ...reports
+      .filter(({ running }) => running === false)
+      .map(
+        ({ host }) =>
+          `the router of ${host} does not run; to see why: npx ${COMMAND} ssh ${host} "sudo journalctl -n 20 -u 'mesos-router*'"`,
+      ),
+    ...reports
+      .flatMap(({ uncertified = [] }) => uncertified)
+      .map(({ host, reason }) => `${host} needs a certificate: ${reason}`),
+    ...ending.map(
+      ({ route, certificateEnd }) =>
+        `your certificate for ${route} ends on ${dateOf(certificateEnd ?? 0)}; deploy a new one`,
+    ),
+  ];
+}

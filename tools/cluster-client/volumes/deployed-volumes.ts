@@ -1,0 +1,82 @@
+import type { Plan } from "../../terraform/plan";
+import type { DeployedCluster } from "../deployed-cluster";
+
+/** A volume as the output of its stack lists it. */
+interface VolumeOutput {
+  /** Changes if the volume is removed and declared again. */
+  readonly id: string;
+  /** A name like `agent-1`, or the address of a host of your own. */
+  readonly agent: string;
+  /** Address for ssh. */
+  readonly host: string;
+  /** Tag `Name` of its machine; absent on a host of your own. */
+  readonly machine?: string;
+  /** Absent for a folder. `address` is that in Terraform, and `kept` whether AWS makes a snapshot before it deletes the disk. */
+  readonly disk?: {
+    readonly id: string;
+    readonly region: string;
+    readonly address: string;
+    readonly kept: boolean;
+  };
+}
+
+/** A volume of a deployed cluster. */
+export interface DeployedVolume extends VolumeOutput {
+  readonly cluster: string;
+  readonly name: string;
+  /** Its folder on the agent. The data is in `data` below it. */
+  readonly folder: string;
+  /** Its resource in Mesos. */
+  readonly resource: string;
+}
+
+/** Beginning of the output that lists the volumes of a cluster, the same as in `lib/mesos/volumes/volumes.ts`. */
+const OUTPUT = "mesos_volumes_";
+
+/** The volumes in the outputs of a stack. If several of its clusters have some, those of the one with these agents. */
+export function volumesIn(outputs: object, agents: readonly string[]): DeployedVolume[] {
+  const clusters = Object.entries(outputs)
+    .filter(([key]) => key.startsWith(OUTPUT))
+    .map(([key, { value }]) => volumesOf(key.slice(OUTPUT.length), value));
+  return clusters
+    .filter((volumes) => clusters.length === 1 || volumes.some(({ host }) => agents.includes(host)))
+    .flat();
+}
+
+function volumesOf(cluster: string, output: Readonly<Record<string, VolumeOutput>>): DeployedVolume[] {
+  return Object.entries(output).map(([name, volume]) => ({
+    ...{ ...volume, cluster, name },
+    folder: `/var/lib/cdktf-mesos-volumes/${cluster}/${name}`,
+    resource: `volume-${name}@${volume.agent}`,
+  }));
+}
+
+/** @throws Error that lists the deployed volumes, when this is none of them */
+export function volumeNamed({ volumes = [] }: DeployedCluster, name: string): DeployedVolume {
+  const found = volumes.find((volume) => volume.name === name);
+  if (found !== undefined) return found;
+  const known = volumes.map((volume) => volume.name).join(", ") || "none";
+  throw new Error(`VOLUME must be a deployed volume, got ${JSON.stringify(name)}; deployed: ${known}`);
+}
+
+/** The volumes whose data goes with their machine on AWS. */
+export function foldersOnAws({ volumes = [] }: DeployedCluster): DeployedVolume[] {
+  return volumes.filter(({ machine, disk }) => machine !== undefined && disk === undefined);
+}
+
+/** Names of the volumes that a plan removes. The resource `Kept` of `lib/mesos/volumes/volumes.ts` has a key for each. */
+export function removedVolumes({ resource_changes: changes = [] }: Plan): string[] {
+  return changes
+    .filter(({ change }) => change.actions.join() === "delete")
+    .flatMap(({ address }) => /\bterraform_data\.[\w-]*Volumes_Kept_\w+\["(.+)"\]$/.exec(address)?.[1] ?? []);
+}
+
+/**
+ * Environment in which Terraform may give volumes another machine or disk. The variable is declared in `lib/mesos/volumes/cloud-volumes.ts`.
+ *
+ * @param snapshot the data of a new disk
+ */
+export function allowingLoss(volumes: readonly DeployedVolume[], snapshot = ""): Record<string, string> {
+  const sources = Object.fromEntries(volumes.map(({ cluster, name }) => [`${cluster}/${name}`, snapshot]));
+  return { TF_VAR_mesos_volume_sources: JSON.stringify(sources) };
+}

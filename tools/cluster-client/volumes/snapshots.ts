@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { CLUSTER_TAG } from "../../terraform/plan";
+import { aws } from "../aws-cli";
+import type { DeployedVolume } from "./deployed-volumes";
+import { progress } from "./volume-data";
+
+/** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
+const VOLUME_TAG = "cdktf-mesos:volume";
+const AGAIN_MS = 5_000;
+/** Failed requests in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
+const MOST_FAILURES = 12;
+
+/** A snapshot as the AWS CLI prints it; the parts that we read. */
+interface Snapshot {
+  readonly SnapshotId: string;
+  readonly State: string;
+  readonly StateMessage?: string;
+}
+
+/**
+ * Makes a snapshot of a volume's disk, and returns its id once it is completed.
+ *
+ * @throws Error if the AWS CLI or the snapshot fails
+ */
+export async function makeSnapshot(
+  { cluster, name }: Pick<DeployedVolume, "cluster" | "name">,
+  { id, region }: { readonly id: string; readonly region: string },
+  againMs = AGAIN_MS,
+): Promise<string> {
+  const tags = { [CLUSTER_TAG]: cluster, [VOLUME_TAG]: name, Name: `${cluster}-volume-${name}` };
+  const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
+  const tagged = ["--tag-specifications", JSON.stringify([{ ResourceType: "snapshot", Tags }])];
+  let snapshot = aws(region, "ec2", "create-snapshot", "--volume-id", id, ...tagged) as Snapshot;
+  const { SnapshotId: made } = snapshot;
+  progress(`waiting until ${made} is completed`);
+  for (let failures = 0; snapshot.State === "pending";) {
+    await sleep(againMs);
+    try {
+      const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
+      [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;
+      failures = 0;
+    } catch (error) {
+      if (++failures < MOST_FAILURES) continue;
+      throw new Error(
+        `AWS goes on with the snapshot ${made}, but its state is unknown: ${(error as Error).message}`,
+        { cause: error },
+      );
+    }
+  }
+  if (snapshot.State === "completed") return made;
+  throw new Error(
+    `the snapshot ${made} has the state ${snapshot.State}: ${snapshot.StateMessage ?? "AWS gives no reason"}`,
+  );
+}

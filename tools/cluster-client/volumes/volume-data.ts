@@ -1,0 +1,52 @@
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import { COMMAND } from "../../terminal/command-name";
+import { shellWord } from "../../terminal/shell-word";
+import { feed, outputOf, type Stream, streamOn } from "../ssh/stream";
+import type { DeployedCluster } from "../deployed-cluster";
+import type { DeployedVolume } from "./deployed-volumes";
+
+const SCRIPT = path.join(__dirname, "../bin/volume-data");
+
+/** Starts the script `volume-data` on an agent. It travels in the command line, because its input may be data. */
+export function startVolumeData(cluster: DeployedCluster, host: string, ...args: string[]): Stream {
+  const script = `eval "$(echo ${readFileSync(SCRIPT).toString("base64")} | base64 -d)"`;
+  const command = ["sudo", "bash", "-c", script, "volume-data", ...args];
+  return streamOn(cluster, host, command.map(shellWord).join(" "));
+}
+
+/** Runs it without input, and returns what it prints. */
+export async function volumeData(cluster: DeployedCluster, host: string, ...args: string[]): Promise<string> {
+  return (await text(outputOf(startVolumeData(cluster, host, ...args)))).trim();
+}
+
+/** Unpacks a tar archive beside the data of a volume. If either side fails, nothing of it stays. */
+export async function unpack(
+  cluster: DeployedCluster,
+  { host, folder }: DeployedVolume,
+  archive: AsyncIterable<Buffer>,
+): Promise<void> {
+  try {
+    await feed(archive, startVolumeData(cluster, host, "unpack", folder));
+  } catch (error) {
+    await volumeData(cluster, host, "discard", folder).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Makes what was unpacked the data of a volume that no task uses, and prints how to delete the old data. */
+export async function switchData(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
+  const old = await volumeData(cluster, volume.host, "switch", volume.folder);
+  if (old === "") return;
+  const until =
+    volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";
+  process.stdout.write(
+    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx ${COMMAND} ssh ${volume.host} -- sudo rm -r ${old}\n`,
+  );
+}
+
+/** Prints a step of a long command. */
+export function progress(line: string): void {
+  process.stderr.write(`${line}\n`);
+}

@@ -1,0 +1,67 @@
+import { IS_NEUTRAL } from "../terminal/command-name";
+import { onEach } from "../cluster-client/ssh/run";
+import { Interrupted, outputOf } from "../cluster-client/ssh/stream";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
+import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
+import { makeSnapshot } from "../cluster-client/volumes/snapshots";
+import { progress, startVolumeData } from "../cluster-client/volumes/volume-data";
+import { VOLUMES } from "../cluster-client/volumes/volume-states";
+
+/**
+ * Makes a backup of each named volume, or of all. One that fails does not keep the others from theirs.
+ *
+ * @throws Error that names the volumes whose backup has failed
+ */
+export async function backup(
+  cluster: DeployedCluster,
+  names: readonly string[],
+  { to }: { readonly to?: string },
+): Promise<void> {
+  const volumes =
+    names.length > 0 ? names.map((name) => volumeNamed(cluster, name)) : (cluster.volumes ?? []);
+  if (volumes.length === 0)
+    throw new Error(
+      IS_NEUTRAL
+        ? "the cluster has no volumes; give a task 'volumes', and deploy"
+        : "the cluster has no volumes; for those of the shop, run: npx sock-shop move-data",
+    );
+  const failed: string[] = [];
+  for (const volume of volumes) {
+    const { name, host } = volume;
+    progress(`backing up ${name}`);
+    try {
+      process.stdout.write(`${name}: backup ${await backUp(cluster, volume, to)}\n`);
+    } catch (error) {
+      if (error instanceof Interrupted) throw error;
+      progress(`${name}: ${(error as Error).message}`);
+      failed.push(name);
+    }
+    await onEach(
+      cluster,
+      [host],
+      `${VOLUMES} note-backup ${name} ${failed.includes(name) ? "failed" : "ok"}`,
+    );
+  }
+  if (failed.length > 0) throw new Error(`the backup of ${failed.join(", ")} failed, see above`);
+}
+
+/** @returns the id of the backup */
+async function backUp(cluster: DeployedCluster, volume: DeployedVolume, to?: string): Promise<string> {
+  const { host, folder, resource, disk } = volume;
+  const repository = repositoryFor(volume, to);
+  if (repository !== undefined) {
+    const restic = new Restic(repository);
+    await restic.prepare();
+    return restic.store(volume, outputOf(startVolumeData(cluster, host, "copy", folder, resource)));
+  }
+  if (disk === undefined) {
+    throw new Error(
+      "a folder has no snapshots; name a repository of restic with --to, or in RESTIC_REPOSITORY",
+    );
+  }
+  const [synced] = await onEach(cluster, [host], `sudo sync --file-system ${folder}`);
+  if (synced?.status !== 0)
+    progress(`the snapshot may lack what ${volume.agent} has not written yet: ${synced?.stderr}`);
+  return makeSnapshot(volume, disk);
+}

@@ -1,0 +1,50 @@
+import { localTime } from "../../terminal/past-time";
+
+/** Something that has happened on a cluster, as a master has recorded it. */
+export interface ClusterEvent {
+  /** In seconds since 1970. */
+  readonly time: number;
+  /** Such as `started`. A later release may have more kinds. */
+  readonly kind: string;
+  readonly service?: string;
+  readonly task?: string;
+  /** Each start of a task has a framework of its own. */
+  readonly framework?: string;
+  /** The address of the agent, or that of the leader. */
+  readonly machine?: string;
+  /** The state in which a task has ended. */
+  readonly state?: string;
+  readonly reason?: string;
+}
+
+/** Reads a line that a master has printed; undefined if it is no event. Its texts lose all that could control a terminal. */
+export function readEvent(line: string): ClusterEvent | undefined {
+  const plain = (_key: string, value: unknown) =>
+    typeof value === "string" ? value.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;
+  try {
+    const event = JSON.parse(line, plain) as Partial<ClusterEvent> | null;
+    return typeof event?.time === "number" && typeof event.kind === "string"
+      ? (event as ClusterEvent)
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const WORDS: Readonly<Record<string, string>> = {
+  healthy: "is healthy",
+  unhealthy: "is unhealthy",
+  moving: "is moving to another agent",
+  waiting: "cannot start",
+  leader: "is the leading master",
+  "agent-lost": "does not answer the leading master",
+  "agent-back": "is back",
+};
+
+/** A line for people. */
+export function eventLine({ time, kind, task, machine, state, reason }: ClusterEvent): string {
+  const subject = task?.replace(/-\d{14}$/, "") ?? machine;
+  const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
+  const why = reason ?? (kind === "failed" ? state : undefined);
+  return `${localTime(time)} ${subject} ${WORDS[kind] ?? kind}${place}${why === undefined ? "" : `: ${why}`}`;
+}

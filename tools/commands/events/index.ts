@@ -1,0 +1,128 @@
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import { launcherScript } from "../../cluster-client/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { streamOn } from "../../cluster-client/ssh/stream";
+import { copiesOf } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { jobNames } from "../../cluster-client/jobs";
+import { localTime } from "../../terminal/past-time";
+import { type ClusterEvent, eventLine, readEvent } from "./cluster-event";
+import { MergedEvents } from "./merged-events";
+
+/** Options of the `events` command. */
+export interface EventsOptions {
+  readonly follow?: boolean;
+  /** In seconds since 1970. */
+  readonly since?: number;
+  readonly json?: boolean;
+}
+
+/** How long a new event waits for a master that knows its reason, and how long a master is left alone after it failed, in milliseconds. */
+const HOLD_MS = 1_000;
+const RETRY_MS = 5_000;
+
+/**
+ * Prints what has started, ended, moved or failed, from the records of all masters that answer.
+ *
+ * @throws Error if none does, or the service is unknown
+ */
+export async function events(
+  cluster: DeployedCluster,
+  service: string | undefined,
+  { follow, since, json }: EventsOptions,
+): Promise<void> {
+  // the name becomes a part of a command
+  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service)) copiesOf(cluster, service);
+  const command = launcherScript("events", ...(service === undefined ? [] : [service]));
+  const merged = await askMasters(cluster, command);
+  const past = merged.take();
+  // a service that was removed has events, a misspelt one has none
+  if (service !== undefined && past.length === 0 && !(await jobNames(cluster)).includes(service))
+    copiesOf(cluster, service);
+  // Only the merged event has the right time: a master that was down notices an end late.
+  const isShown = ({ time }: ClusterEvent) => time >= (since ?? 0);
+  const print = (some: readonly ClusterEvent[]) => {
+    const lines = some
+      .filter(isShown)
+      .map((event) => (json === true ? JSON.stringify(event) : eventLine(event)));
+    if (lines.length > 0) process.stdout.write(`${lines.join("\n")}\n`);
+  };
+  print(past);
+  if (follow === true) return followMasters(cluster, `${command} --follow`, merged, print);
+  if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
+}
+
+function warn(words: string): void {
+  process.stderr.write(`${COMMAND}: ${words}\n`);
+}
+
+async function askMasters(cluster: DeployedCluster, command: string): Promise<MergedEvents> {
+  const runs = await onEach(cluster, cluster.masters, command);
+  const failures = runs.filter(({ status }) => status !== 0).map(failureOf);
+  if (failures.length === runs.length) throw new Error(`no master could be queried: ${failures.join("; ")}`);
+  failures.forEach(warn);
+  const merged = new MergedEvents();
+  for (const { host, stdout } of runs) for (const line of stdout.split("\n")) addLine(merged, host, line);
+  return merged;
+}
+
+function failureOf({ host, stderr }: RemoteRun): string {
+  if (!/bin\/events: (command not found|No such file)/.test(stderr)) return `${host}: ${stderr}`;
+  return `${host} records no events, because its launcher is missing or from an earlier release; deploy first`;
+}
+
+function addLine(merged: MergedEvents, master: string, line: string): void {
+  const event = readEvent(line);
+  if (event !== undefined) merged.add(master, event);
+}
+
+/** Prints new events until Ctrl-C, or until nobody reads them. */
+async function followMasters(
+  cluster: DeployedCluster,
+  command: string,
+  merged: MergedEvents,
+  print: (events: readonly ClusterEvent[]) => void,
+): Promise<void> {
+  const end = new AbortController();
+  const abort = () => end.abort();
+  process.on("SIGINT", abort).on("SIGTERM", abort).stdout.on("error", abort);
+  const printer = setInterval(() => print(merged.take(Date.now() - HOLD_MS)), HOLD_MS / 4);
+  await Promise.all(
+    cluster.masters.map((master) => followMaster(cluster, master, command, merged, end.signal)),
+  );
+  clearInterval(printer);
+  print(merged.take());
+}
+
+/** A master that reboots answers again, and then sends what it has recorded meanwhile. */
+async function followMaster(
+  cluster: DeployedCluster,
+  master: string,
+  command: string,
+  merged: MergedEvents,
+  signal: AbortSignal,
+): Promise<void> {
+  let isReported = false;
+  while (!signal.aborted) {
+    const stream = streamOn(cluster, master, command);
+    signal.addEventListener("abort", stream.kill);
+    try {
+      for await (const line of createInterface({ input: Readable.from(stream.output) })) {
+        isReported = false;
+        addLine(merged, master, line);
+      }
+      await stream.ended;
+    } catch (error) {
+      // Ctrl-C reaches ssh too, and may do so first.
+      await sleep(100);
+      if (!signal.aborted && !isReported)
+        warn(`${(error as Error).message}; trying again every ${RETRY_MS / 1000} s`);
+      isReported = true;
+    }
+    signal.removeEventListener("abort", stream.kill);
+    await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+  }
+}

@@ -1,0 +1,57 @@
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Command, InvalidArgumentError } from "commander";
+import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
+import { firstToAnswer, onMaster, runScript } from "../../cluster-client/ssh/run";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { healthAddresses, healthLines, healthOf, type ServiceHealth } from "./service-health";
+
+const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
+
+/** Shell command that prints the names and the HTTP health check of each task definition on a master. */
+const DEFINITIONS =
+  'sudo sh -c \'jq --compact-output "{name, discovery, http: .health_check.http}" "$0"/tasks/*.json\' ' +
+  LAUNCHER_DIRECTORY;
+
+const HELP = `
+An agent requests the health check of each service by its name in the cluster,
+and repeats this for unhealthy services every 3 seconds.
+
+Exit codes:
+  0  all services are healthy
+  1  a service was still unhealthy at the end of the timeout
+  2  the services could not be checked`;
+
+/** Interval at which unhealthy services are asked again, in milliseconds. */
+const AGAIN_MS = 3_000;
+
+/** The `health` command. @param cluster finds the cluster */
+export function healthCommand(cluster: () => Promise<DeployedCluster>): Command {
+  return new Command("health")
+    .description("Check inside the cluster whether all services and their dependencies are healthy.")
+    .option("--timeout <seconds>", "how long to wait until all are healthy", seconds, 30)
+    .addHelpText("after", HELP)
+    .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
+}
+
+async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
+  const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout);
+  if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
+  const agent = firstToAnswer(cluster, cluster.agents);
+  const found = new Map<string, ServiceHealth>();
+  const sick = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
+  for (const deadline = Date.now() + timeoutSec * 1000; ; await sleep(AGAIN_MS)) {
+    const asked = sick();
+    const args = asked.map(({ url }) => url);
+    const answers = runScript(cluster, agent, { file: ASK_HEALTH, args });
+    for (const one of healthOf(asked, answers)) found.set(one.service, one);
+    if (sick().length === 0 || Date.now() + AGAIN_MS > deadline) break;
+  }
+  process.stdout.write(`${healthLines([...found.values()]).join("\n")}\n`);
+  process.exitCode = sick().length === 0 ? 0 : 1;
+}
+
+function seconds(text: string): number {
+  if (!/^\d{1,5}$/.test(text)) throw new InvalidArgumentError("it must be a whole number of seconds.");
+  return Number(text);
+}

@@ -1,0 +1,92 @@
+import { textTable } from "../../terminal/text-table";
+
+/** A service with a health check over HTTP, and the URL of that check. */
+export interface HealthAddress {
+  readonly service: string;
+  readonly url: string;
+}
+
+/** The fields of a task's definition that are used here. */
+interface Definition {
+  readonly name: string;
+  readonly discovery: { readonly name?: string } | null;
+  readonly http: { readonly port: number; readonly path?: string } | null;
+}
+
+/** Health of a service. */
+export interface ServiceHealth {
+  readonly service: string;
+  /** Why it is unhealthy; empty when it is healthy. */
+  readonly trouble: string;
+}
+
+/** Name of a service inside the cluster. */
+export function serviceHost(service: string): string {
+  return `${service}.mesos-executeinstance.weave.local`;
+}
+
+/**
+ * URLs of the health checks of all services that Mesos checks over HTTP, by their names inside the cluster.
+ *
+ * @param definitions definitions of tasks in JSON, one a line
+ */
+export function healthAddresses(definitions: string): HealthAddress[] {
+  const found = new Map<string, string>();
+  for (const line of definitions.split("\n").filter((text) => text !== "")) {
+    const { name, discovery, http } = JSON.parse(line) as Definition;
+    const service = discovery?.name ?? name;
+    if (http !== null) found.set(service, `http://${serviceHost(service)}:${http.port}${http.path ?? "/"}`);
+  }
+  return [...found].map(([service, url]) => ({ service, url })).sort(byService);
+}
+
+/**
+ * Health of each service, from the output of `ask-health`. A service is healthy when it answers and reports no dependency that is
+ * not OK.
+ */
+export function healthOf(addresses: readonly HealthAddress[], answers: string): ServiceHealth[] {
+  const byUrl = new Map(answers.split("\n").map((line) => [line.split("\t")[0], line.split("\t").slice(1)]));
+  return addresses.map(({ service, url }) => {
+    const [status = "000", why = "", body = ""] = byUrl.get(url) ?? [];
+    if (status === "000") return { service, trouble: `no answer: ${why || "unknown cause"}` };
+    if (!status.startsWith("2")) return { service, trouble: `answered ${status}` };
+    return { service, trouble: troubleIn(body) };
+  });
+}
+
+/** Table for people, at most 80 columns wide: the health of each service, and how many are healthy. */
+export function healthLines(services: readonly ServiceHealth[]): string[] {
+  const widest = Math.max(...services.map(({ service }) => service.length), "service".length);
+  const room = 80 - widest - "  health  ".length;
+  const rows = services.flatMap(({ service, trouble }) => {
+    const [first = "", ...others] = folded(trouble, room);
+    return [[service, trouble === "" ? "well" : "sick", first], ...others.map((line) => ["", "", line])];
+  });
+  const well = services.filter(({ trouble }) => trouble === "").length;
+  return [...textTable(["service", "health", "because"], rows), "", `${well} of ${services.length} are well`];
+}
+
+/** Wraps a text at this width; a longer word gets a line of its own. */
+function folded(text: string, width: number): string[] {
+  return text.match(new RegExp(`(?! ).{1,${width}}(?= |$)|[^ ]+`, "g")) ?? [];
+}
+
+/** Dependencies that a service reports as not OK. Services answer 200 even without their database, and only the body shows it. */
+function troubleIn(body: string): string {
+  const parts = partsIn(body).filter(({ status }) => status !== "OK");
+  return parts.map(({ service, status }) => `${service} is ${status}`).join(", ");
+}
+
+/** Dependencies in the answer of a service; none if it does not list any. */
+function partsIn(body: string): readonly { readonly service: string; readonly status: string }[] {
+  try {
+    const { health } = JSON.parse(body) as { health?: unknown };
+    return Array.isArray(health) ? (health as { service: string; status: string }[]) : [];
+  } catch {
+    return [];
+  }
+}
+
+function byService(one: HealthAddress, other: HealthAddress): number {
+  return one.service.localeCompare(other.service);
+}

@@ -1,0 +1,80 @@
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+import { Command, InvalidArgumentError, Option } from "commander";
+import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../simulation/lab/systems";
+import { TOOLS_COMMAND } from "../terminal/command-name";
+import { noBuildOption } from "../cli/build-option";
+import { imageOption } from "../command-line/simulation-options";
+
+const require = createRequire(__filename);
+
+const HELP = `
+Instances are Debian machines that systemd-nspawn boots on this host, with the user-data from the stacks and the real
+cloud-init, systemd, sshd and apt. Their network has no connection to any other. Packages come from a repository that is
+created once, from the mirror that this host uses. At the end everything is destroyed and checked for leftovers. If a boot
+fails, the logs of all machines are kept in .lab/logs.
+
+Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which also gets the images of the other tasks.
+
+It works on a copy of the project, so states of a real deployment are not touched.
+Needs Debian and root; it installs the Debian packages it needs, and downloads Terraform if that is not on PATH. No account.
+
+Example:
+  $ npx ${TOOLS_COMMAND} lab --masters 3 --agents 3`;
+
+interface Options {
+  readonly project: string;
+  readonly masters: number;
+  readonly agents: number;
+  readonly keep?: boolean;
+  readonly system: SystemName;
+  readonly programs?: string;
+  readonly image: readonly string[];
+  readonly build: boolean;
+}
+
+/** The option that chooses the system of the machines. */
+export function systemOption(): Option {
+  return new Option("--system <name>", "operating system of the machines")
+    .choices(Object.keys(SYSTEMS))
+    .default(DEFAULT_SYSTEM);
+}
+
+/** The option with which machines install real programs. */
+export function programsOption(): Option {
+  return new Option(
+    "--programs <folder>",
+    "install real programs from this folder instead of the simulated ones: mesos*.deb, mesos-dns (or its .deb), " +
+      "and weave with weave.tar",
+  );
+}
+
+/** The command `lab`: deploys a project's stacks onto machines that really boot. */
+export function labCommand(): Command {
+  return new Command("lab")
+    .description(
+      "Deploy stacks onto machines that boot on this host, show how each boot ended, and destroy everything.",
+    )
+    .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
+    .option("--project <directory>", "folder of the cdktf.json", ".")
+    .option("--masters <number>", "number of masters of the Sock Shop app", wholeNumber, 1)
+    .option("--agents <number>", "number of agents of the Sock Shop app", wholeNumber, 2)
+    .addOption(systemOption())
+    .addOption(programsOption())
+    .addOption(imageOption())
+    .addOption(noBuildOption())
+    .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
+    .addHelpText("after", HELP)
+    .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
+      const print = (line: string) => void process.stdout.write(`${line}\n`);
+      const { runLab } = require("../simulation/lab/run-lab") as typeof import("../simulation/lab/run-lab");
+      const stacks = given.length > 0 ? given : undefined;
+      const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
+      if (!succeeded) process.exitCode = 1;
+    });
+}
+
+function wholeNumber(text: string): number {
+  if (!/^\d{1,3}$/.test(text)) throw new InvalidArgumentError("it must be a whole number.");
+  return Number(text);
+}

@@ -1,0 +1,132 @@
+import { Command } from "commander";
+import { CLUSTER_TAG } from "../../terraform/plan";
+import { textTable } from "../../terminal/text-table";
+import { StackFolder } from "../../cluster-client/stack-folder";
+import { type AwsMachine, machinesWithTag } from "./aws-machines";
+import { type DeployedClusters, deployedClusters, knownMachines, type State } from "./deployed-clusters";
+
+const HELP = `
+An interrupted deploy can leave machines that no later deploy or destroy finds.
+This command only lists them, and prints the command that terminates them. It
+needs the AWS CLI and the credentials with which you deploy.
+
+The cluster's machines have its security groups. Another cluster with the same
+name has others. Machines of auto scaling groups are left out, as AWS manages
+them.
+
+Exit codes:
+  0  there are none
+  1  there are some, or some that may belong to another cluster
+  2  the state or AWS could not be read, or a deploy is running`;
+
+/** The `lost-machines` command. @param stackOf finds the name of the stack in a project */
+export function lostMachinesCommand(stackOf: (project: string) => string): Command {
+  return new Command("lost-machines")
+    .description("List machines of the cluster that are missing in Terraform's state.")
+    .addHelpText("after", HELP)
+    .action(async () => {
+      const project = process.cwd();
+      const found = await findLostMachines(new StackFolder(project, stackOf(project)));
+      const lines = found.flatMap(describeMachines);
+      process.stdout.write(`${lines.length === 0 ? "Terraform knows all machines" : lines.join("\n")}\n`);
+      process.exitCode = lines.length === 0 ? 0 : 1;
+    });
+}
+
+/** Machines of one region that a state does not list. */
+export interface UnknownMachines {
+  readonly region: string;
+  /** Machines of the stack's clusters. */
+  readonly lost: readonly AwsMachine[];
+  /** Machines of clusters with the same name, which may be other clusters. */
+  readonly undecided: readonly AwsMachine[];
+}
+
+/**
+ * Finds the machines that a stack has created, and that its state does not list.
+ *
+ * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
+ */
+export async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> {
+  await stack.read("init", "-input=false");
+  const clusters = deployedClusters(await readState(stack));
+  const [first] = clusters;
+  if (first === undefined) {
+    throw new Error(
+      `the state of the stack ${stack.stack} must have a cluster on AWS, got none; run this in the folder from which you ` +
+        "deployed it, and first npx cdktf synth if that was renamed. If the state is lost, for example because the first deploy " +
+        `was interrupted, search AWS for the tag ${CLUSTER_TAG}: its value is the cluster's name. Delete what has it, and deploy again`,
+    );
+  }
+  const found = clusters.map((cluster) => ({
+    cluster,
+    machines: machinesWithTag(CLUSTER_TAG, cluster.names, cluster),
+  }));
+  // Takes the lock that every deploy holds, and changes nothing. The state is read after that, and lists all machines that were
+  // created by a deploy before.
+  await stack.read("state", "rm", "-dry-run", first.address);
+  const known = knownMachines(await readState(stack));
+  return found.map(({ cluster, machines }) => unknownMachines(cluster, machines, known));
+}
+
+async function readState(stack: StackFolder): Promise<State> {
+  return JSON.parse(await stack.read("show", "-json")) as State;
+}
+
+/** Divides the machines with a cluster's name into those that are lost, and those for which nothing tells it. */
+export function unknownMachines(
+  { region, groups }: Pick<DeployedClusters, "region" | "groups">,
+  machines: readonly AwsMachine[],
+  known: ReadonlySet<string>,
+): UnknownMachines {
+  const unknown = machines.filter(
+    (machine) => !known.has(machine.InstanceId) && tagOf(machine, "aws:autoscaling:groupName") === undefined,
+  );
+  const isOurs = ({ SecurityGroups = [] }: AwsMachine) =>
+    SecurityGroups.some(({ GroupId }) => groups.has(GroupId));
+  return {
+    region,
+    lost: unknown.filter(isOurs),
+    undecided: unknown.filter((machine) => !isOurs(machine)),
+  };
+}
+
+function describeMachines({ region, lost, undecided }: UnknownMachines): string[] {
+  const ids = lost.map(({ InstanceId }) => InstanceId).join(" ");
+  return [
+    ...(lost.length === 0
+      ? []
+      : [
+          "Terraform has lost these machines of the cluster:",
+          "",
+          ...table(lost),
+          "",
+          "Terminate them, then deploy or destroy:",
+          `  aws ec2 terminate-instances --region ${region} --instance-ids ${ids}`,
+          "",
+        ]),
+    ...(undecided.length === 0
+      ? []
+      : [
+          "The state cannot tell whose machines these are. Their cluster has the same name, but other security groups, so it may be",
+          "a colleague's. Ask before you terminate any:",
+          "",
+          ...table(undecided),
+          "",
+        ]),
+  ];
+}
+
+function table(machines: readonly AwsMachine[]): string[] {
+  const rows = machines.map((machine) => [
+    tagOf(machine, "Name") ?? "-",
+    machine.InstanceId,
+    machine.LaunchTime,
+    machine.KeyName ?? "-",
+  ]);
+  return textTable(["name", "id", "started", "key pair"], rows);
+}
+
+function tagOf({ Tags = [] }: AwsMachine, name: string): string | undefined {
+  return Tags.find(({ Key }) => Key === name)?.Value;
+}

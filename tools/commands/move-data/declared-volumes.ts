@@ -1,0 +1,59 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { synthesize } from "../../stacks/synthesize";
+import { readCdktfJson } from "../../stacks/cdktf-json";
+import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
+import { resourcesOf, type Template } from "../../stacks/template";
+import type { DeployedProject } from "../../sock-shop/deployed-project";
+import { progress } from "../../cluster-client/volumes/volume-data";
+
+/** A task with volumes, as the comment of a synthesized stack lists it. */
+export interface DeclaredTask {
+  readonly name: string;
+  readonly stack: string;
+  readonly volumes: readonly { readonly name: string; readonly path: string }[];
+}
+
+interface Summary {
+  readonly name: string;
+  readonly isImported: boolean;
+  readonly tasks?: readonly Partial<DeclaredTask>[];
+}
+
+/** The tasks with volumes on the cluster. In the app, it first switches on those of the shop if there are none. */
+export function declareVolumes(project: DeployedProject): DeclaredTask[] {
+  const { folder, stack } = project;
+  const isApp = readStack(stackFolder(folder, stack)).variable?.shop_volumes !== undefined;
+  const declared = declaredTasks(project);
+  // The monitoring has a volume also in a shop without any.
+  if (declared.some(({ name }) => name !== "monitoring") || !isApp) return declared;
+  progress('setting "shopVolumes" in cdktf.json, and synthesizing');
+  const settings = readCdktfJson(folder);
+  settings.context = { ...settings.context, shopVolumes: true };
+  const file = path.join(folder, "cdktf.json");
+  const before = fs.readFileSync(file);
+  fs.writeFileSync(file, `${JSON.stringify(settings, undefined, 2)}\n`);
+  const failure = synthesize(folder);
+  if (failure === undefined) return declaredTasks(project);
+  fs.writeFileSync(file, before);
+  throw new Error(`cdktf synth failed, so cdktf.json stays as it was:\n${failure}`);
+}
+
+function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
+  const summaries = (stack: string) =>
+    Object.values(readStack(stackFolder(folder, stack))["//"]?.mesos ?? {}) as Summary[];
+  const clusters = summaries(home).map(({ name }) => name);
+  return stackNames(folder).flatMap((stack) =>
+    summaries(stack)
+      .filter(({ name, isImported }) => clusters.includes(name) && (isImported || stack === home))
+      .flatMap(({ tasks = [] }) => tasks)
+      .flatMap(({ name = "", volumes }) => (volumes === undefined ? [] : [{ name, stack, volumes }])),
+  );
+}
+
+/** Addresses of the resources that exist once the agents offer their volumes. */
+export function offersIn(template: Template): string[] {
+  return resourcesOf(template, "null_resource")
+    .filter(({ args }) => /\/Volumes\/Host-[^/]+\/Offer"/.test(JSON.stringify(args["//"] ?? "")))
+    .map(({ address }) => address);
+}

@@ -1,0 +1,117 @@
+import { readStack, stackFolder } from "../../stacks/stack-files";
+import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
+import { askCopies, type CopyStatus } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import type { DeployedProject } from "../../sock-shop/deployed-project";
+import { hostOf } from "../../cluster-client/nodes";
+import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
+import { StackFolder } from "../../cluster-client/stack-folder";
+import { type DeclaredTask, declareVolumes, offersIn } from "./declared-volumes";
+import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
+import { makingRoom } from "./make-room";
+import { progress, startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
+import { pause } from "../../cluster-client/volumes/volume-users";
+
+/** Interval at which an agent hears that its task is still to be held, in milliseconds. */
+const ALIVE_MS = 10_000;
+
+/**
+ * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.
+ *
+ * @throws Error if a step fails; a task whose data was not copied goes on
+ */
+export async function moveData(project: DeployedProject): Promise<void> {
+  const copies = askCopies(await project.cluster());
+  const tasks = declareVolumes(project).filter(({ name }) =>
+    copies.some(({ service, volumes }) => service === name && volumes === undefined),
+  );
+  if (tasks.length === 0) {
+    process.stdout.write(
+      "nothing to do: no live task lacks the volumes that the synthesized stacks declare\n",
+    );
+    return;
+  }
+  try {
+    await createVolumes(project);
+    const cluster = await project.cluster();
+    for (const task of tasks) await moveTask(cluster, task);
+  } catch (error) {
+    progress(
+      "run move-data again before you deploy: a deploy would restart tasks without the data that is not moved yet",
+    );
+    throw error;
+  }
+  for (const stack of new Set(tasks.map((task) => task.stack)))
+    await makingRoom(await project.cluster(), deploy(new StackFolder(project.folder, stack)));
+  process.stdout.write(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}\n`);
+}
+
+/** Deploys the stack of the cluster, but none of its services. */
+async function createVolumes(project: DeployedProject): Promise<void> {
+  const folder = new StackFolder(project.folder, project.stack);
+  const offers = offersIn(readStack(stackFolder(project.folder, project.stack)));
+  if (offers.length === 0)
+    throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
+  await deploy(folder, folder.hasServices ? offers.map((address) => `-target=${address}`) : []);
+}
+
+async function deploy(folder: StackFolder, options: readonly string[] = []): Promise<void> {
+  progress(`deploying ${folder.stack}`);
+  await folder.read("init", "-input=false");
+  await applyKeepingMachines(folder, options);
+}
+
+/** Copies the data of a task while that stands still, and stops its service. */
+async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTask): Promise<void> {
+  const running = runningTask(askCopies(cluster), name);
+  if (running === undefined) return;
+  const host = await hostOf(cluster, running.agent);
+  const hold = startVolumeData(cluster, host, "hold", running.task);
+  const alive = setInterval(() => hold.input.write("\n"), ALIVE_MS);
+  try {
+    const pid = await firstLine(hold);
+    for (const { name: volumeName, path } of volumes) {
+      const volume = volumeNamed(cluster, volumeName);
+      progress(`copying ${path} of ${name} to the volume ${volumeName}`);
+      await unpack(cluster, volume, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
+      await switchData(cluster, volume);
+    }
+    // rejects if the task was let go meanwhile
+    await Promise.race([hold.ended, Promise.resolve()]);
+    await pause(cluster, name);
+    hold.input.write("kill\n");
+  } finally {
+    clearInterval(alive);
+    hold.input.end();
+  }
+  await hold.ended;
+}
+
+/** The task with the data of a service; undefined if there is none, as after an earlier run has stopped it. */
+export function runningTask(
+  all: readonly CopyStatus[],
+  service: string,
+): { readonly task: string; readonly agent: string } | undefined {
+  const copies = all.filter((copy) => copy.service === service);
+  if (copies.some(({ volumes }) => volumes !== undefined)) return undefined;
+  const tasks = copies.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
+  if (tasks.length <= 1) return tasks[0];
+  throw new Error(
+    `${service} must have one task whose data is moved, got ${tasks.length}; deploy it with one copy first`,
+  );
+}
+
+/** Reads on until the program ends, so that the connection stays open. */
+function firstLine({ output, ended }: Stream): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const read = async () => {
+      let printed = "";
+      for await (const chunk of output) {
+        printed += String(chunk);
+        if (printed.includes("\n")) resolve(printed.trim());
+      }
+      await ended;
+    };
+    read().catch(reject);
+  });
+}

@@ -1,0 +1,59 @@
+import { COMMAND, IS_NEUTRAL } from "../../terminal/command-name";
+import { forwardPort } from "../../cluster-client/ssh/forward-port";
+import { firstToAnswer } from "../../cluster-client/ssh/run";
+import { askCopies } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { nodeNames } from "../../cluster-client/nodes";
+import { serviceHost } from "../health/service-health";
+import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
+
+/** The tasks that serve the page, the same as in `lib/monitoring/names.ts`. Only the first one has the whole history. */
+const [PAGE_TASK, STANDBY_TASK] = ["monitoring", "monitoring-standby"];
+
+const PROMETHEUS_PORT = 9090;
+
+/** A connection that has lasted this long has worked, so another one is worth a try, in milliseconds. */
+const WORKED_MS = 15_000;
+
+/**
+ * Prints the URL of the monitoring page, and forwards a local port to Prometheus through an agent until Ctrl-C. It needs no master, and
+ * takes another agent if its own is lost.
+ */
+export async function openMonitoring(cluster: DeployedCluster, port: number): Promise<void> {
+  const address = `http://localhost:${port}/consoles/services.html${namesQuery(cluster)}`;
+  for (;;) {
+    const target = `${serviceHost(servingTask(cluster))}:${PROMETHEUS_PORT}`;
+    const began = Date.now();
+    await forwardPort(cluster, { port, target, address });
+    if (process.exitCode === 0 || Date.now() - began < WORKED_MS) return;
+    process.stderr.write("the connection has ended; connecting again\n");
+  }
+}
+
+/** Tells the page the names of the machines, which Mesos and Prometheus do not know. */
+function namesQuery(cluster: DeployedCluster): string {
+  const names = [...nodeNames(cluster).values()];
+  const pairs = cluster.nodeAddresses?.map((address, index) => `${address}=${names[index]}`);
+  return pairs?.length === names.length ? `?${pairs.join("&")}` : "";
+}
+
+/** @throws Error with the fix, if no Prometheus answers */
+function servingTask(cluster: DeployedCluster): string {
+  const agent = firstToAnswer(cluster, cluster.agents);
+  const answers = (task: string) =>
+    serviceThrough(cluster, agent, task, PROMETHEUS_PORT)({ path: "/-/healthy" }).length > 0;
+  const task = [PAGE_TASK, STANDBY_TASK].find(answers);
+  if (task === STANDBY_TASK)
+    process.stderr.write(`${PAGE_TASK} does not answer; ${task} has the page too, with less history\n`);
+  if (task !== undefined) return task;
+  if (askCopies(cluster).some(({ service }) => service === PAGE_TASK)) {
+    throw new Error(
+      `monitoring does not run; to see why, run: npx ${COMMAND} status; to start it: npx ${COMMAND} start monitoring`,
+    );
+  }
+  throw new Error(
+    IS_NEUTRAL
+      ? "monitoring is not deployed; add the construct Monitoring to your stack, and deploy"
+      : 'monitoring is not deployed; add "monitoring": true to "context" in cdktf.json, or to your SockShop, and deploy',
+  );
+}

@@ -1,0 +1,171 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { readStack, stackFolder } from "../../stacks/stack-files";
+import { COMMAND } from "../../terminal/command-name";
+import { askCopies, copyName, type CopyStatus, isWell } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import type { DeployedProject } from "../../sock-shop/deployed-project";
+import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
+import { holdReboots } from "../../cluster-client/machines/night-reboots";
+import { StackFolder } from "../../cluster-client/stack-folder";
+import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
+import { awaitBalancer } from "./await-balancer";
+import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
+import { MachineStack } from "../../cluster-client/machines/machine-stack";
+import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
+import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
+import { replaceMachines } from "../replace";
+import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
+import { isWithin, type TimeWindow } from "./time-window";
+
+/** Options of the `renew` command. */
+export interface RenewOptions {
+  /** Only tell which machines would be replaced or rebooted. */
+  readonly dryRun?: boolean;
+  /** Replace the only master of a cluster, too. */
+  readonly accept?: boolean;
+  /** Part of the day in which machines may be replaced or rebooted. */
+  readonly between?: TimeWindow;
+}
+
+/** How long the services may take to be well again after each machine, in seconds. */
+const WELL_SEC = 900;
+const AGAIN_MS = 3_000;
+
+/**
+ * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots
+ * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are well.
+ * After an interruption, the next call goes on with those that are left.
+ *
+ * @throws Error if Terraform fails, a machine or a service is not well in time, or the time window has closed
+ */
+export async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
+  const deployed = await project.cluster();
+  if (options.dryRun !== true) {
+    await holdReboots(deployed, say);
+    await finishCarrying(deployed);
+  }
+  const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
+  const todo = toReplace(stack, options.accept === true);
+  const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
+  for (const { name, reason } of found) say(`${name}: ${reason}`);
+  const hosts = found.filter(({ canChange }) => canChange);
+  const waiting = await waitingMachines(deployed);
+  for (const { name } of waiting) say(`${name}: needs a reboot for updates`);
+  for (const line of stack.groups.flatMap(refreshAdvice)) say(line);
+  if (todo.length + found.length + waiting.length + stack.groups.length === 0) say("nothing to do");
+  if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
+  const copies = await untilWell(project);
+  await replaceAll(project, stack, todo, options);
+  await changeAll(project, hosts, options);
+  // those that were replaced need none any more
+  await rebootAll(project, await waitingMachines(await project.cluster()), options);
+  if (sendsAlerts(copies)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
+  say("done; all services are well");
+  if (stack.hasFormerSubnets)
+    say("the stack has subnets that are empty now; to remove them, run cdktf deploy");
+}
+
+/** Lists the machines to replace. The only master of a cluster is kept, unless that is accepted. */
+function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): OutdatedMachine[] {
+  const isKept = ({ address }: OutdatedMachine) => !accept && onlyMasters.includes(address);
+  for (const machine of outdated) {
+    say(
+      isKept(machine)
+        ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases ` +
+            "without volumes lose their data. To replace it, add --accept"
+        : `${machine.name}: ${machine.differences.join("; ")}`,
+    );
+  }
+  return outdated.filter((machine) => !isKept(machine));
+}
+
+async function replaceAll(
+  project: DeployedProject,
+  stack: MachineStack,
+  outdated: readonly OutdatedMachine[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (let left = outdated; left.length > 0;) {
+    requireTime(between, left);
+    const next = nextMachines(left);
+    left = left.filter((machine) => !next.includes(machine));
+    say(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
+    await replaceMachines(project, stack, next);
+    if (!next.every(isMaster)) await awaitBalancer(project.folder, say);
+    await untilWell(project);
+  }
+}
+
+async function changeAll(
+  project: DeployedProject,
+  hosts: readonly OutdatedHost[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (const [index, host] of hosts.entries()) {
+    requireTime(between, hosts.slice(index));
+    say(`changing ${host.name} in place; then ${hosts.length - index - 1} are left`);
+    await renewHost(new StackFolder(project.folder, project.stack), host);
+    await untilWell(project);
+  }
+}
+
+async function rebootAll(
+  project: DeployedProject,
+  waiting: readonly WaitingMachine[],
+  { between }: RenewOptions,
+): Promise<void> {
+  for (const [index, machine] of waiting.entries()) {
+    requireTime(between, waiting.slice(index));
+    say(`rebooting ${machine.name}; then ${waiting.length - index - 1} are left`);
+    const cluster = await project.cluster();
+    await reboot(cluster, machine);
+    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, say);
+    await untilWell(project);
+  }
+}
+
+/** @throws Error if the window is closed */
+function requireTime(window: TimeWindow | undefined, left: readonly { readonly name: string }[]): void {
+  if (window === undefined || isWithin(window, new Date())) return;
+  const names = left.map(({ name }) => name).join(", ");
+  throw new Error(`it is not between ${window.text}, so ${names} must wait; run renew again then`);
+}
+
+/**
+ * Comes before and after each machine, so it also keeps the cluster from rebooting one by itself, and from sending alerts.
+ *
+ * @returns the copies
+ */
+async function untilWell({ cluster }: DeployedProject): Promise<readonly CopyStatus[]> {
+  const deployed = await cluster();
+  await holdReboots(deployed, say);
+  const deadline = Date.now() + WELL_SEC * 1000;
+  for (;;) {
+    const { copies, sick } = unwell(deployed);
+    if (sick.length === 0) {
+      if (sendsAlerts(copies)) silenceRenewal(deployed, MACHINE_SEC);
+      return copies;
+    }
+    if (Date.now() > deadline) {
+      throw new Error(
+        `all services must be well within ${WELL_SEC} s before the next machine goes, got ` +
+          `${sick.join(", ")}; see ${COMMAND} status, and run renew again`,
+      );
+    }
+    await sleep(AGAIN_MS);
+  }
+}
+
+/** All copies, and the names of those that are not well, or why nobody knows. While masters change, none may lead. */
+function unwell(cluster: DeployedCluster): { copies: CopyStatus[]; sick: string[] } {
+  try {
+    const copies = askCopies(cluster);
+    return { copies, sick: copies.filter((copy) => !isWell(copy)).map(copyName) };
+  } catch (error) {
+    return { copies: [], sick: [(error as Error).message] };
+  }
+}
+
+function say(line: string): void {
+  process.stdout.write(`${line}\n`);
+}

@@ -1,0 +1,101 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { launcherScript } from "../../cluster-client/launcher-directory";
+import { COMMAND } from "../../terminal/command-name";
+import { shellWord } from "../../terminal/shell-word";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
+
+/** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
+export interface WaitingMachine {
+  /** As in `sock-shop ssh`: `agent-2`. */
+  readonly name: string;
+  readonly host: string;
+}
+
+/** How long a machine may take to be a healthy node again, in seconds. */
+const REBOOT_SEC = 600;
+const AGAIN_MS = 2_000;
+
+const BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
+
+/** An agent leaves its cluster first, so that its tasks do not wait for Mesos to miss it. */
+const REBOOT =
+  "sudo sh -c 'leave=/opt/cdktf-mesos/bin/leave-cluster; if [ -x $leave ]; then $leave; fi; systemctl reboot'";
+
+/**
+ * Finds the machines that need a reboot, agents first.
+ *
+ * @throws Error if a machine cannot be reached
+ */
+export async function waitingMachines(cluster: DeployedCluster): Promise<WaitingMachine[]> {
+  const names = nodeNames(cluster);
+  const answers = await onEach(
+    cluster,
+    [...cluster.agents, ...cluster.masters],
+    "test ! -e /run/reboot-required",
+  );
+  // test exits with 0 or 1
+  const silent = answers.find(({ status }) => status > 1);
+  if (silent !== undefined) throw new Error(`${silent.host} cannot be reached: ${silent.stderr}`);
+  return answers
+    .filter(({ status }) => status !== 0)
+    .map(({ host }) => ({ host, name: names.get(host) ?? host }));
+}
+
+/**
+ * Reboots a machine, and waits until it is a healthy node again.
+ *
+ * @throws Error with its last `node-status`, if that takes too long or a check has failed for good
+ */
+export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMachine): Promise<void> {
+  const ask = async (command: string) => (await onEach(cluster, [host], command))[0] as RemoteRun;
+  const before = await ask(BOOT_ID);
+  if (before.status !== 0) throw new Error(`${name} cannot be reached: ${before.stderr}`);
+  if (cluster.agents.includes(host))
+    await relieve(cluster, (await ask(PRIVATE_ADDRESS)).stdout.trim() || host);
+  const command = statusAfterReboot(before.stdout.trim());
+  for (const deadline = Date.now() + REBOOT_SEC * 1000; ;) {
+    const answer = await ask(command);
+    if (answer.status === 0) return;
+    if (hasFailed(answer) || Date.now() > deadline) {
+      throw new Error(
+        `${name} must be a healthy node within ${REBOOT_SEC} s of its reboot, got ${problems(answer)}; ` +
+          `see: ${COMMAND} ssh ${name}`,
+      );
+    }
+    await sleep(AGAIN_MS);
+  }
+}
+
+/**
+ * Has the tasks of an agent get their successors first. If no master can do that, they start elsewhere when the agent has left.
+ *
+ * @param agent its address in Mesos, which need not be the one for SSH
+ */
+async function relieve(cluster: DeployedCluster, agent: string): Promise<void> {
+  for (const master of cluster.masters) {
+    const [run] = await onEach(cluster, [master], launcherScript("relieve-agent", shellWord(agent)));
+    if (run?.status === 0) return;
+  }
+}
+
+/**
+ * Command that reboots a machine unless it has rebooted, and otherwise prints its `node-status`. It can be repeated: a connection may
+ * break before the machine has got the command.
+ */
+function statusAfterReboot(boot: string): string {
+  const isSameBoot = `[ "$(${BOOT_ID})" = ${shellWord(boot)} ]`;
+  return `if ${isSameBoot}; then ${REBOOT}; echo 'waiting  reboot  not done yet'; exit 1; fi; sudo /opt/cdktf-mesos/bin/node-status`;
+}
+
+/** Whether a check has failed that waiting does not cure. */
+function hasFailed({ stdout }: RemoteRun): boolean {
+  return /^failed /m.test(stdout);
+}
+
+/** The checks that are not ok, or why there are none. */
+function problems({ stdout, stderr }: RemoteRun): string {
+  const lines = stdout.split("\n").filter((line) => /^(waiting|failed) /.test(line));
+  return lines.map((line) => line.replace(/ +/g, " ")).join("; ") || `no answer: ${stderr}`;
+}

@@ -1,0 +1,24 @@
+import type { CopyStatus } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { alertmanagerOf, ALERTS_TASK } from "../../cluster-client/monitoring/alertmanager";
+import { ALL, silence } from "../../cluster-client/monitoring/silences";
+
+/** How long the renewal of one machine is silenced, in seconds. If `renew` is interrupted, messages come again after that. */
+export const MACHINE_SEC = 1_800;
+
+/** How long alerts take to end after the last machine, in seconds. */
+export const AFTERMATH_SEC = 240;
+
+/** Whether a cluster with these copies sends alerts. */
+export function sendsAlerts(copies: readonly CopyStatus[]): boolean {
+  return copies.some(({ service }) => service === ALERTS_TASK);
+}
+
+/** Silences all alerts from now on: machines and services that `renew` stops are no incident. A failure does not stop the renewal. */
+export function silenceRenewal(cluster: DeployedCluster, seconds: number): void {
+  try {
+    process.stdout.write(`${silence(alertmanagerOf(cluster), { what: ALL, seconds, by: "renew" })}\n`);
+  } catch (error) {
+    process.stderr.write(`alerts are not silenced: ${(error as Error).message}\n`);
+  }
+}

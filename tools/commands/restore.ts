@@ -1,0 +1,114 @@
+import { COMMAND } from "../terminal/command-name";
+import { copiesOf } from "../cluster-client/replicas";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import type { DeployedProject } from "../sock-shop/deployed-project";
+import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
+import { tellOfOthers } from "./restart";
+import { StackFolder } from "../cluster-client/stack-folder";
+import { isWellInTime } from "./start";
+import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
+import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
+import { makeSnapshot } from "../cluster-client/volumes/snapshots";
+import { progress, switchData, unpack } from "../cluster-client/volumes/volume-data";
+import { startUsers, stopUsers, usersOf } from "../cluster-client/volumes/volume-users";
+
+/** Options of the `restore` command. */
+export interface RestoreOptions {
+  /** Repository of restic. */
+  readonly from?: string;
+  /** Replace a disk of which AWS makes no snapshot. */
+  readonly accept?: boolean;
+}
+
+/**
+ * Gives a volume the data of a backup. The exit code is 1 if its service is not healthy in time then.
+ *
+ * @param backup id of a snapshot in AWS or of a backup in restic; by default the newest in restic
+ */
+export async function restore(
+  project: DeployedProject,
+  name: string,
+  backup: string | undefined,
+  { from, accept }: RestoreOptions,
+): Promise<void> {
+  const cluster = await project.cluster();
+  const volume = volumeNamed(cluster, name);
+  const services = usersOf(cluster, [volume]);
+  const change = backup?.startsWith("snap-")
+    ? await prepareDisk(project, volume, backup, accept === true)
+    : await prepareFiles(cluster, volume, backup, from);
+  let stopped: readonly string[] = [];
+  try {
+    await change(() => {
+      stopped = services;
+      return stopUsers(cluster, services, [volume]);
+    });
+  } finally {
+    await startUsers(cluster, stopped);
+  }
+  if (!services.every((service) => isWellInTime(cluster, service))) return;
+  process.stdout.write(`${name} is restored\n`);
+  for (const service of services) tellOfOthers(cluster, copiesOf(cluster, service));
+}
+
+/** Changes the data of a volume. It stops the task as late as it can. */
+type Change = (stop: () => Promise<void>) => Promise<void>;
+
+async function prepareFiles(
+  cluster: DeployedCluster,
+  volume: DeployedVolume,
+  id?: string,
+  from?: string,
+): Promise<Change> {
+  const repository = repositoryFor(volume, from);
+  if (repository === undefined) {
+    const other =
+      volume.disk === undefined ? "in RESTIC_REPOSITORY" : "a snapshot, like snap-0123456789abcdef0";
+    throw new Error(`name a repository of restic with --from, or ${other}`);
+  }
+  const restic = new Restic(repository);
+  const backup = await restic.find(volume, id);
+  progress(
+    `unpacking the backup ${backup.short_id} of ${backup.hostname}${backup.paths.join()}, made at ${backup.time.replace(/\.\d+/, "")}`,
+  );
+  await unpack(cluster, volume, restic.load(backup));
+  return (stop) => stop().then(() => switchData(cluster, volume));
+}
+
+async function prepareDisk(
+  project: DeployedProject,
+  volume: DeployedVolume,
+  snapshot: string,
+  accept: boolean,
+): Promise<Change> {
+  const { name, disk } = volume;
+  if (disk === undefined) throw new Error(`${name} is a folder, and only a disk can be made from a snapshot`);
+  if (!disk.kept && !accept) {
+    throw new Error(
+      `${name} has 'deleteOnRemoval', so its present data would be deleted without a snapshot. ` +
+        `To keep it, first run: npx ${COMMAND} backup ${name}. Then add --accept`,
+    );
+  }
+  const folder = new StackFolder(project.folder, project.stack).withEnvironment(
+    allowingLoss([volume], snapshot),
+  );
+  await folder.read("init", "-input=false");
+  return async (stop) => {
+    const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
+    await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before });
+    if (disk.kept)
+      progress(
+        `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,
+      );
+  };
+}
+
+/** Terraform waits for a snapshot of the old disk while the service is stopped. After this one, that has only the last changes to save. */
+async function shortenFinalSnapshot(...snapshot: Parameters<typeof makeSnapshot>): Promise<void> {
+  progress("making a snapshot of the present data, while the service goes on");
+  try {
+    await makeSnapshot(...snapshot);
+  } catch (error) {
+    progress(`${(error as Error).message}; the service will be stopped until AWS has saved the whole disk`);
+  }
+}

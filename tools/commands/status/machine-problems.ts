@@ -1,0 +1,67 @@
+import { COMMAND } from "../../terminal/command-name";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
+import type { CopyStatus } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { nodeNames } from "../../cluster-client/nodes";
+import { FULL } from "../../cluster-client/volumes/volume-states";
+
+/** On a large cluster, a login to every agent would take too long. */
+const ASKED_AGENTS = 20;
+
+/** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
+const ASK =
+  "test -d /run/systemd/system || exit 0; " +
+  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns; do " +
+  'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
+  "done; df -P / /var/log /var/lib/mesos";
+
+/** The report of `status` on machines: masters that do not answer, units that do not run, and full disks. It is empty if all is well. */
+export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
+  // outputs that a program writes by hand describe machines of which we know nothing
+  if (cluster.name === undefined) return [];
+  const names = nodeNames(cluster);
+  const runs = await onEach(cluster, [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)], ASK);
+  return runs.flatMap((run) => {
+    const name = names.get(run.host) ?? run.host;
+    if (run.status === SSH_COULD_NOT_CONNECT)
+      // Mesos reports lost agents
+      return cluster.masters.includes(run.host) ? [silentMaster(name, run, cluster.masters.length)] : [];
+    // the remarks on volumes have the disk that holds their folders
+    const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
+    return [...unitRemarks(name, run), ...(hasFolders === true ? [] : diskRemarks(name, run))];
+  });
+}
+
+/** Says that the master which has reported on the copies does not run its launcher, unless the remarks on machines do. */
+export function launcherRemarks(copies: readonly CopyStatus[], onMachines: readonly string[]): string[] {
+  if (!copies.some((copy) => copy.launcher_down) || onMachines.some((one) => one.includes("mesos-launcher")))
+    return [];
+  return [
+    "the launcher does not run on the first master that answers, and no task starts while that master leads; " +
+      "to see why, run there: sudo journalctl -n 50 -u mesos-launcher",
+  ];
+}
+
+function silentMaster(name: string, { stderr }: RemoteRun, masters: number): string {
+  const needed = `Mesos needs ${Math.floor(masters / 2) + 1} of ${masters} masters`;
+  return `${name} cannot be reached, and ${needed}; start or replace it\n  ${stderr.split("\n").at(-1)}`;
+}
+
+function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
+  const units = [...stdout.matchAll(/^down (\S+)$/gm)].map(([, unit]) => unit);
+  if (units.length === 0) return [];
+  const log = `npx ${COMMAND} ssh ${name} -- sudo journalctl -n 50 -u ${units.join(" -u ")}`;
+  return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
+}
+
+function diskRemarks(name: string, { stdout }: RemoteRun): string[] {
+  const disks = [...stdout.matchAll(/ (\d+) +(\d+) +\d+% +(\/.*)$/gm)].map(([, used, free, folder]) => ({
+    percent: Math.floor((100 * Number(used)) / (Number(used) + Number(free))),
+    folder,
+  }));
+  const remarks = disks
+    .filter(({ percent }) => percent >= FULL)
+    .map(({ percent, folder }) => `the disk of ${name} is ${percent}% full; delete files in ${folder} there`);
+  return [...new Set(remarks)];
+}

@@ -1,0 +1,100 @@
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import { shellWord } from "../../terminal/shell-word";
+import { textTable } from "../../terminal/text-table";
+import { onEach } from "../../cluster-client/ssh/run";
+import { copyName, type CopyStatus } from "../../cluster-client/replicas";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+
+const MEASURE_TASKS = path.join(__dirname, "bin/measure-tasks");
+
+const MIB = 2 ** 20;
+
+/** Memory that Mesos adds to the limit of a task for its executor, whose use is measured with the task's. */
+const EXECUTOR = 32 * MIB;
+
+/** What a task uses, as its agent measures it. The fields have the same names in `status --usage --json`. */
+export interface TaskUsage {
+  readonly framework: string;
+  /** Null if its agent does not measure it, like `memory_bytes`. */
+  readonly cpus: number | null;
+  readonly cpus_reserved: number;
+  readonly memory_bytes: number | null;
+  readonly memory_reserved_bytes: number;
+}
+
+/** A copy with the usage of its task, if that runs and its agent answers. */
+export type CopyUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
+
+/** Has all agents measure their tasks for two seconds. */
+export async function askUsage(
+  cluster: DeployedCluster,
+  copies: readonly CopyStatus[],
+): Promise<CopyUsage[]> {
+  // in base64, as some login shells take no line breaks
+  const command = `echo ${shellWord(readFileSync(MEASURE_TASKS, "base64"))} | base64 --decode | sudo bash`;
+  const runs = await onEach(cluster, cluster.agents, command);
+  for (const { host, stderr } of runs.filter(({ status }) => status !== 0))
+    process.stderr.write(`the tasks of ${host} could not be measured: ${stderr}\n`);
+  return usageOf(copies, runs.map(({ stdout }) => stdout).join("\n"));
+}
+
+/** @param output that of `measure-tasks` on the agents */
+export function usageOf(copies: readonly CopyStatus[], output: string): CopyUsage[] {
+  const lines = output.split("\n").filter((line) => line.startsWith("{"));
+  const measured = lines.map((line) => JSON.parse(line) as TaskUsage);
+  const names = [...new Set(copies.map(copyName))];
+  return names.map((name) => {
+    const { mesos, restarts } = copies.filter((copy) => copyName(copy) === name).at(-1) as CopyStatus;
+    return {
+      copy: name,
+      restarts,
+      ...measured.find(({ framework }) => framework === mesos.at(-1)?.framework),
+    };
+  });
+}
+
+/** Table for people, and which copies should get other limits. The rules are the same as on the monitoring page. */
+export function usageLines(usages: readonly CopyUsage[]): string[] {
+  const beside = (
+    used: number | null | undefined,
+    reserved: number | undefined,
+    format: (value: number) => string,
+  ) =>
+    reserved === undefined ? "-" : `${typeof used === "number" ? format(used) : "?"} of ${format(reserved)}`;
+  const rows = usages.map((one) => [
+    one.copy,
+    beside(one.cpus, one.cpus_reserved, (cpus) => cpus.toFixed(2)),
+    beside(one.memory_bytes, one.memory_reserved_bytes, (bytes) => `${Math.round(bytes / MIB)}`),
+    `${one.restarts}`,
+  ]);
+  const remarks = REMARKS.flatMap(([applies, remark]) => {
+    const names = usages.filter(applies).map(({ copy }) => copy);
+    return names.length === 0 ? [] : [`${names.join(", ")}: ${remark}`];
+  });
+  return [
+    ...textTable(["copy", "CPUs", "MiB of memory", "restarts"], rows),
+    ...(remarks.length > 0 ? ["", ...remarks] : []),
+  ];
+}
+
+const REMARKS: readonly [applies: (usage: CopyUsage) => boolean, remark: string][] = [
+  [
+    ({ memory_bytes: used, memory_reserved_bytes: reserved = 0 }) =>
+      (used ?? 0) >= 0.9 * (reserved + EXECUTOR),
+    "close to the memory limit, at which Linux kills it; raise 'memoryMiB'",
+  ],
+  [
+    ({ memory_bytes: used, memory_reserved_bytes: reserved = 0 }) =>
+      reserved >= 256 * MIB && (used ?? reserved) < reserved / 4,
+    "far more memory reserved than used now; if that holds under load too, lower 'memoryMiB'",
+  ],
+  [
+    ({ cpus, cpus_reserved: reserved = 0 }) => reserved >= 0.5 && (cpus ?? reserved) < reserved / 10,
+    "far more CPUs reserved than used now; if that holds under load too, lower 'cpus'",
+  ],
+  [
+    ({ memory_bytes: used }) => used === null,
+    "not measured; Mesos reports nothing while a task starts, or without the cgroup controllers cpu and memory",
+  ],
+];
