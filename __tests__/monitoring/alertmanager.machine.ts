@@ -63,7 +63,7 @@ async function open(): Promise<void> {
   ask = (request) => {
     const args = askArgs("127.0.0.1", Number(new URL(url).port), request);
     return answersIn(
-      execFileSync(join(TOOLS, "sock-shop/bin/ask-copies"), args, { encoding: "utf8" }),
+      execFileSync(join(TOOLS, "cluster-client/bin/ask-replicas"), args, { encoding: "utf8" }),
       "alertmanager",
     );
   };
@@ -103,7 +103,7 @@ describe("Alertmanager with our configuration", () => {
         "  CopiesMissing of db, since Jan 1 00:01 UTC",
         "  next: npx cdktf-mesos logs db",
       ],
-      well: false,
+      ok: false,
     });
     raise("CopiesMissing", ["db"], 0);
     await allHave(2, "db is down");
@@ -121,7 +121,7 @@ describe("Alertmanager with our configuration", () => {
     expect(inbox.messages.find(({ to }) => to.startsWith("/ntfy"))?.to).toMatch(
       /^\/ntfy\?token=canary&tpl=yes&title=/,
     );
-    expect(alertReport(ask)).toEqual({ lines: ["no alert fires"], well: true });
+    expect(alertReport(ask)).toEqual({ lines: ["no alert fires"], ok: true });
   });
 
   testWith(PROGRAM, "has no secret in its environment or its arguments", () => {
@@ -150,16 +150,16 @@ describe("Alertmanager with our configuration", () => {
 
   testWith(PROGRAM, "sends a test message, also while all alerts are silenced", async () => {
     silence(ask, { what: "all", seconds: 3_600, by: "renew" });
-    const { lines, well } = await testReport(ask);
+    const { lines, ok } = await testReport(ask);
     await allHave(1, "This is a test");
 
     expect(about("mail", "This is a test")[0]).toContain(PAGE);
-    expect(well).toBe(true);
+    expect(ok).toBe(true);
     expect(lines.filter((line) => line.endsWith(" sent"))).toHaveLength(CHANNELS.length);
     alertmanager.write("tmp/alerts/slack", `${inbox.url}/refused`);
     expect(await testReport(ask)).toEqual({
       lines: expect.arrayContaining(["slack    failed", "mail     sent"]),
-      well: false,
+      ok: false,
     });
   });
 });

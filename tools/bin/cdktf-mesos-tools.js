@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-// Runs the TypeScript of this package as it stands: no build step, so nothing can be stale.
+// Runs the TypeScript sources directly, so there is no build that could be stale.
 require("tsx/cjs");
-require("../cli/main.ts");
+require("./programs.ts").cdktfMesosTools();

@@ -2,10 +2,12 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { program } from "commander";
 import { synthesize } from "../stacks/synthesize";
+import { progress } from "../terminal/print";
+import { jobNames } from "./jobs";
+import { UnknownService } from "./replicas";
 import { startKeyAgent } from "./ssh/key-agent";
 import { otherKeyFiles } from "./ssh/login";
-import { type DeployedCluster, findCluster } from "./deployed-cluster";
-import type { DeployedProject } from "../sock-shop/deployed-project";
+import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
 import { defaultStack } from "./outputs/default-stack";
 import { stackNames } from "../stacks/stack-files";
 import { provideTerraform } from "../terraform/provide-terraform";
@@ -41,11 +43,23 @@ export function deployedProject(): DeployedProject {
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */
 export function stackOf(project: string): string {
   if (stackNames(project).length === 0 && existsSync(join(project, "cdktf.json"))) {
-    process.stderr.write("running cdktf synth, because this folder has no synthesized stacks yet\n");
+    progress("running cdktf synth, because this folder has no synthesized stacks yet");
     provideTerraform();
     const failure = synthesize(project);
     if (failure !== undefined) throw new Error(`cdktf synth failed:\n${failure}`);
   }
   const { stack, cluster: name } = program.opts<Choice>();
   return stack ?? defaultStack(project, name);
+}
+
+/** The message of a command's error. If a service is unknown, it also asks the cluster for its jobs, and names them. */
+export async function messageOf(error: unknown): Promise<string> {
+  if (!(error instanceof UnknownService)) return error instanceof Error ? error.message : String(error);
+  const { service, message } = error;
+  const jobs = await cluster()
+    .then(jobNames)
+    .catch((): string[] => []);
+  if (jobs.includes(service))
+    return `${service} is a job, not a service; the commands for jobs are run, logs and status`;
+  return jobs.length === 0 ? message : `${message}; jobs: ${jobs.join(", ")}`;
 }

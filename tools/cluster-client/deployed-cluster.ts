@@ -41,6 +41,15 @@ export interface DeployedCluster {
   readonly volumes?: readonly DeployedVolume[];
 }
 
+/** A project with a deployed cluster. */
+export interface DeployedProject {
+  readonly folder: string;
+  /** Stack with the machines. */
+  readonly stack: string;
+  /** Finds the cluster, whose addresses change with its machines. */
+  readonly cluster: () => Promise<DeployedCluster>;
+}
+
 /**
  * Finds the cluster of a project in the outputs of a stack.
  *

@@ -2,7 +2,6 @@ import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
 import { onEach } from "./ssh/run";
-import type { UnknownService } from "./replicas";
 import type { DeployedCluster } from "./deployed-cluster";
 import { localTime } from "../terminal/past-time";
 
@@ -70,13 +69,6 @@ export async function askJobs(cluster: DeployedCluster): Promise<KnownJobs> {
 /** Names of all jobs. */
 export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
   return (await askJobs(cluster)).jobs.map(({ job }) => job);
-}
-
-/** Adds to the message about an unknown service what the jobs have to do with it. */
-export function withJobs({ service, message }: UnknownService, jobs: readonly string[]): string {
-  if (jobs.includes(service))
-    return `${service} is a job, not a service; the commands for jobs are run, logs and status`;
-  return jobs.length === 0 ? message : `${message}; jobs: ${jobs.join(", ")}`;
 }
 
 /** Whether a job needs nobody's attention. */

@@ -44,3 +44,8 @@ export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<str
 function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {
   return hosts.map((host, index) => [host, `${role}-${index + 1}`]);
 }
+
+/** Name of a service inside the cluster. */
+export function serviceHost(service: string): string {
+  return `${service}.mesos-executeinstance.weave.local`;
+}

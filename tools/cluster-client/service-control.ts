@@ -1,6 +1,14 @@
-import { onEach } from "./ssh/run";
-import { SSH_COULD_NOT_CONNECT } from "./ssh/ssh-args";
+import { spawnSync } from "node:child_process";
+import { print, warn } from "../terminal/print";
+import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
+import type { CopyStatus } from "./replicas";
+import { loginShellLine } from "./ssh/login-shell";
+import { onEach, onMaster } from "./ssh/run";
+import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
 import type { DeployedCluster } from "./deployed-cluster";
+
+/** How long a service may take to become healthy, including the pull of its image, in seconds. */
+const WELL_SEC = 900;
 
 /**
  * Runs a script of the launcher on every master, because each master manages the services on its own.
@@ -14,4 +22,43 @@ export async function onLaunchers(cluster: DeployedCluster, command: string): Pr
   const failed = reached.length > 0 ? reached.filter(({ status }) => status !== 0) : runs;
   if (failed.length > 0) throw new Error(failed.map(({ host, stderr }) => `${host}: ${stderr}`).join("; "));
   return runs.filter((run) => !reached.includes(run)).map(({ host }) => host);
+}
+
+/**
+ * Lets every master run a service again. One that cannot be reached is only reported, because the others can run it.
+ */
+export async function resume(cluster: DeployedCluster, service: string): Promise<void> {
+  const missed = await onLaunchers(cluster, launcherScript("resume-service", service));
+  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}`);
+}
+
+/**
+ * Waits until all copies of a service are healthy, and shows the launcher's messages. The exit code is 1 if they are not healthy
+ * in time.
+ */
+export function isWellInTime(cluster: DeployedCluster, service: string): boolean {
+  const command = loginShellLine(launcherScript("wait-service", service, String(WELL_SEC)));
+  for (const master of cluster.masters) {
+    const { status } = spawnSync("ssh", ["-n", ...sshArgs(cluster, master), command], { stdio: "inherit" });
+    if (status === SSH_COULD_NOT_CONNECT) continue;
+    if (status !== 0) process.exitCode = 1;
+    return status === 0;
+  }
+  throw new Error(`no master could be reached: ${cluster.masters.join(", ")}`);
+}
+
+/** Prints the services that restart because these tasks have started. */
+export function tellOfOthers(cluster: DeployedCluster, tasks: readonly CopyStatus[]): void {
+  for (const other of restartedAfter(cluster, tasks)) print(`${other} restarts too, within half a minute`);
+}
+
+/** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */
+function restartedAfter(cluster: DeployedCluster, tasks: readonly CopyStatus[]): string[] {
+  const label = '"cdktf-mesos:restarts","value":"';
+  const files = tasks.map(({ task }) => `${LAUNCHER_DIRECTORY}/tasks/${task}.json`).join(" ");
+  const command = `sudo grep --no-filename --only-matching '${label}[^"]*' ${files} || true`;
+  const found = onMaster(cluster, command)
+    .stdout.split("\n")
+    .filter((line) => line.startsWith(label));
+  return [...new Set(found.flatMap((line) => line.slice(label.length).split(" ")))];
 }

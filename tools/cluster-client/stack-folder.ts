@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
+import { print } from "../terminal/print";
 import { Narrator, printLastLines } from "../terraform/narrator";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import { variableFiles } from "../stacks/variable-files";
@@ -47,7 +48,6 @@ export class StackFolder {
    * @throws Error if it fails, after the end of its output
    */
   public async run(...args: string[]): Promise<void> {
-    const print = (line: string) => void process.stdout.write(`${line}\n`);
     const narrator = new Narrator(print);
     const hear = (line: string) => narrator.hear(line);
     const code = await this.start(args, hear, hear);

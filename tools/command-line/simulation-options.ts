@@ -9,3 +9,8 @@ export function imageOption(): Option {
     .argParser((archive, others: readonly string[] = []) => [...others, archive])
     .default([], "only simulated images run");
 }
+
+/** The option with which images from folders are not built. */
+export function noBuildOption(): Option {
+  return new Option("--no-build", "simulate the images of TaskImage.fromFolder, and build and pull nothing");
+}

@@ -1,3 +1,6 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
+import { CLUSTER_HELP } from "../command-line/help";
 import { IS_NEUTRAL } from "../terminal/command-name";
 import { onEach } from "../cluster-client/ssh/run";
 import { Interrupted, outputOf } from "../cluster-client/ssh/stream";
@@ -5,15 +8,26 @@ import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
-import { progress, startVolumeData } from "../cluster-client/volumes/volume-data";
+import { startVolumeData } from "../cluster-client/volumes/volume-data";
 import { VOLUMES } from "../cluster-client/volumes/volume-states";
+import { print, progress } from "../terminal/print";
+
+export const command: Command = new Command("backup")
+  .description(
+    "Back up volumes: a disk as a snapshot in AWS, or any volume to a repository of restic. " +
+      "If one fails, it goes on with the others, and exits with 2.",
+  )
+  .argument("[volume...]", "default: all")
+  .option("--to <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (names: string[], options: { to?: string }) => backup(await cluster(), names, options));
 
 /**
  * Makes a backup of each named volume, or of all. One that fails does not keep the others from theirs.
  *
  * @throws Error that names the volumes whose backup has failed
  */
-export async function backup(
+async function backup(
   cluster: DeployedCluster,
   names: readonly string[],
   { to }: { readonly to?: string },
@@ -31,7 +45,7 @@ export async function backup(
     const { name, host } = volume;
     progress(`backing up ${name}`);
     try {
-      process.stdout.write(`${name}: backup ${await backUp(cluster, volume, to)}\n`);
+      print(`${name}: backup ${await backUp(cluster, volume, to)}`);
     } catch (error) {
       if (error instanceof Interrupted) throw error;
       progress(`${name}: ${(error as Error).message}`);

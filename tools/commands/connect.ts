@@ -1,14 +1,28 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
+import { serviceHost } from "../cluster-client/nodes";
+import { CLUSTER_HELP } from "../command-line/help";
+import { portNumber } from "../command-line/parsers";
 import { COMMAND } from "../terminal/command-name";
 import { forwardPort } from "../cluster-client/ssh/forward-port";
 import { askCopies, copiesAmong, type CopyStatus, declaredOf, runningCopy } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { serviceHost } from "./health/service-health";
 
 /** Only root may listen below this port. */
 const FIRST_FREE_PORT = 1024;
 
+export const command: Command = new Command("connect")
+  .description("Forward a port of this computer to a service, such as a database, until Ctrl-C.")
+  .argument("<service>")
+  .argument("[port]", "port of the service (default: its only one)", portNumber)
+  .option("--port <number>", "local port (default: the same, plus 8000 if it is below 1024)", portNumber)
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (service: string, remote: number | undefined, options: { port?: number }) =>
+    connect(await cluster(), service, { remote, local: options.port }),
+  );
+
 /** Forwards a port of this computer to a service until Ctrl-C. */
-export async function connect(
+async function connect(
   cluster: DeployedCluster,
   service: string,
   ports: { readonly remote?: number; readonly local?: number },

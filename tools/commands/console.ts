@@ -1,8 +1,13 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { onMaster } from "../cluster-client/ssh/run";
 import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../cluster-client/ssh/ssh-until-interrupted";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { PRIVATE_ADDRESS } from "../cluster-client/nodes";
+import { CLUSTER_HELP } from "../command-line/help";
+import { portNumber } from "../command-line/parsers";
+import { print } from "../terminal/print";
 
 /** File on a master with curl's settings for Mesos, including the login. */
 const LOGIN = "/etc/cdktf-mesos/secrets/curl";
@@ -10,10 +15,16 @@ const LOGIN = "/etc/cdktf-mesos/secrets/curl";
 /** Shell command that prints the URL of a master's web UI, and the login for it. */
 const PAGES = `echo "$(sudo grep -q https ${LOGIN} && echo https || echo http)://$(${PRIVATE_ADDRESS}):5050" && sudo cat ${LOGIN}`;
 
+export const command: Command = new Command("console")
+  .description("Print the URL and the login of the Mesos web UI, and run a SOCKS proxy for your browser.")
+  .option("--port <number>", "local port of the proxy", portNumber, 1080)
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (options: { port: number }) => openConsole(await cluster(), options.port));
+
 /** Prints the URL of the Mesos web UI, and runs a SOCKS proxy through a master until Ctrl-C. */
-export async function openConsole(cluster: DeployedCluster, port: number): Promise<void> {
+async function openConsole(cluster: DeployedCluster, port: number): Promise<void> {
   const { host, stdout } = onMaster(cluster, PAGES);
-  process.stdout.write(`${stdout.trimEnd()}\nSOCKS proxy: localhost:${port}, until Ctrl-C\n`);
+  print(`${stdout.trimEnd()}\nSOCKS proxy: localhost:${port}, until Ctrl-C`);
   const options = ["-N", "-D", `localhost:${port}`, "-o", "ExitOnForwardFailure=yes"];
   process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, host)]);
 }

@@ -2,6 +2,7 @@ import { createRequire } from "node:module";
 import { Command } from "commander";
 import { outputFolder } from "../stacks/stack-files";
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { print } from "../terminal/print";
 
 const require = createRequire(__filename);
 
@@ -20,14 +21,11 @@ Examples:
   $ npx ${TOOLS_COMMAND} draw my-stack
   $ npx ${TOOLS_COMMAND} draw machines services >cluster.mmd`;
 
-/** The command `draw`: prints a diagram of synthesized stacks. */
-export function drawCommand(): Command {
-  return new Command("draw")
-    .description("Draw the network, machines, tasks and connections of synthesized stacks.")
-    .argument("[stacks...]", "names of the stacks (default: all of the project)")
-    .addHelpText("after", HELP)
-    .action(draw);
-}
+export const command: Command = new Command("draw")
+  .description("Draw the network, machines, tasks and connections of synthesized stacks.")
+  .argument("[stacks...]", "names of the stacks (default: all of the project)")
+  .addHelpText("after", HELP)
+  .action(draw);
 
 function draw(names: string[]): void {
   const { drawStacks, mermaidChart, readStacks } =
@@ -38,5 +36,5 @@ function draw(names: string[]): void {
     const list = stacks.map(({ name }) => name).join(", ");
     throw new Error(`there is no network, machine or task to draw in ${list}; name another stack`);
   }
-  process.stdout.write(`${mermaidChart(drawing)}\n`);
+  print(mermaidChart(drawing));
 }

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
+import { numberParser } from "../command-line/parsers";
 import { guideEnvironment } from "../guide/guide-environment";
 import { type GuideReport, junitReport } from "../guide/guide-report";
 import { GuideRun } from "../guide/guide-run";
@@ -38,24 +39,23 @@ interface Options {
   readonly json?: string;
 }
 
-/** The command `guide`: runs the commands in a guide. */
-export function guideCommand(): Command {
-  return new Command("guide")
-    .description("Run the commands of a guide unchanged, and destroy everything they created.")
-    .argument("<file>", "the guide, in Markdown")
-    .option("--rehearse", "run it against a rehearsal of the project in this folder: no cloud, no cost")
-    .option("--dry-run", "only print the commands")
-    .option("--env <names...>", "variables to pass on, besides those that the guide requires", [])
-    .option("--step-timeout <seconds>", "time limit for each step", seconds, 3600)
-    .option("--junit <file>", "write a JUnit report, for a CI system")
-    .option("--json <file>", "write a JSON report, for programs")
-    .addHelpText("after", HELP)
-    .action(runGuide);
-}
+const seconds = numberParser("a whole number from 1", /^[1-9]\d{0,5}$/);
+
+export const command: Command = new Command("guide")
+  .description("Run the commands of a guide unchanged, and destroy everything they created.")
+  .argument("<file>", "the guide, in Markdown")
+  .option("--rehearse", "run it against a rehearsal of the project in this folder: no cloud, no cost")
+  .option("--dry-run", "only print the commands")
+  .option("--env <names...>", "variables to pass on, besides those that the guide requires", [])
+  .option("--step-timeout <seconds>", "time limit for each step", seconds, 3600)
+  .option("--junit <file>", "write a JUnit report, for a CI system")
+  .option("--json <file>", "write a JSON report, for programs")
+  .addHelpText("after", HELP)
+  .action(runGuide);
 
 async function runGuide(file: string, options: Options): Promise<void> {
   const guide = readGuide(file);
-  if (options.dryRun) return print(guide);
+  if (options.dryRun) return printSteps(guide);
   const report = await (options.rehearse ? rehearsed(guide, file, options) : played(guide, file, options));
   writeReports(report, options);
   process.exitCode = report.exitCode;
@@ -100,7 +100,7 @@ function onInterrupts(interrupt: () => unknown): () => void {
   return () => signals.forEach((signal) => process.off(signal, listener));
 }
 
-function print({ requiredVariables, steps }: Guide): void {
+function printSteps({ requiredVariables, steps }: Guide): void {
   if (requiredVariables.length > 0) write(`requires ${requiredVariables.join(" ")}\n`);
   for (const { phase, title, line, hidden, commands } of steps) {
     write(`\n${phase}: ${title} (line ${line}${hidden ? ", hidden" : ""})\n`);
@@ -123,9 +123,4 @@ function writeReports(report: GuideReport, { junit, json }: Options): void {
 
 function write(text: string): void {
   process.stdout.write(text);
-}
-
-function seconds(text: string): number {
-  if (!/^[1-9]\d{0,5}$/.test(text)) throw new InvalidArgumentError("it must be a whole number from 1.");
-  return Number(text);
 }

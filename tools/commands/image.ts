@@ -16,36 +16,30 @@ Example:
   $ npx cdktf synth
   $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
 
+const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
+
 interface Options {
   readonly name: string;
   readonly region?: string;
   readonly subnet?: string;
 }
 
-/** The command `image`: makes a machine image with all programs. */
-export function imageCommand(): Command {
-  const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
-  return new Command("image")
-    .description("Make a machine image (AMI) with all programs, from which machines boot in seconds.")
-    .argument(
-      "[folder]",
-      "folder of the synthesized stack with the cluster",
-      join("cdktf.out", "stacks", "mesos"),
-    )
-    .option(
-      "--name <name>",
-      "name of the image",
-      `mesos-node-${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`,
-    )
-    .option(
-      "--region <region>",
-      "region of the cluster",
-      TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION,
-    )
-    .option("--subnet <id>", "public subnet for the machine, if the account has no default VPC")
-    .addHelpText("after", HELP)
-    .action(image);
-}
+export const command: Command = new Command("image")
+  .description("Make a machine image (AMI) with all programs, from which machines boot in seconds.")
+  .argument(
+    "[folder]",
+    "folder of the synthesized stack with the cluster",
+    join("cdktf.out", "stacks", "mesos"),
+  )
+  .option(
+    "--name <name>",
+    "name of the image",
+    `mesos-node-${new Date().toISOString().replace(/\D/g, "").slice(0, 14)}`,
+  )
+  .option("--region <region>", "region of the cluster", TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION)
+  .option("--subnet <id>", "public subnet for the machine, if the account has no default VPC")
+  .addHelpText("after", HELP)
+  .action(image);
 
 async function image(folder: string, { name, ...place }: Options): Promise<void> {
   const { makeImage } =

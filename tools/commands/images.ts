@@ -1,12 +1,20 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { COMMAND } from "../terminal/command-name";
+import { print } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { askImages, type FolderImage, NO_IMAGES } from "../cluster-client/image-versions";
 
+export const command: Command = new Command("images")
+  .description("List the versions of your images from folders, and the services and jobs that use them.")
+  .option("--json", "print JSON, for programs")
+  .action(async (options: { json?: boolean }) => images(await cluster(), options));
+
 /** Prints the versions of the images from folders, and what runs them. */
-export async function images(cluster: DeployedCluster, { json = false }: { json?: boolean }): Promise<void> {
+async function images(cluster: DeployedCluster, { json = false }: { json?: boolean }): Promise<void> {
   const all = await askImages(cluster);
-  process.stdout.write(`${json ? JSON.stringify(all, null, 2) : imageLines(all).join("\n")}\n`);
+  print(json ? JSON.stringify(all, null, 2) : imageLines(all).join("\n"));
 }
 
 /** Table for people, with the newest version of each image first. */

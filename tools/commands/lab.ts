@@ -1,10 +1,11 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
-import { Command, InvalidArgumentError, Option } from "commander";
+import { Command, Option } from "commander";
+import { numberParser } from "../command-line/parsers";
 import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../simulation/lab/systems";
 import { TOOLS_COMMAND } from "../terminal/command-name";
-import { noBuildOption } from "../cli/build-option";
-import { imageOption } from "../command-line/simulation-options";
+import { imageOption, noBuildOption } from "../command-line/simulation-options";
+import { print } from "../terminal/print";
 
 const require = createRequire(__filename);
 
@@ -49,32 +50,25 @@ export function programsOption(): Option {
   );
 }
 
-/** The command `lab`: deploys a project's stacks onto machines that really boot. */
-export function labCommand(): Command {
-  return new Command("lab")
-    .description(
-      "Deploy stacks onto machines that boot on this host, show how each boot ended, and destroy everything.",
-    )
-    .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
-    .option("--project <directory>", "folder of the cdktf.json", ".")
-    .option("--masters <number>", "number of masters of the Sock Shop app", wholeNumber, 1)
-    .option("--agents <number>", "number of agents of the Sock Shop app", wholeNumber, 2)
-    .addOption(systemOption())
-    .addOption(programsOption())
-    .addOption(imageOption())
-    .addOption(noBuildOption())
-    .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
-    .addHelpText("after", HELP)
-    .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
-      const print = (line: string) => void process.stdout.write(`${line}\n`);
-      const { runLab } = require("../simulation/lab/run-lab") as typeof import("../simulation/lab/run-lab");
-      const stacks = given.length > 0 ? given : undefined;
-      const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
-      if (!succeeded) process.exitCode = 1;
-    });
-}
+const count = numberParser("a whole number", /^\d{1,3}$/);
 
-function wholeNumber(text: string): number {
-  if (!/^\d{1,3}$/.test(text)) throw new InvalidArgumentError("it must be a whole number.");
-  return Number(text);
-}
+export const command: Command = new Command("lab")
+  .description(
+    "Deploy stacks onto machines that boot on this host, show how each boot ended, and destroy everything.",
+  )
+  .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
+  .option("--project <directory>", "folder of the cdktf.json", ".")
+  .option("--masters <number>", "number of masters of the Sock Shop app", count, 1)
+  .option("--agents <number>", "number of agents of the Sock Shop app", count, 2)
+  .addOption(systemOption())
+  .addOption(programsOption())
+  .addOption(imageOption())
+  .addOption(noBuildOption())
+  .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
+  .addHelpText("after", HELP)
+  .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
+    const { runLab } = require("../simulation/lab/run-lab") as typeof import("../simulation/lab/run-lab");
+    const stacks = given.length > 0 ? given : undefined;
+    const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
+    if (!succeeded) process.exitCode = 1;
+  });

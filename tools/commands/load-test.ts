@@ -1,10 +1,13 @@
-import { Command, InvalidArgumentError, Option } from "commander";
+import { Command, Option } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
+import { numberParser, wholeNumber } from "../command-line/parsers";
 import { abortOnInterrupt } from "../terminal/interrupt";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { LOAD_TEST_IMAGE } from "../sock-shop/load-test-task";
 import { misses, reportLines, type Thresholds } from "../sock-shop/report";
 import { type Load, runLoad } from "../sock-shop/run-load";
 import { runOnCluster } from "../sock-shop/run-on-cluster";
+import { print, progress } from "../terminal/print";
 
 /** Options of `load-test`. */
 interface LoadTestOptions extends Omit<Load, "url"> {
@@ -33,32 +36,31 @@ Exit codes:
 /** How long the first answer of the shop may take, in milliseconds. */
 const FIRST_MS = 10_000;
 
-/** The `load-test` command. @param cluster finds the cluster, if no URL is given */
-export function loadTestCommand(cluster: () => Promise<DeployedCluster>): Command {
-  return new Command("load-test")
-    .description("Simulate customers, and fail if errors or response times exceed the limits.")
-    .argument("[url]", "address of the shop (default: the first that `open` prints)")
-    .option("--clients <number>", "simultaneous customers", positive, 5)
-    .option("--rate <number>", "requests per second of all customers together", positive, 20)
-    .option("--duration <seconds>", "duration of the test", positive, 30)
-    .option("--max-errors <number>", "requests that may fail", count, 0)
-    .option("--max-p50-ms <ms>", "time within which half of the answers must come", count)
-    .option("--max-p90-ms <ms>", "time within which 90 of 100 must come", count)
-    .option("--max-p95-ms <ms>", "time within which 95 of 100 must come", count, 5000)
-    .option("--max-p99-ms <ms>", "time within which 99 of 100 must come", count)
-    .addOption(
-      new Option(
-        "--on-cluster",
-        "run upstream's load test as a task instead, with rate × duration requests",
-      ).conflicts(["maxErrors", "maxP50Ms", "maxP90Ms", "maxP95Ms", "maxP99Ms"]),
-    )
-    .option("--image <name>", "image for --on-cluster", LOAD_TEST_IMAGE)
-    .addHelpText("after", HELP)
-    .action(async (url: string | undefined, options: LoadTestOptions) => {
-      if (options.onCluster) await testOnCluster(await cluster(), options);
-      else await loadTest(url ?? (await cluster()).shopUrls[0] ?? "", options);
-    });
-}
+const positive = numberParser("a whole number, at least 1", /^[1-9]\d{0,5}$/);
+
+export const command: Command = new Command("load-test")
+  .description("Simulate customers, and fail if errors or response times exceed the limits.")
+  .argument("[url]", "address of the shop (default: the first that `open` prints)")
+  .option("--clients <number>", "simultaneous customers", positive, 5)
+  .option("--rate <number>", "requests per second of all customers together", positive, 20)
+  .option("--duration <seconds>", "duration of the test", positive, 30)
+  .option("--max-errors <number>", "requests that may fail", wholeNumber, 0)
+  .option("--max-p50-ms <ms>", "time within which half of the answers must come", wholeNumber)
+  .option("--max-p90-ms <ms>", "time within which 90 of 100 must come", wholeNumber)
+  .option("--max-p95-ms <ms>", "time within which 95 of 100 must come", wholeNumber, 5000)
+  .option("--max-p99-ms <ms>", "time within which 99 of 100 must come", wholeNumber)
+  .addOption(
+    new Option(
+      "--on-cluster",
+      "run upstream's load test as a task instead, with rate × duration requests",
+    ).conflicts(["maxErrors", "maxP50Ms", "maxP90Ms", "maxP95Ms", "maxP99Ms"]),
+  )
+  .option("--image <name>", "image for --on-cluster", LOAD_TEST_IMAGE)
+  .addHelpText("after", HELP)
+  .action(async (url: string | undefined, options: LoadTestOptions) => {
+    if (options.onCluster) await testOnCluster(await cluster(), options);
+    else await loadTest(url ?? (await cluster()).shopUrls[0] ?? "", options);
+  });
 
 async function loadTest(given: string, options: LoadTestOptions): Promise<void> {
   const url = shopUrl(given);
@@ -68,12 +70,11 @@ async function loadTest(given: string, options: LoadTestOptions): Promise<void> 
     );
   await expectShop(url);
   const stop = abortOnInterrupt();
-  const print = (line: string) => void process.stderr.write(`${line}\n`);
-  const result = await runLoad({ ...options, url }, print, stop);
-  process.stdout.write(`${reportLines(result).join("\n")}\n`);
+  const result = await runLoad({ ...options, url }, progress, stop);
+  print(reportLines(result).join("\n"));
   if (stop.aborted) throw new Error("the load test was interrupted");
   const missed = misses(result, thresholdsOf(options));
-  for (const miss of missed) process.stderr.write(`sock-shop: ${miss}\n`);
+  for (const miss of missed) progress(`sock-shop: ${miss}`);
   process.exitCode = missed.length === 0 ? 0 : 1;
 }
 
@@ -110,14 +111,4 @@ async function expectShop(url: string): Promise<void> {
 
 function thresholdsOf({ maxErrors, maxP50Ms, maxP90Ms, maxP95Ms, maxP99Ms }: LoadTestOptions): Thresholds {
   return { maxErrors, maxMs: { 50: maxP50Ms, 90: maxP90Ms, 95: maxP95Ms, 99: maxP99Ms } };
-}
-
-function positive(text: string): number {
-  if (!/^[1-9]\d{0,5}$/.test(text)) throw new InvalidArgumentError("it must be a whole number, at least 1.");
-  return Number(text);
-}
-
-function count(text: string): number {
-  if (!/^\d{1,6}$/.test(text)) throw new InvalidArgumentError("it must be a whole number.");
-  return Number(text);
 }

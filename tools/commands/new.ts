@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { Command } from "commander";
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { print } from "../terminal/print";
 
 const require = createRequire(__filename);
 
@@ -15,19 +16,15 @@ Examples:
   $ npx ${TOOLS_COMMAND} new ../notes
   $ npx ${TOOLS_COMMAND} new ../notes --hosts`;
 
-/** The command `new`: creates a project for an application. */
-export function newCommand(): Command {
-  return new Command("new")
-    .description("Create a project with a web application, a database, backups and a nightly job.")
-    .argument("<folder>", "a new or empty folder")
-    .option("--hosts", "run on three machines of your own instead of AWS")
-    .addHelpText("after", HELP)
-    .action(async (folder: string, { hosts }: { readonly hosts?: boolean }) => {
-      const { newProject } =
-        require("../new-project/new-project") as typeof import("../new-project/new-project");
-      const print = (line: string) => void process.stdout.write(`${line}\n`);
-      const interrupt = new AbortController();
-      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
-      await newProject({ folder, kind: hosts ? "hosts" : "aws", print, signal: interrupt.signal });
-    });
-}
+export const command: Command = new Command("new")
+  .description("Create a project with a web application, a database, backups and a nightly job.")
+  .argument("<folder>", "a new or empty folder")
+  .option("--hosts", "run on three machines of your own instead of AWS")
+  .addHelpText("after", HELP)
+  .action(async (folder: string, { hosts }: { readonly hosts?: boolean }) => {
+    const { newProject } =
+      require("../new-project/new-project") as typeof import("../new-project/new-project");
+    const interrupt = new AbortController();
+    for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
+    await newProject({ folder, kind: hosts ? "hosts" : "aws", print, signal: interrupt.signal });
+  });

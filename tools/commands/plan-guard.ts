@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { isTooMuch, masterLosses, readPlan, refusal } from "../inspect/plan-guard";
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { progress } from "../terminal/print";
 import { readText } from "../terminal/read-text";
 
 const HELP = `
@@ -18,15 +19,12 @@ Examples:
   $ terraform -chdir=cdktf.out/stacks/mesos show -json next.plan | npx ${TOOLS_COMMAND} plan-guard
   $ terraform -chdir=cdktf.out/stacks/mesos apply next.plan`;
 
-/** The command `plan-guard`: refuses a plan that a cluster would not survive. */
-export function planGuardCommand(): Command {
-  return new Command("plan-guard")
-    .description("Refuse a plan that removes or stops too many masters at once.")
-    .argument("[file]", "the plan in JSON, as terraform show -json prints it (default: standard input)")
-    .option("--accept", "accept the plan, and only warn about what is lost")
-    .addHelpText("after", HELP)
-    .action(guard);
-}
+export const command: Command = new Command("plan-guard")
+  .description("Refuse a plan that removes or stops too many masters at once.")
+  .argument("[file]", "the plan in JSON, as terraform show -json prints it (default: standard input)")
+  .option("--accept", "accept the plan, and only warn about what is lost")
+  .addHelpText("after", HELP)
+  .action(guard);
 
 function guard(file: string | undefined, { accept }: { readonly accept?: boolean }): void {
   try {
@@ -34,7 +32,7 @@ function guard(file: string | undefined, { accept }: { readonly accept?: boolean
     process.stderr.write(tooMuch.map((loss) => `plan-guard: ${refusal(loss).join("\n")}\n`).join("\n"));
     process.exitCode = tooMuch.length === 0 || accept === true ? 0 : 1;
   } catch (error) {
-    process.stderr.write(`plan-guard: ${file ?? "standard input"}: ${(error as Error).message}\n`);
+    progress(`plan-guard: ${file ?? "standard input"}: ${(error as Error).message}`);
     process.exitCode = 2;
   }
 }

@@ -36,18 +36,15 @@ interface Options {
   readonly store?: string;
 }
 
-/** The command `provider`: runs a command against the test provider. */
-export function providerCommand(): Command {
-  return new Command("provider")
-    .description("Run a command, such as cdktf or terraform, against a simulated cloud.")
-    .argument("<command...>", "the command and its arguments, after --")
-    .option("--project <directory>", "folder with cdktf.json and the installed provider bindings", ".")
-    .option("--store <file>", `file that stores the simulated cloud (default: ${STORE} in the project)`)
-    .addHelpText("after", HELP)
-    .action(async ([command = "", ...args]: string[], options: Options) => {
-      process.exitCode = await runWithProvider(command, args, options);
-    });
-}
+export const command: Command = new Command("provider")
+  .description("Run a command, such as cdktf or terraform, against a simulated cloud.")
+  .argument("<command...>", "the command and its arguments, after --")
+  .option("--project <directory>", "folder with cdktf.json and the installed provider bindings", ".")
+  .option("--store <file>", `file that stores the simulated cloud (default: ${STORE} in the project)`)
+  .addHelpText("after", HELP)
+  .action(async ([command = "", ...args]: string[], options: Options) => {
+    process.exitCode = await runWithProvider(command, args, options);
+  });
 
 async function runWithProvider(command: string, args: readonly string[], options: Options): Promise<number> {
   provideTerraform();

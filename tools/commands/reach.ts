@@ -19,16 +19,13 @@ Exit codes:
   0  the list was printed
   1  a rule allows traffic that the security group at the other end blocks, or the stack could not be read`;
 
-/** The command `reach`: lists who can reach whom in a synthesized stack. */
-export function reachCommand(): Command {
-  return new Command("reach")
-    .description(
-      "List who can reach whom in a synthesized stack, and draw it in reachability.md in the stack's folder.",
-    )
-    .argument("[folder]", "folder of the stack, with its cdk.tf.json", join("cdktf.out", "stacks", "mesos"))
-    .addHelpText("after", HELP)
-    .action(reach);
-}
+export const command: Command = new Command("reach")
+  .description(
+    "List who can reach whom in a synthesized stack, and draw it in reachability.md in the stack's folder.",
+  )
+  .argument("[folder]", "folder of the stack, with its cdk.tf.json", join("cdktf.out", "stacks", "mesos"))
+  .addHelpText("after", HELP)
+  .action(reach);
 
 function reach(folder: string): void {
   const { halfOpenRules, reachability, reachPage, reachText } =

@@ -4,8 +4,8 @@ import { Command, Option } from "commander";
 import { requireProject } from "../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/show-visit";
 import { TOOLS_COMMAND } from "../terminal/command-name";
-import { noBuildOption } from "../cli/build-option";
-import { imageOption } from "../command-line/simulation-options";
+import { imageOption, noBuildOption } from "../command-line/simulation-options";
+import { print, progress } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
 
 const require = createRequire(__filename);
@@ -49,44 +49,40 @@ interface Options {
   readonly build: boolean;
 }
 
-/** The command `rehearse`: deploys and destroys a project's stacks without a cloud. */
-export function rehearseCommand(): Command {
-  return new Command("rehearse")
-    .description(
-      "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
-    )
-    .argument(
-      "[stacks...]",
-      "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)",
-    )
-    .option("--project <directory>", "folder of the cdktf.json", ".")
-    .addOption(
-      new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(
-        "fault",
-      ),
-    )
-    .option("--visit", "have a customer place an order in Sock Shop after the deploy; ignored with --fault")
-    .addOption(imageOption())
-    .addOption(noBuildOption())
-    .option("--fault <name>", "inject a failure; 'list' lists them")
-    .option("--real-provider", "use the real AWS provider, which knows every AWS resource")
-    .option("--json", "print one JSON document at the end, and everything else to standard error")
-    .addHelpText("after", HELP)
-    .action((stacks: string[], options: Options) =>
-      options.fault === "list" ? listFaults(options) : run(stacks, options),
-    );
-}
+export const command: Command = new Command("rehearse")
+  .description(
+    "Deploy stacks onto simulated machines on this host, show what runs, destroy everything, and check that nothing is left.",
+  )
+  .argument(
+    "[stacks...]",
+    "stacks, in the order they are deployed (default: mesos and sock-shop, or else all)",
+  )
+  .option("--project <directory>", "folder of the cdktf.json", ".")
+  .addOption(
+    new Option("--keep", "keep everything running until Ctrl-C, and print how to reach it").conflicts(
+      "fault",
+    ),
+  )
+  .option("--visit", "have a customer place an order in Sock Shop after the deploy; ignored with --fault")
+  .addOption(imageOption())
+  .addOption(noBuildOption())
+  .option("--fault <name>", "inject a failure; 'list' lists them")
+  .option("--real-provider", "use the real AWS provider, which knows every AWS resource")
+  .option("--json", "print one JSON document at the end, and everything else to standard error")
+  .addHelpText("after", HELP)
+  .action((stacks: string[], options: Options) =>
+    options.fault === "list" ? listFaults(options) : run(stacks, options),
+  );
 
 async function run(given: readonly string[], options: Options): Promise<void> {
   const { project, fault, keep, json, image: images, build, realProvider } = options;
   const stacks = given.length > 0 ? given : undefined;
-  const stream = json ? process.stderr : process.stdout;
-  const print = (line: string) => void stream.write(`${line}\n`);
+  const show = json ? progress : print;
   const source = resolve(project);
   const named = fault === undefined ? undefined : faults().rehearsalFault(fault);
   requireProject(source);
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
-  print("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
+  show("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
   const { rehearse } =
     require("../simulation/rehearsal/rehearse") as typeof import("../simulation/rehearsal/rehearse");
   const visit = options.visit && fault === undefined ? showVisit : undefined;
@@ -99,7 +95,7 @@ async function run(given: readonly string[], options: Options): Promise<void> {
     visit,
     fault: named,
     realProvider,
-    print,
+    print: show,
   });
   if (json) printJson(report);
   if (!report.success) process.exitCode = 1;
@@ -115,10 +111,9 @@ function listFaults({ json }: Options): void {
   }));
   if (json) return printJson(list);
   const rows = list.map(({ name, outcome, description }) => [name, outcome, description]);
-  for (const line of textTable(["fault", "the deploy", "what goes wrong"], rows))
-    process.stdout.write(`${line}\n`);
+  for (const line of textTable(["fault", "the deploy", "what goes wrong"], rows)) print(line);
 }
 
 function printJson(value: unknown): void {
-  process.stdout.write(`${JSON.stringify(value, undefined, 2)}\n`);
+  print(JSON.stringify(value, undefined, 2));
 }

@@ -1,12 +1,24 @@
+import { Command } from "commander";
+import { deployedProject } from "../cluster-client/chosen-cluster";
+import type { DeployedProject } from "../cluster-client/deployed-cluster";
+import { replaceMachines } from "../cluster-client/machines/replace-machines";
+import { CLUSTER_HELP } from "../command-line/help";
+import { print } from "../terminal/print";
 import { CLUSTER_TAG, tagOf } from "../terraform/plan";
-import { readStack, stackFolder, stackNames } from "../stacks/stack-files";
+import { readStack, stackFolder } from "../stacks/stack-files";
 import { resourcesOf, type Template } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
-import type { DeployedProject } from "../sock-shop/deployed-project";
 import { StackFolder } from "../cluster-client/stack-folder";
-import { carryFolders, finishCarrying } from "../cluster-client/volumes/carry-folders";
+import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { MachineStack } from "../cluster-client/machines/machine-stack";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
+
+export const command: Command = new Command("replace")
+  .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")
+  .argument("<node...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
+  .option("--accept", "also if folder volumes cannot be copied and start empty, or if it is the only master")
+  .addHelpText("after", CLUSTER_HELP)
+  .action((nodes: string[], options: { accept?: boolean }) => replace(deployedProject(), nodes, options));
 
 /**
  * Replaces machines on AWS, also lost ones. It does not wait for healthy services, which may need these machines.
@@ -14,7 +26,7 @@ import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated
  * @param nodes the ends of their tags `Name`, like `agent-1`
  * @throws Error if Terraform fails, or if a loss is not accepted
  */
-export async function replace(
+async function replace(
   project: DeployedProject,
   nodes: readonly string[],
   { accept = false }: { readonly accept?: boolean },
@@ -32,34 +44,9 @@ export async function replace(
         "to go on, add --accept",
     );
   }
-  process.stdout.write(`replacing ${machines.map(({ name }) => name).join(" and ")}\n`);
+  print(`replacing ${machines.map(({ name }) => name).join(" and ")}`);
   await replaceMachines(project, stack, machines, accept);
-  process.stdout.write(`done; to see the services start, run: npx ${COMMAND} status\n`);
-}
-
-/**
- * Replaces machines with the data of their folder volumes, and gives new masters the services.
- *
- * @param acceptLoss whether a folder that cannot be copied may start empty
- */
-export async function replaceMachines(
-  project: DeployedProject,
-  stack: MachineStack,
-  machines: readonly NamedMachine[],
-  acceptLoss = false,
-): Promise<void> {
-  const services = otherStacks(project).filter((other) => other.hasServices);
-  await carryFolders({
-    cluster: project.cluster,
-    machines: machines.map(({ name }) => name),
-    acceptLoss,
-    replace: (folders, before) => stack.replace(machines, folders, before),
-  });
-  if (!machines.some(isMaster)) return;
-  for (const other of services) {
-    await other.read("init", "-input=false");
-    await other.run("apply", "-input=false", "-auto-approve");
-  }
+  print(`done; to see the services start, run: npx ${COMMAND} status`);
 }
 
 /**
@@ -79,10 +66,4 @@ export function machineNamed(template: Template, node: string, only?: string): N
   if (found !== undefined && others.length === 0) return { address: found.address, name: found.name };
   const known = machines.map((one) => (found === undefined ? one.node : one.name));
   throw new Error(`NODE must be one of ${known.join(", ")}, got ${JSON.stringify(node)}`);
-}
-
-function otherStacks({ folder, stack }: DeployedProject): StackFolder[] {
-  return stackNames(folder)
-    .filter((name) => name !== stack)
-    .map((name) => new StackFolder(folder, name));
 }

@@ -1,16 +1,24 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LAUNCHER_DIRECTORY, launcherScript } from "../cluster-client/launcher-directory";
-import { onMaster } from "../cluster-client/ssh/run";
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
+import { launcherScript } from "../cluster-client/launcher-directory";
 import { copiesOf, copyName, type CopyStatus } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { onLaunchers } from "../cluster-client/service-control";
-import { isWellInTime, resume } from "./start";
+import { isWellInTime, onLaunchers, resume, tellOfOthers } from "../cluster-client/service-control";
+import { CLUSTER_HELP } from "../command-line/help";
+import { print } from "../terminal/print";
 
 /** How long the old task of a copy may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
 
+export const command: Command = new Command("restart")
+  .description("Restart the copies of a service one by one, each once the previous one is healthy.")
+  .argument("<service>")
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (service: string) => restart(await cluster(), service));
+
 /** Restarts the copies of a service one by one, each when the one before is healthy. The exit code is 1 if one is late. */
-export async function restart(cluster: DeployedCluster, service: string): Promise<void> {
+async function restart(cluster: DeployedCluster, service: string): Promise<void> {
   const tasks = copiesOf(cluster, service);
   const copies = [...new Set(tasks.map(copyName))];
   await resume(cluster, service);
@@ -19,26 +27,9 @@ export async function restart(cluster: DeployedCluster, service: string): Promis
     await onLaunchers(cluster, launcherScript("restart-copy", copy));
     await untilEnded(cluster, copy, before);
     if (!isWellInTime(cluster, service)) return;
-    process.stdout.write(`${copy} was restarted and is healthy\n`);
+    print(`${copy} was restarted and is healthy`);
   }
   tellOfOthers(cluster, tasks);
-}
-
-/** Prints the services that restart because these tasks have started. */
-export function tellOfOthers(cluster: DeployedCluster, tasks: readonly CopyStatus[]): void {
-  for (const other of restartedAfter(cluster, tasks))
-    process.stdout.write(`${other} restarts too, within half a minute\n`);
-}
-
-/** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */
-function restartedAfter(cluster: DeployedCluster, tasks: readonly CopyStatus[]): string[] {
-  const label = '"cdktf-mesos:restarts","value":"';
-  const files = tasks.map(({ task }) => `${LAUNCHER_DIRECTORY}/tasks/${task}.json`).join(" ");
-  const command = `sudo grep --no-filename --only-matching '${label}[^"]*' ${files} || true`;
-  const found = onMaster(cluster, command)
-    .stdout.split("\n")
-    .filter((line) => line.startsWith(label));
-  return [...new Set(found.flatMap((line) => line.slice(label.length).split(" ")))];
 }
 
 /** Ids of the frameworks that run a copy. A restarted task keeps its id, but its framework is new. */

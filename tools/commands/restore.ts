@@ -1,24 +1,37 @@
+import { Command } from "commander";
+import { deployedProject } from "../cluster-client/chosen-cluster";
+import { isWellInTime, tellOfOthers } from "../cluster-client/service-control";
+import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
 import { copiesOf } from "../cluster-client/replicas";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import type { DeployedProject } from "../sock-shop/deployed-project";
+import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
 import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
-import { tellOfOthers } from "./restart";
+import { print, progress } from "../terminal/print";
 import { StackFolder } from "../cluster-client/stack-folder";
-import { isWellInTime } from "./start";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
-import { progress, switchData, unpack } from "../cluster-client/volumes/volume-data";
+import { switchData, unpack } from "../cluster-client/volumes/volume-data";
 import { startUsers, stopUsers, usersOf } from "../cluster-client/volumes/volume-users";
 
 /** Options of the `restore` command. */
-export interface RestoreOptions {
+interface RestoreOptions {
   /** Repository of restic. */
   readonly from?: string;
   /** Replace a disk of which AWS makes no snapshot. */
   readonly accept?: boolean;
 }
+
+export const command: Command = new Command("restore")
+  .description("Give a volume the data of a backup, and restart its service.")
+  .argument("<volume>")
+  .argument("[backup]", "id of a snapshot in AWS, or of a backup in restic (default: its newest in restic)")
+  .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
+  .option("--accept", "replace a disk with deleteOnRemoval, of which no snapshot is made")
+  .addHelpText("after", CLUSTER_HELP)
+  .action((name: string, id: string | undefined, options: RestoreOptions) =>
+    restore(deployedProject(), name, id, options),
+  );
 
 /**
  * Gives a volume the data of a backup. The exit code is 1 if its service is not healthy in time then.
@@ -47,7 +60,7 @@ export async function restore(
     await startUsers(cluster, stopped);
   }
   if (!services.every((service) => isWellInTime(cluster, service))) return;
-  process.stdout.write(`${name} is restored\n`);
+  print(`${name} is restored`);
   for (const service of services) tellOfOthers(cluster, copiesOf(cluster, service));
 }
 

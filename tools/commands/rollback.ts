@@ -1,17 +1,32 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
-import { COMMAND } from "../terminal/command-name";
+import { print, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { copiesOf, isStopped } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { onLaunchers } from "../cluster-client/service-control";
-import { isWellInTime } from "./start";
+import { isWellInTime, onLaunchers } from "../cluster-client/service-control";
 import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-versions";
+
+export const command: Command = new Command("rollback")
+  .description(
+    "Return to an earlier version of an image from a folder, without a build. Its services are updated copy by copy. " +
+      "Their settings and their data stay as they are.",
+  )
+  .argument("[image]", "or a service or a job that uses it (default: the only one)")
+  .option(
+    "--to <version>",
+    "as 'images' lists it, or its beginning (default: the one before the one that runs)",
+  )
+  .action(async (name: string | undefined, options: { to?: string }) =>
+    rollback(await cluster(), name, options),
+  );
 
 /**
  * Gives all services and jobs with an image from a folder another version of it, one after another. A service that does not become healthy
  * gets its version back, and the exit code is 1.
  */
-export async function rollback(
+async function rollback(
   cluster: DeployedCluster,
   name: string | undefined,
   { to }: { to?: string },
@@ -22,21 +37,17 @@ export async function rollback(
   for (const user of jobsLast) {
     await setImage(cluster, user.name, image);
     if (user.isJob || copiesOf(cluster, user.name).every(isStopped)) {
-      process.stdout.write(`${user.name} has version ${tag} when it next runs\n`);
+      print(`${user.name} has version ${tag} when it next runs`);
     } else if (isWellInTime(cluster, user.name)) {
-      process.stdout.write(`${user.name} runs version ${tag}\n`);
+      print(`${user.name} runs version ${tag}`);
     } else {
       await setImage(cluster, user.name, user.image);
-      process.stderr.write(
-        `${COMMAND}: ${user.name} did not become healthy with ${tag}, and returns to its last version\n`,
-      );
+      warn(`${user.name} did not become healthy with ${tag}, and returns to its last version`);
       return;
     }
   }
   if (image !== folder.versions[0]?.image)
-    process.stdout.write(
-      "This holds until you deploy a change of the folder or of these tasks, or replace a master.\n",
-    );
+    print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
 }
 
 async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
@@ -45,8 +56,5 @@ async function setImage(cluster: DeployedCluster, name: string, image: string): 
     cluster,
     launcherScript("set-image", shellWord(name), shellWord(image), generation),
   );
-  if (missed.length > 0)
-    process.stderr.write(
-      `${COMMAND}: not reached: ${missed.join(", ")}; repeat this with --to when they are back\n`,
-    );
+  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
 }

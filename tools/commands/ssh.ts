@@ -1,10 +1,26 @@
 import { spawnSync } from "node:child_process";
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { hostOf } from "../cluster-client/nodes";
+import { WHERE_TO_RUN } from "../command-line/help";
+
+const HELP = `${WHERE_TO_RUN}
+
+Exit codes:
+  0 to 254  that of the command or shell; also 2 if there is no such node
+  255       the node could not be reached`;
+
+export const command: Command = new Command("ssh")
+  .description("Open a shell on a node, or run a command there.")
+  .argument("<node>", "master-1, agent-2, or an address")
+  .argument("[command...]", "put -- before a command with options")
+  .addHelpText("after", HELP)
+  .action(async (node: string, command: string[]) => ssh(await cluster(), node, command));
 
 /** Opens a shell on a node, or runs a command there; the exit code is that of ssh. */
-export async function ssh(cluster: DeployedCluster, node: string, command: readonly string[]): Promise<void> {
+async function ssh(cluster: DeployedCluster, node: string, command: readonly string[]): Promise<void> {
   const host = await hostOf(cluster, node);
   const { status } = spawnSync("ssh", [...sshArgs(cluster, host), ...command], { stdio: "inherit" });
   process.exitCode = status ?? 2;

@@ -1,17 +1,29 @@
+import { Command } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
-import { COMMAND } from "../terminal/command-name";
+import { CLUSTER_HELP } from "../command-line/help";
 import { copiesOf } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { onLaunchers } from "../cluster-client/service-control";
+import { print, warn } from "../terminal/print";
+
+export const command: Command = new Command("stop")
+  .description(
+    "Stop a service. It stays stopped, even if a master reboots, until you start it, " +
+      "a deploy changes it, or you deploy with a new value of TF_VAR_repair.",
+  )
+  .argument("<service>")
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (service: string) => stop(await cluster(), service));
 
 /** Stops all copies of a service. The exit code is 1 if a master could not be reached, which may start the service again. */
-export async function stop(cluster: DeployedCluster, service: string): Promise<void> {
+async function stop(cluster: DeployedCluster, service: string): Promise<void> {
   copiesOf(cluster, service);
   const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
-  process.stdout.write(`${service} is stopped\n`);
+  print(`${service} is stopped`);
   if (missed.length === 0) return;
-  process.stderr.write(
-    `${COMMAND}: not reached: ${missed.join(", ")}; ${service} may start again there, so run this command again later\n`,
+  warn(
+    `not reached: ${missed.join(", ")}; ${service} may start again there, so run this command again later`,
   );
   process.exitCode = 1;
 }

@@ -1,5 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { CLUSTER_COMMANDS, loadCommand, SHOP_COMMANDS, TOOL_COMMANDS } from "../../../tools/commands";
 
 const TOOLS = join(__dirname, "../../../tools");
 
@@ -12,6 +14,14 @@ function run(name: string, ...args: string[]): SpawnSyncReturns<string> {
 function commandsIn(help: string): string[] {
   return [...new Set(help.match(/^ {2}[a-z][\w-]*(?= )/gm))].map((name) => name.trim()).sort();
 }
+
+test("each file or folder in tools/commands is a listed command with that name", () => {
+  const listed = [...CLUSTER_COMMANDS, ...TOOL_COMMANDS, ...SHOP_COMMANDS];
+  const entries = readdirSync(join(TOOLS, "commands")).filter((entry) => entry !== "index.ts");
+
+  expect(entries.map((entry) => entry.replace(/\.ts$/, "")).sort()).toEqual([...listed].sort());
+  expect(listed.map((name) => loadCommand(name).name())).toEqual(listed);
+});
 
 describe("cdktf-mesos", () => {
   test("has the commands of sock-shop and cdktf-mesos-tools, except the one for the shop", () => {

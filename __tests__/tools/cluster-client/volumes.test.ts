@@ -14,7 +14,7 @@ import { runningTask } from "../../../tools/commands/move-data/index";
 import { readState, volumeRemarks, volumeTable } from "../../../tools/cluster-client/volumes/volume-states";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 
-const TOOL = join(__dirname, "../../../tools/sock-shop");
+const TOOL = join(__dirname, "../../../tools/cluster-client");
 const FOLDER = { id: "1", agent: "agent-1", host: "192.0.2.1", machine: "shop-agent-1" };
 const DISK = {
   ...FOLDER,

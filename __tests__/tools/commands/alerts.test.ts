@@ -5,7 +5,7 @@ test("alerts --test sends nothing if the heartbeat is the only channel, and says
 
   expect(await testReport(ask)).toEqual({
     lines: [expect.stringContaining("only a heartbeat")],
-    well: false,
+    ok: false,
   });
   expect(ask.mock.calls).toEqual([[{ path: "/api/v2/receivers" }]]);
 });

@@ -1,4 +1,4 @@
-import type { DeployedProject } from "../../../tools/sock-shop/deployed-project";
+import type { DeployedProject } from "../../../tools/cluster-client/deployed-cluster";
 import * as machineStack from "../../../tools/cluster-client/machines/machine-stack";
 import { restore } from "../../../tools/commands/restore";
 import { makeSnapshot } from "../../../tools/cluster-client/volumes/snapshots";
@@ -8,7 +8,8 @@ jest.mock("../../../tools/cluster-client/machines/machine-stack");
 jest.mock("../../../tools/cluster-client/volumes/snapshots");
 jest.mock("../../../tools/cluster-client/volumes/volume-data");
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
-jest.mock("../../../tools/commands/start");
+jest.mock("../../../tools/cluster-client/service-control");
+jest.mock("../../../tools/terminal/print");
 jest.mock("../../../tools/cluster-client/stack-folder", () => ({
   StackFolder: class {
     withEnvironment = () => ({ read: () => Promise.resolve("") });

@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
+import { progress } from "../../terminal/print";
 import { provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
 import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
 import { missingOutputs } from "./missing-outputs";
@@ -45,7 +46,7 @@ function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefi
   const run = (args: readonly string[]) => terraform(reader, args, { TF_DATA_DIR: ".terraform" });
   const read = run(OUTPUT);
   if (read.status === 0) return read;
-  process.stderr.write(`connecting to the state of the stack ${path.basename(folder)}\n`);
+  progress(`connecting to the state of the stack ${path.basename(folder)}`);
   const init = run(["init", "-no-color", "-input=false", "-reconfigure"]);
   return init.status === 0 ? run(OUTPUT) : init;
 }

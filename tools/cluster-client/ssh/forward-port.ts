@@ -1,4 +1,5 @@
 import { createServer } from "node:net";
+import { print } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
 import { firstToAnswer } from "./run";
 import { sshArgs } from "./ssh-args";
@@ -20,7 +21,7 @@ export async function forwardPort(
 ): Promise<void> {
   await requireFreePort(port);
   const agent = firstToAnswer(cluster, cluster.agents);
-  process.stdout.write(`${address}\nuntil Ctrl-C\n`);
+  print(`${address}\nuntil Ctrl-C`);
   const options = ["-N", "-L", `localhost:${port}:${target}`, "-o", "ExitOnForwardFailure=yes"];
   process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent)]);
 }

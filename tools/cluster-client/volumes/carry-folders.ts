@@ -3,11 +3,12 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { pipeline } from "node:stream/promises";
 import { COMMAND } from "../../terminal/command-name";
+import { progress } from "../../terminal/print";
 import { outputOf } from "../ssh/stream";
 import { askCopies, isStopped } from "../replicas";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
-import { progress, startVolumeData, switchData, unpack, volumeData } from "./volume-data";
+import { startVolumeData, switchData, unpack, volumeData } from "./volume-data";
 import { askVolumes, type SeenVolume } from "./volume-states";
 import { startUsers, stopUsers, usersOf } from "./volume-users";
 

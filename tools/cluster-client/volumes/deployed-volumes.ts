@@ -1,5 +1,4 @@
 import type { Plan } from "../../terraform/plan";
-import type { DeployedCluster } from "../deployed-cluster";
 
 /** A volume as the output of its stack lists it. */
 interface VolumeOutput {
@@ -30,6 +29,11 @@ export interface DeployedVolume extends VolumeOutput {
   readonly resource: string;
 }
 
+/** The part of a deployed cluster that lists its volumes. */
+interface WithVolumes {
+  readonly volumes?: readonly DeployedVolume[];
+}
+
 /** Beginning of the output that lists the volumes of a cluster, the same as in `lib/mesos/volumes/volumes.ts`. */
 const OUTPUT = "mesos_volumes_";
 
@@ -52,7 +56,7 @@ function volumesOf(cluster: string, output: Readonly<Record<string, VolumeOutput
 }
 
 /** @throws Error that lists the deployed volumes, when this is none of them */
-export function volumeNamed({ volumes = [] }: DeployedCluster, name: string): DeployedVolume {
+export function volumeNamed({ volumes = [] }: WithVolumes, name: string): DeployedVolume {
   const found = volumes.find((volume) => volume.name === name);
   if (found !== undefined) return found;
   const known = volumes.map((volume) => volume.name).join(", ") || "none";
@@ -60,7 +64,7 @@ export function volumeNamed({ volumes = [] }: DeployedCluster, name: string): De
 }
 
 /** The volumes whose data goes with their machine on AWS. */
-export function foldersOnAws({ volumes = [] }: DeployedCluster): DeployedVolume[] {
+export function foldersOnAws({ volumes = [] }: WithVolumes): DeployedVolume[] {
   return volumes.filter(({ machine, disk }) => machine !== undefined && disk === undefined);
 }
 

@@ -1,8 +1,8 @@
 import { spawn, spawnSync } from "node:child_process";
 import { text } from "node:stream/consumers";
+import { progress } from "../../terminal/print";
 import { feed, outputOf, type Stream, streamOf } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
-import { progress } from "./volume-data";
 
 const PASSWORDS = ["RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"];
 

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { progress } from "../../terminal/print";
 import { CLUSTER_TAG } from "../../terraform/plan";
 import { aws } from "../aws-cli";
 import type { DeployedVolume } from "./deployed-volumes";
-import { progress } from "./volume-data";
 
 /** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";

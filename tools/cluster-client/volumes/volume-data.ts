@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { COMMAND } from "../../terminal/command-name";
+import { print } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { feed, outputOf, type Stream, streamOn } from "../ssh/stream";
 import type { DeployedCluster } from "../deployed-cluster";
@@ -41,12 +42,7 @@ export async function switchData(cluster: DeployedCluster, volume: DeployedVolum
   if (old === "") return;
   const until =
     volume.machine !== undefined && volume.disk === undefined ? ` until ${volume.agent} is replaced` : "";
-  process.stdout.write(
-    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx ${COMMAND} ssh ${volume.host} -- sudo rm -r ${old}\n`,
+  print(
+    `the old data of ${volume.name} is kept${until}; to delete it, run:\n  npx ${COMMAND} ssh ${volume.host} -- sudo rm -r ${old}`,
   );
-}
-
-/** Prints a step of a long command. */
-export function progress(line: string): void {
-  process.stderr.write(`${line}\n`);
 }

@@ -1,9 +1,10 @@
+import { progress } from "../../terminal/print";
 import { launcherScript } from "../launcher-directory";
 import { declaredCopies } from "../replicas";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onLaunchers } from "../service-control";
 import type { DeployedVolume } from "./deployed-volumes";
-import { progress, volumeData } from "./volume-data";
+import { volumeData } from "./volume-data";
 
 /** The deployed services that use one of these volumes. */
 export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): string[] {

@@ -1,19 +1,23 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Command } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { COMMAND } from "../../terminal/command-name";
+import { WHERE_TO_RUN } from "../../command-line/help";
+import { pastTime } from "../../command-line/parsers";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { streamOn } from "../../cluster-client/ssh/stream";
 import { copiesOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { localTime } from "../../terminal/past-time";
+import { print, warn } from "../../terminal/print";
 import { type ClusterEvent, eventLine, readEvent } from "./cluster-event";
 import { MergedEvents } from "./merged-events";
 
 /** Options of the `events` command. */
-export interface EventsOptions {
+interface EventsOptions {
   readonly follow?: boolean;
   /** In seconds since 1970. */
   readonly since?: number;
@@ -24,12 +28,41 @@ export interface EventsOptions {
 const HOLD_MS = 1_000;
 const RETRY_MS = 5_000;
 
+const HELP = `
+Each master keeps about the last 20,000 events. All masters that answer are
+asked. With a service or job, events of masters and agents are left out.
+
+--json prints a line for each event, with those of these fields that apply:
+  time             in seconds since 1970
+  kind             started, healthy, unhealthy, moving, ended, failed, waiting,
+                   leader, agent-lost or agent-back
+  service, task    the name of the service or job, and the id of the task
+  framework        differs for each start of a task
+  machine          address of the agent, or of the leading master
+  state, reason    how a task ended, and why it ended or waits
+${WHERE_TO_RUN}
+
+Exit codes:
+  0  at least one master answered
+  2  the command failed: no cluster found, no answer, or a wrong argument`;
+
+export const command: Command = new Command("events")
+  .description("Print what has started, ended, moved or failed, when and why.")
+  .argument("[service]", "or a job (default: all)")
+  .option("-f, --follow", "keep printing new events until Ctrl-C")
+  .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
+  .option("--json", "print JSON, for programs")
+  .addHelpText("after", HELP)
+  .action(async (service: string | undefined, options: EventsOptions) =>
+    events(await cluster(), service, options),
+  );
+
 /**
  * Prints what has started, ended, moved or failed, from the records of all masters that answer.
  *
  * @throws Error if none does, or the service is unknown
  */
-export async function events(
+async function events(
   cluster: DeployedCluster,
   service: string | undefined,
   { follow, since, json }: EventsOptions,
@@ -44,19 +77,15 @@ export async function events(
     copiesOf(cluster, service);
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time }: ClusterEvent) => time >= (since ?? 0);
-  const print = (some: readonly ClusterEvent[]) => {
+  const show = (some: readonly ClusterEvent[]) => {
     const lines = some
       .filter(isShown)
       .map((event) => (json === true ? JSON.stringify(event) : eventLine(event)));
-    if (lines.length > 0) process.stdout.write(`${lines.join("\n")}\n`);
+    if (lines.length > 0) print(lines.join("\n"));
   };
-  print(past);
-  if (follow === true) return followMasters(cluster, `${command} --follow`, merged, print);
+  show(past);
+  if (follow === true) return followMasters(cluster, `${command} --follow`, merged, show);
   if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
-}
-
-function warn(words: string): void {
-  process.stderr.write(`${COMMAND}: ${words}\n`);
 }
 
 async function askMasters(cluster: DeployedCluster, command: string): Promise<MergedEvents> {
@@ -84,17 +113,17 @@ async function followMasters(
   cluster: DeployedCluster,
   command: string,
   merged: MergedEvents,
-  print: (events: readonly ClusterEvent[]) => void,
+  show: (events: readonly ClusterEvent[]) => void,
 ): Promise<void> {
   const end = new AbortController();
   const abort = () => end.abort();
   process.on("SIGINT", abort).on("SIGTERM", abort).stdout.on("error", abort);
-  const printer = setInterval(() => print(merged.take(Date.now() - HOLD_MS)), HOLD_MS / 4);
+  const printer = setInterval(() => show(merged.take(Date.now() - HOLD_MS)), HOLD_MS / 4);
   await Promise.all(
     cluster.masters.map((master) => followMaster(cluster, master, command, merged, end.signal)),
   );
   clearInterval(printer);
-  print(merged.take());
+  show(merged.take());
 }
 
 /** A master that reboots answers again, and then sends what it has recorded meanwhile. */

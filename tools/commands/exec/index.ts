@@ -2,12 +2,20 @@ import { spawn, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Command } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell";
 import { printOutput } from "../../cluster-client/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
-import { askCopies, copiesAmong, copyName, type CopyStatus, declaredOf, runningCopy } from "../../cluster-client/replicas";
+import {
+  askCopies,
+  copiesAmong,
+  copyName,
+  type CopyStatus,
+  declaredOf,
+  runningCopy,
+} from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
 
@@ -28,15 +36,12 @@ Exit codes:
             the image has no such program
   255       the agent could not be reached`;
 
-/** The `exec` command. @param cluster finds the cluster */
-export function execCommand(cluster: () => Promise<DeployedCluster>): Command {
-  return new Command("exec")
-    .description("Open a shell in a running container, or run a command there.")
-    .argument("<service|copy>", "like web, or web-2 for one of its copies")
-    .argument("[command...]", "put -- before a command with options")
-    .addHelpText("after", HELP)
-    .action(async (name: string, command: string[]) => exec(await cluster(), name, command));
-}
+export const command: Command = new Command("exec")
+  .description("Open a shell in a running container, or run a command there.")
+  .argument("<service|copy>", "like web, or web-2 for one of its copies")
+  .argument("[command...]", "put -- before a command with options")
+  .addHelpText("after", HELP)
+  .action(async (name: string, command: string[]) => exec(await cluster(), name, command));
 
 async function exec(cluster: DeployedCluster, name: string, command: readonly string[]): Promise<void> {
   const { copy, task } = runningCopy(copiesNamed(askCopies(cluster), name), name);

@@ -1,9 +1,12 @@
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
 import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
 import { firstToAnswer, onMaster, runScript } from "../../cluster-client/ssh/run";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { numberParser } from "../../command-line/parsers";
+import { printReport } from "../../terminal/print";
 import { healthAddresses, healthLines, healthOf, type ServiceHealth } from "./service-health";
 
 const ASK_HEALTH = path.join(__dirname, "bin/ask-health");
@@ -25,14 +28,13 @@ Exit codes:
 /** Interval at which unhealthy services are asked again, in milliseconds. */
 const AGAIN_MS = 3_000;
 
-/** The `health` command. @param cluster finds the cluster */
-export function healthCommand(cluster: () => Promise<DeployedCluster>): Command {
-  return new Command("health")
-    .description("Check inside the cluster whether all services and their dependencies are healthy.")
-    .option("--timeout <seconds>", "how long to wait until all are healthy", seconds, 30)
-    .addHelpText("after", HELP)
-    .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
-}
+const seconds = numberParser("a whole number of seconds", /^\d{1,5}$/);
+
+export const command: Command = new Command("health")
+  .description("Check inside the cluster whether all services and their dependencies are healthy.")
+  .option("--timeout <seconds>", "how long to wait until all are healthy", seconds, 30)
+  .addHelpText("after", HELP)
+  .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
 
 async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
   const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout);
@@ -47,11 +49,5 @@ async function health(cluster: DeployedCluster, timeoutSec: number): Promise<voi
     for (const one of healthOf(asked, answers)) found.set(one.service, one);
     if (sick().length === 0 || Date.now() + AGAIN_MS > deadline) break;
   }
-  process.stdout.write(`${healthLines([...found.values()]).join("\n")}\n`);
-  process.exitCode = sick().length === 0 ? 0 : 1;
-}
-
-function seconds(text: string): number {
-  if (!/^\d{1,5}$/.test(text)) throw new InvalidArgumentError("it must be a whole number of seconds.");
-  return Number(text);
+  printReport({ lines: healthLines([...found.values()]), ok: sick().length === 0 });
 }

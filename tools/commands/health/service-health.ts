@@ -1,3 +1,4 @@
+import { serviceHost } from "../../cluster-client/nodes";
 import { textTable } from "../../terminal/text-table";
 
 /** A service with a health check over HTTP, and the URL of that check. */
@@ -18,11 +19,6 @@ export interface ServiceHealth {
   readonly service: string;
   /** Why it is unhealthy; empty when it is healthy. */
   readonly trouble: string;
-}
-
-/** Name of a service inside the cluster. */
-export function serviceHost(service: string): string {
-  return `${service}.mesos-executeinstance.weave.local`;
 }
 
 /**

@@ -1,5 +1,8 @@
+import { Command, Option } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { COMMAND } from "../../terminal/command-name";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
@@ -7,10 +10,11 @@ import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrup
 import { copiesOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs } from "../../cluster-client/jobs";
+import { warn } from "../../terminal/print";
 import { keptLogs } from "./search-by-time";
 
 /** Options of the `logs` command. */
-export interface LogsOptions {
+interface LogsOptions {
   readonly follow?: boolean;
   /** Number of lines from each record and file. */
   readonly lines: number;
@@ -22,11 +26,25 @@ export interface LogsOptions {
   readonly until?: number;
 }
 
+export const command: Command = new Command("logs")
+  .description(
+    "Print the last lines of a service's output, and of what the launcher knows of its tasks. " +
+      "With --since or --until, print all that its copies wrote in that time, also those that have ended.",
+  )
+  .argument("<service>", "or a job, for the output of its last run")
+  .option("-f, --follow", "keep printing the output of its tasks until Ctrl-C")
+  .option("-n, --lines <number>", "number of lines from each log", wholeNumber, 10)
+  .option("--runs <number>", "number of a job's last runs to print (default: 1)", wholeNumber)
+  .addOption(period("since", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time"))
+  .addOption(period("until", "end (default: now)"))
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (service: string, options: LogsOptions) => logs(await cluster(), service, options));
+
 /**
  * Prints what the launchers have recorded of a service on all masters but those on standby, and the output of its tasks. With a time, prints all
  * that its tasks wrote then. Of a job, it prints the output of its last runs.
  */
-export async function logs(
+async function logs(
   cluster: DeployedCluster,
   service: string,
   { follow, lines, runs, since, until }: LogsOptions,
@@ -38,7 +56,7 @@ export async function logs(
   const { jobs, master = "" } = await askJobs(cluster);
   if (jobs.some(({ job }) => job === service)) {
     const command = launcherScript("job-log", service, String(lines), String(runs ?? 1));
-    return print({ ...cluster, masters: [master] }, command, follow);
+    return printLog({ ...cluster, masters: [master] }, command, follow);
   }
   copiesOf(cluster, service);
   if (runs !== undefined)
@@ -46,16 +64,23 @@ export async function logs(
   const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));
   for (const { host, status, stdout, stderr } of units) {
     process.stdout.write(stdout);
-    if (status !== 0) process.stderr.write(`${COMMAND}: ${host}: ${stderr}\n`);
+    if (status !== 0) warn(`${host}: ${stderr}`);
   }
-  return print(cluster, launcherScript("task-log", service, String(lines)), follow);
+  return printLog(cluster, launcherScript("task-log", service, String(lines)), follow);
 }
 
-async function print(cluster: DeployedCluster, command: string, follow?: boolean): Promise<void> {
+async function printLog(cluster: DeployedCluster, command: string, follow?: boolean): Promise<void> {
   if (follow !== true) return void process.stdout.write(onMaster(cluster, command).stdout);
   const { host } = onMaster(cluster, "true");
   process.exitCode = await sshUntilInterrupted([
     ...sshArgs(cluster, host),
     loginShellLine(`${command} follow`),
   ]);
+}
+
+/** An option for a time in the past, which excludes the options for the last lines. */
+function period(name: string, description: string): Option {
+  return new Option(`--${name} <time>`, description)
+    .argParser(pastTime)
+    .conflicts(["follow", "lines", "runs"]);
 }

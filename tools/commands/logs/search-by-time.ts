@@ -4,6 +4,7 @@ import { copiesOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { localTime } from "../../terminal/past-time";
+import { print, warn } from "../../terminal/print";
 
 /** A part of the past, in seconds since 1970. */
 export interface Period {
@@ -28,14 +29,12 @@ export async function keptLogs(
   const runs = await onEach(cluster, cluster.agents, command);
   const failed = runs.filter(({ status }) => status !== 0).map(reason);
   if (failed.length === runs.length) throw new Error(failed.join("; ") || "the cluster has no agents");
-  for (const words of failed) process.stderr.write(`${COMMAND}: ${words}\n`);
+  for (const words of failed) warn(words);
   const lines = mergeByTime(runs.map(({ stdout }) => stdout));
-  if (lines.length > 0) return void process.stdout.write(`${lines.join("\n")}\n`);
+  if (lines.length > 0) return print(lines.join("\n"));
   // a service that was removed has logs, a misspelt one has none
   if (!(await jobNames(cluster)).includes(service)) copiesOf(cluster, service);
-  process.stderr.write(
-    `${COMMAND}: ${service} wrote nothing from ${localTime(since)} to ${localTime(until)}\n`,
-  );
+  warn(`${service} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
 }
 
 function reason({ host, stderr }: RemoteRun): string {

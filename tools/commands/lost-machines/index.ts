@@ -1,4 +1,6 @@
 import { Command } from "commander";
+import { stackOf } from "../../cluster-client/chosen-cluster";
+import { printReport } from "../../terminal/print";
 import { CLUSTER_TAG } from "../../terraform/plan";
 import { textTable } from "../../terminal/text-table";
 import { StackFolder } from "../../cluster-client/stack-folder";
@@ -19,19 +21,16 @@ Exit codes:
   1  there are some, or some that may belong to another cluster
   2  the state or AWS could not be read, or a deploy is running`;
 
-/** The `lost-machines` command. @param stackOf finds the name of the stack in a project */
-export function lostMachinesCommand(stackOf: (project: string) => string): Command {
-  return new Command("lost-machines")
-    .description("List machines of the cluster that are missing in Terraform's state.")
-    .addHelpText("after", HELP)
-    .action(async () => {
-      const project = process.cwd();
-      const found = await findLostMachines(new StackFolder(project, stackOf(project)));
-      const lines = found.flatMap(describeMachines);
-      process.stdout.write(`${lines.length === 0 ? "Terraform knows all machines" : lines.join("\n")}\n`);
-      process.exitCode = lines.length === 0 ? 0 : 1;
-    });
-}
+export const command: Command = new Command("lost-machines")
+  .description("List machines of the cluster that are missing in Terraform's state.")
+  .addHelpText("after", HELP)
+  .action(async () => {
+    const project = process.cwd();
+    const found = await findLostMachines(new StackFolder(project, stackOf(project)));
+    const lines = found.flatMap(describeMachines);
+    const ok = lines.length === 0;
+    printReport({ lines: ok ? ["Terraform knows all machines"] : lines, ok });
+  });
 
 /** Machines of one region that a state does not list. */
 export interface UnknownMachines {

@@ -1,11 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { DeployedProject } from "../../cluster-client/deployed-cluster";
 import { synthesize } from "../../stacks/synthesize";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { resourcesOf, type Template } from "../../stacks/template";
-import type { DeployedProject } from "../../sock-shop/deployed-project";
-import { progress } from "../../cluster-client/volumes/volume-data";
+import { progress } from "../../terminal/print";
 
 /** A task with volumes, as the comment of a synthesized stack lists it. */
 export interface DeclaredTask {

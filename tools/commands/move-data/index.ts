@@ -1,34 +1,45 @@
+import { Command } from "commander";
+import { deployedProject } from "../../cluster-client/chosen-cluster";
+import { CLUSTER_HELP } from "../../command-line/help";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
 import { askCopies, type CopyStatus } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import type { DeployedProject } from "../../sock-shop/deployed-project";
+import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { hostOf } from "../../cluster-client/nodes";
 import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
 import { StackFolder } from "../../cluster-client/stack-folder";
+import { IS_NEUTRAL } from "../../terminal/command-name";
+import { print, progress } from "../../terminal/print";
 import { type DeclaredTask, declareVolumes, offersIn } from "./declared-volumes";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { makingRoom } from "./make-room";
-import { progress, startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
+import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 
 /** Interval at which an agent hears that its task is still to be held, in milliseconds. */
 const ALIVE_MS = 10_000;
+
+export const command: Command = new Command("move-data")
+  .description(
+    "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
+      "Run cdktf synth before, and do not deploy." +
+      (IS_NEUTRAL ? "" : " For the shop's databases, it declares the volumes itself."),
+  )
+  .addHelpText("after", CLUSTER_HELP)
+  .action(() => moveData(deployedProject()));
 
 /**
  * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.
  *
  * @throws Error if a step fails; a task whose data was not copied goes on
  */
-export async function moveData(project: DeployedProject): Promise<void> {
+async function moveData(project: DeployedProject): Promise<void> {
   const copies = askCopies(await project.cluster());
   const tasks = declareVolumes(project).filter(({ name }) =>
     copies.some(({ service, volumes }) => service === name && volumes === undefined),
   );
   if (tasks.length === 0) {
-    process.stdout.write(
-      "nothing to do: no live task lacks the volumes that the synthesized stacks declare\n",
-    );
+    print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
     return;
   }
   try {
@@ -43,7 +54,7 @@ export async function moveData(project: DeployedProject): Promise<void> {
   }
   for (const stack of new Set(tasks.map((task) => task.stack)))
     await makingRoom(await project.cluster(), deploy(new StackFolder(project.folder, stack)));
-  process.stdout.write(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}\n`);
+  print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 
 /** Deploys the stack of the cluster, but none of its services. */

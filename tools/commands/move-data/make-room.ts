@@ -6,7 +6,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { onLaunchers } from "../../cluster-client/service-control";
 import { hostOf } from "../../cluster-client/nodes";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
-import { progress } from "../../cluster-client/volumes/volume-data";
+import { progress } from "../../terminal/print";
 
 const AGAIN_MS = 10_000;
 

@@ -1,10 +1,32 @@
+import { Command } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
 import { askCopies } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askRouters, type RouteState, routeStates } from "../../cluster-client/routes";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { portNumber } from "../../command-line/parsers";
+import { IS_NEUTRAL } from "../../terminal/command-name";
+import { print, progress } from "../../terminal/print";
+import { openMonitoring } from "./monitoring-page";
+
+export const command: Command = new Command("open")
+  .description(
+    IS_NEUTRAL
+      ? "Print the URLs of the application's routes."
+      : "Print the shop's URLs: SOCK_SHOP_URL if set, otherwise the load balancer or each agent.",
+  )
+  .option("--monitoring", "print the URL of the monitoring page instead, and forward it until Ctrl-C")
+  .option("--port <number>", "local port of the monitoring page", portNumber, 9090)
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (options: { monitoring?: boolean; port: number }) =>
+    options.monitoring === true
+      ? openMonitoring(await cluster(), options.port)
+      : (IS_NEUTRAL ? openRoutes : open)(await cluster()),
+  );
 
 /** Prints the URLs of the shop. */
-export function open({ shopUrls }: DeployedCluster): void {
-  for (const url of shopUrls) process.stdout.write(`${url}\n`);
+function open({ shopUrls }: DeployedCluster): void {
+  for (const url of shopUrls) print(url);
 }
 
 /**
@@ -12,7 +34,7 @@ export function open({ shopUrls }: DeployedCluster): void {
  *
  * @throws Error if there are neither
  */
-export async function openRoutes(cluster: DeployedCluster): Promise<void> {
+async function openRoutes(cluster: DeployedCluster): Promise<void> {
   const copies = askCopies(cluster);
   const routes = routeStates(await askRouters(cluster, copies));
   const urls =
@@ -24,11 +46,9 @@ export async function openRoutes(cluster: DeployedCluster): Promise<void> {
         : "no task has a route; give one 'routes' and the cluster 'router', and deploy",
     );
   }
-  for (const url of urls) process.stdout.write(`${url}\n`);
+  for (const url of urls) print(url);
   if (routes.some(({ route }) => !isForAnyHost(route)))
-    process.stderr.write(
-      `host names must point to the cluster, which answers at ${cluster.shopUrls.join(", ")}\n`,
-    );
+    progress(`host names must point to the cluster, which answers at ${cluster.shopUrls.join(", ")}`);
 }
 
 /**

@@ -3,9 +3,9 @@ import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
 import { askCopies } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { nodeNames } from "../../cluster-client/nodes";
-import { serviceHost } from "../health/service-health";
+import { nodeNames, serviceHost } from "../../cluster-client/nodes";
 import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
+import { progress } from "../../terminal/print";
 
 /** The tasks that serve the page, the same as in `lib/monitoring/names.ts`. Only the first one has the whole history. */
 const [PAGE_TASK, STANDBY_TASK] = ["monitoring", "monitoring-standby"];
@@ -26,7 +26,7 @@ export async function openMonitoring(cluster: DeployedCluster, port: number): Pr
     const began = Date.now();
     await forwardPort(cluster, { port, target, address });
     if (process.exitCode === 0 || Date.now() - began < WORKED_MS) return;
-    process.stderr.write("the connection has ended; connecting again\n");
+    progress("the connection has ended; connecting again");
   }
 }
 
@@ -44,7 +44,7 @@ function servingTask(cluster: DeployedCluster): string {
     serviceThrough(cluster, agent, task, PROMETHEUS_PORT)({ path: "/-/healthy" }).length > 0;
   const task = [PAGE_TASK, STANDBY_TASK].find(answers);
   if (task === STANDBY_TASK)
-    process.stderr.write(`${PAGE_TASK} does not answer; ${task} has the page too, with less history\n`);
+    progress(`${PAGE_TASK} does not answer; ${task} has the page too, with less history`);
   if (task !== undefined) return task;
   if (askCopies(cluster).some(({ service }) => service === PAGE_TASK)) {
     throw new Error(

@@ -1,9 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Command } from "commander";
+import { deployedProject } from "../../cluster-client/chosen-cluster";
+import { replaceMachines } from "../../cluster-client/machines/replace-machines";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
 import { askCopies, copyName, type CopyStatus, isWell } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import type { DeployedProject } from "../../sock-shop/deployed-project";
+import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { print } from "../../terminal/print";
 import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { StackFolder } from "../../cluster-client/stack-folder";
@@ -13,12 +18,11 @@ import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
 import { MachineStack } from "../../cluster-client/machines/machine-stack";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
 import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
-import { replaceMachines } from "../replace";
 import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
-import { isWithin, type TimeWindow } from "./time-window";
+import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
 /** Options of the `renew` command. */
-export interface RenewOptions {
+interface RenewOptions {
   /** Only tell which machines would be replaced or rebooted. */
   readonly dryRun?: boolean;
   /** Replace the only master of a cluster, too. */
@@ -31,6 +35,25 @@ export interface RenewOptions {
 const WELL_SEC = 900;
 const AGAIN_MS = 3_000;
 
+export const command: Command = new Command("renew")
+  .description(
+    "Replace machines that differ from what the stack declares (type, image, subnet, spot, boot scripts), and reboot those " +
+      "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place. " +
+      "Run cdktf synth before.",
+  )
+  .option("--dry-run", "only list them")
+  .option(
+    "--accept",
+    "replace the only master too: services stop, and databases without volumes lose their data",
+  )
+  .option(
+    "--between <times>",
+    "only in this part of the day, in local time, like 02:00-05:00",
+    parser("two times, like 02:00-05:00", readTimeWindow),
+  )
+  .addHelpText("after", CLUSTER_HELP)
+  .action((options: RenewOptions) => renew(deployedProject(), options));
+
 /**
  * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots
  * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are well.
@@ -38,21 +61,21 @@ const AGAIN_MS = 3_000;
  *
  * @throws Error if Terraform fails, a machine or a service is not well in time, or the time window has closed
  */
-export async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
+async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
   const deployed = await project.cluster();
   if (options.dryRun !== true) {
-    await holdReboots(deployed, say);
+    await holdReboots(deployed, print);
     await finishCarrying(deployed);
   }
   const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
   const todo = toReplace(stack, options.accept === true);
   const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
-  for (const { name, reason } of found) say(`${name}: ${reason}`);
+  for (const { name, reason } of found) print(`${name}: ${reason}`);
   const hosts = found.filter(({ canChange }) => canChange);
   const waiting = await waitingMachines(deployed);
-  for (const { name } of waiting) say(`${name}: needs a reboot for updates`);
-  for (const line of stack.groups.flatMap(refreshAdvice)) say(line);
-  if (todo.length + found.length + waiting.length + stack.groups.length === 0) say("nothing to do");
+  for (const { name } of waiting) print(`${name}: needs a reboot for updates`);
+  for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
+  if (todo.length + found.length + waiting.length + stack.groups.length === 0) print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
   const copies = await untilWell(project);
   await replaceAll(project, stack, todo, options);
@@ -60,16 +83,16 @@ export async function renew(project: DeployedProject, options: RenewOptions): Pr
   // those that were replaced need none any more
   await rebootAll(project, await waitingMachines(await project.cluster()), options);
   if (sendsAlerts(copies)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
-  say("done; all services are well");
+  print("done; all services are well");
   if (stack.hasFormerSubnets)
-    say("the stack has subnets that are empty now; to remove them, run cdktf deploy");
+    print("the stack has subnets that are empty now; to remove them, run cdktf deploy");
 }
 
 /** Lists the machines to replace. The only master of a cluster is kept, unless that is accepted. */
 function toReplace({ outdated, onlyMasters }: MachineStack, accept: boolean): OutdatedMachine[] {
   const isKept = ({ address }: OutdatedMachine) => !accept && onlyMasters.includes(address);
   for (const machine of outdated) {
-    say(
+    print(
       isKept(machine)
         ? `${machine.name} is out of date too, but stays: without the only master all services stop, and databases ` +
             "without volumes lose their data. To replace it, add --accept"
@@ -89,9 +112,9 @@ async function replaceAll(
     requireTime(between, left);
     const next = nextMachines(left);
     left = left.filter((machine) => !next.includes(machine));
-    say(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
+    print(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
     await replaceMachines(project, stack, next);
-    if (!next.every(isMaster)) await awaitBalancer(project.folder, say);
+    if (!next.every(isMaster)) await awaitBalancer(project.folder, print);
     await untilWell(project);
   }
 }
@@ -103,7 +126,7 @@ async function changeAll(
 ): Promise<void> {
   for (const [index, host] of hosts.entries()) {
     requireTime(between, hosts.slice(index));
-    say(`changing ${host.name} in place; then ${hosts.length - index - 1} are left`);
+    print(`changing ${host.name} in place; then ${hosts.length - index - 1} are left`);
     await renewHost(new StackFolder(project.folder, project.stack), host);
     await untilWell(project);
   }
@@ -116,10 +139,10 @@ async function rebootAll(
 ): Promise<void> {
   for (const [index, machine] of waiting.entries()) {
     requireTime(between, waiting.slice(index));
-    say(`rebooting ${machine.name}; then ${waiting.length - index - 1} are left`);
+    print(`rebooting ${machine.name}; then ${waiting.length - index - 1} are left`);
     const cluster = await project.cluster();
     await reboot(cluster, machine);
-    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, say);
+    if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, print);
     await untilWell(project);
   }
 }
@@ -138,7 +161,7 @@ function requireTime(window: TimeWindow | undefined, left: readonly { readonly n
  */
 async function untilWell({ cluster }: DeployedProject): Promise<readonly CopyStatus[]> {
   const deployed = await cluster();
-  await holdReboots(deployed, say);
+  await holdReboots(deployed, print);
   const deadline = Date.now() + WELL_SEC * 1000;
   for (;;) {
     const { copies, sick } = unwell(deployed);
@@ -164,8 +187,4 @@ function unwell(cluster: DeployedCluster): { copies: CopyStatus[]; sick: string[
   } catch (error) {
     return { copies: [], sick: [(error as Error).message] };
   }
-}
-
-function say(line: string): void {
-  process.stdout.write(`${line}\n`);
 }

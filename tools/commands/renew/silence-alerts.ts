@@ -2,6 +2,7 @@ import type { CopyStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { alertmanagerOf, ALERTS_TASK } from "../../cluster-client/monitoring/alertmanager";
 import { ALL, silence } from "../../cluster-client/monitoring/silences";
+import { print, progress } from "../../terminal/print";
 
 /** How long the renewal of one machine is silenced, in seconds. If `renew` is interrupted, messages come again after that. */
 export const MACHINE_SEC = 1_800;
@@ -17,8 +18,8 @@ export function sendsAlerts(copies: readonly CopyStatus[]): boolean {
 /** Silences all alerts from now on: machines and services that `renew` stops are no incident. A failure does not stop the renewal. */
 export function silenceRenewal(cluster: DeployedCluster, seconds: number): void {
   try {
-    process.stdout.write(`${silence(alertmanagerOf(cluster), { what: ALL, seconds, by: "renew" })}\n`);
+    print(silence(alertmanagerOf(cluster), { what: ALL, seconds, by: "renew" }));
   } catch (error) {
-    process.stderr.write(`alerts are not silenced: ${(error as Error).message}\n`);
+    progress(`alerts are not silenced: ${(error as Error).message}`);
   }
 }

@@ -1,6 +1,7 @@
-import { Command, InvalidArgumentError } from "commander";
+import { Command } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
+import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { runJob } from "./run-job";
 import { type ImageRun, runImage } from "./run-image";
@@ -26,45 +27,46 @@ type RunOptions = Pick<ImageRun, "cpus" | "memory" | "user" | "timeLimit"> & {
   readonly env?: readonly string[];
 };
 
-/** The `run` command. @param cluster finds the cluster */
-export function runCommand(cluster: () => Promise<DeployedCluster>): Command {
-  return new Command("run")
-    .description("Run a job now, or any image once. Print its output, and wait for its end.")
-    .argument("<job|image>")
-    .argument("[command...]", "replaces the image's entrypoint; put -- before a command with options")
-    .option("--cpus <number>", "CPUs to reserve", number(/^\d+(\.\d+)?$/, 0.01, 99.9, "a number"), 0.2)
-    .option("--memory <MiB>", "memory limit", number(/^\d+$/, 32, 2 ** 24, "a whole number"), 256)
-    .option(
-      "-e, --env <name[=value]>",
-      "set a variable; without a value, to the one it has here. Can be repeated",
-      (text: string, before: string[] = []) => [...before, text],
-    )
-    .option("--user <user[:group]>", "name or number (default: the image's user)", user)
-    .option(
-      "--time-limit <seconds>",
-      "kill the command after this time",
-      number(/^\d+$/, 1, 604_800, "a whole number"),
-    )
-    .addHelpText("after", HELP)
-    .action(async (name: string, command: string[], { env = [], ...options }: RunOptions, self: Command) => {
-      if (/[:/]/.test(name) || command.length > 0) {
-        const variables = Object.fromEntries(env.map(variable));
-        const deployed = await cluster();
-        if (!/[:/]/.test(name) && (await jobNames(deployed)).includes(name))
-          throw new Error(
-            `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
-          );
-        return runImage(deployed, { image: name, command, variables, ...options });
-      }
-      const given = self.options.find((one) => self.getOptionValueSource(one.attributeName()) === "cli");
-      if (given !== undefined) {
+const cpus = numberParser("a number from 0.01 to 99.9", /^\d+(\.\d+)?$/, 0.01, 99.9);
+const between = (least: number, most: number) =>
+  numberParser(`a whole number from ${least} to ${most}`, /^\d+$/, least, most);
+const user = parser(
+  "a user like app, 1000 or app:web",
+  (text) => /^\w[\w.-]*\$?(:\w[\w.-]*)?$/.exec(text)?.[0],
+);
+
+export const command: Command = new Command("run")
+  .description("Run a job now, or any image once. Print its output, and wait for its end.")
+  .argument("<job|image>")
+  .argument("[command...]", "replaces the image's entrypoint; put -- before a command with options")
+  .option("--cpus <number>", "CPUs to reserve", cpus, 0.2)
+  .option("--memory <MiB>", "memory limit", between(32, 2 ** 24), 256)
+  .option(
+    "-e, --env <name[=value]>",
+    "set a variable; without a value, to the one it has here. Can be repeated",
+    (text: string, before: string[] = []) => [...before, text],
+  )
+  .option("--user <user[:group]>", "name or number (default: the image's user)", user)
+  .option("--time-limit <seconds>", "kill the command after this time", between(1, 604_800))
+  .addHelpText("after", HELP)
+  .action(async (name: string, command: string[], { env = [], ...options }: RunOptions, self: Command) => {
+    if (/[:/]/.test(name) || command.length > 0) {
+      const variables = Object.fromEntries(env.map(variable));
+      const deployed = await cluster();
+      if (!/[:/]/.test(name) && (await jobNames(deployed)).includes(name))
         throw new Error(
-          `${given.long} is for images, and a job runs as it was deployed; to run an image, give it a tag or a command`,
+          `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
         );
-      }
-      return runJob(await cluster(), name);
-    });
-}
+      return runImage(deployed, { image: name, command, variables, ...options });
+    }
+    const given = self.options.find((one) => self.getOptionValueSource(one.attributeName()) === "cli");
+    if (given !== undefined) {
+      throw new Error(
+        `${given.long} is for images, and a job runs as it was deployed; to run an image, give it a tag or a command`,
+      );
+    }
+    return runJob(await cluster(), name);
+  });
 
 /** This is no parser of the option, because commander would print the value in its errors. */
 function variable(text: string): [string, string] {
@@ -75,16 +77,4 @@ function variable(text: string): [string, string] {
   if (value === undefined)
     throw new Error(`--env ${name} is not set on this computer; export it, or write ${name}=VALUE`);
   return [name, value];
-}
-
-function number(form: RegExp, least: number, most: number, kind: string): (text: string) => number {
-  return (text) => {
-    if (form.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`it must be ${kind} from ${least} to ${most}.`);
-  };
-}
-
-function user(text: string): string {
-  if (/^\w[\w.-]*\$?(:\w[\w.-]*)?$/.test(text)) return text;
-  throw new InvalidArgumentError("it must be a user like app, 1000 or app:web.");
 }

@@ -1,18 +1,33 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { Command, Option } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
+import { CLUSTER_HELP } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
 import { onMaster } from "../../cluster-client/ssh/run";
 import { askCopies, type CopyStatus, isWell } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobWell, jobRemarks, jobTable } from "../../cluster-client/jobs";
+import { printReport, type Report, warn } from "../../terminal/print";
 import { launcherRemarks, machineRemarks } from "./machine-problems";
 import { askUsage, usageLines } from "./usage";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
-import { askRouters, routeRemarks, type RouteState, routeStates, routeTable } from "../../cluster-client/routes";
+import {
+  askRouters,
+  routeRemarks,
+  type RouteState,
+  routeStates,
+  routeTable,
+} from "../../cluster-client/routes";
 import { statusLines } from "./status-table";
-import { askVolumes, type SeenVolume, volumeRemarks, volumeTable } from "../../cluster-client/volumes/volume-states";
+import {
+  askVolumes,
+  type SeenVolume,
+  volumeRemarks,
+  volumeTable,
+} from "../../cluster-client/volumes/volume-states";
 
 /** Options of the `status` command. */
-export interface StatusOptions {
+interface StatusOptions {
   readonly json?: boolean;
   readonly watch?: boolean;
   /** Prints only the jobs. */
@@ -24,29 +39,58 @@ export interface StatusOptions {
 /** Interval between updates with `--watch`, in milliseconds. */
 const WATCH_MS = 2_000;
 
-/** Lines to print, and whether all in them is as it should be. */
-interface Report {
-  readonly lines: readonly string[];
-  readonly well: boolean;
-}
+const JSON_HELP = `
+--json prints an array with these fields for each copy:
+  task, service, image, restarts
+  unit             active, inactive (stopped) or failed (Mesos refuses it)
+  state            last state that the launcher saw
+  launcher_down    true if the launcher does not run on the master that answers
+  mesos            its tasks, each with framework, state, declared, healthy,
+                   agent, reachable, address, and well if all is in order
+  last_state, why  if it runs nowhere: how it ended, and the reason
+  routes           its routes, with their responses and times
+  volumes          each with name, path, state (ok, no-disk, no-data, no-answer
+                   or unknown), used_bytes, free_bytes, backup (none, ok or
+                   failed) and backup_time
+
+With --jobs, it has these for each job:
+  job, schedule, timeZone, next, failed, late
+  waits            why a run does not start
+  succeeded        end of its last success
+  last             its last run: task, state, began, ended, seconds, exitCode
+                   and message
+
+Times are in seconds since 1970.`;
+
+export const command: Command = new Command("status")
+  .description(
+    "Show the state, health, agent, address, restarts and image of each copy of each service, and the volumes, routes and jobs.",
+  )
+  .option("--json", "print JSON, for programs")
+  .option("--jobs", "show only the jobs; JSON has them only with this option")
+  .addOption(
+    new Option("--usage", "show the CPUs and memory that each copy uses, beside its limits").conflicts(
+      "jobs",
+    ),
+  )
+  .option("--watch", "repeat it every 2 seconds until Ctrl-C")
+  .addHelpText("after", JSON_HELP)
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (options: StatusOptions) => status(await cluster(), options));
 
 /** Prints the status of all copies and jobs. The exit code is 0 if all copies are healthy and no job has failed or is late, otherwise 1. */
-export async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
+async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
   const { json, watch, jobs, usage } = options;
   const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
-  const tell = async () => {
-    const { lines, well } = await report(cluster, json === true);
-    process.stdout.write(`${lines.join("\n")}\n`);
-    process.exitCode = well ? 0 : 1;
-  };
-  await tell();
+  const show = async () => printReport(await report(cluster, json === true));
+  await show();
   while (watch === true) {
     await sleep(WATCH_MS);
     try {
-      await tell();
+      await show();
     } catch (error) {
       // a master that boots or is replaced will answer again
-      process.stderr.write(`${COMMAND}: ${(error as Error).message}\n`);
+      warn((error as Error).message);
     }
   }
 }
@@ -74,7 +118,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     lines: json
       ? [JSON.stringify(copies.map((copy) => withStates(copy, volumes, routes)))]
       : statusLines(copies, remarks, volumeTable(volumes), routeTable(routes), jobTable(jobs)),
-    well: copies.length + jobs.length > 0 && copies.every(isWell) && jobs.every(isJobWell),
+    ok: copies.length + jobs.length > 0 && copies.every(isWell) && jobs.every(isJobWell),
   };
 }
 
@@ -83,13 +127,13 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
   // fails with the reason if no master answers
   if (jobs.length === 0) onMaster(cluster, "true");
   const lines = jobs.length === 0 ? ["the cluster has no jobs"] : [...jobTable(jobs), ...jobRemarks(jobs)];
-  return { lines: json ? [JSON.stringify(jobs)] : lines, well: jobs.every(isJobWell) };
+  return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobWell) };
 }
 
 async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
   const copies = askCopies(cluster);
   const usages = await askUsage(cluster, copies);
-  return { lines: json ? [JSON.stringify(usages)] : usageLines(usages), well: copies.every(isWell) };
+  return { lines: json ? [JSON.stringify(usages)] : usageLines(usages), ok: copies.every(isWell) };
 }
 
 function withStates(copy: CopyStatus, seen: readonly SeenVolume[], routes: readonly RouteState[]): object {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
+import { progress } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../../cluster-client/ssh/run";
@@ -35,7 +36,7 @@ export async function askUsage(
   const command = `echo ${shellWord(readFileSync(MEASURE_TASKS, "base64"))} | base64 --decode | sudo bash`;
   const runs = await onEach(cluster, cluster.agents, command);
   for (const { host, stderr } of runs.filter(({ status }) => status !== 0))
-    process.stderr.write(`the tasks of ${host} could not be measured: ${stderr}\n`);
+    progress(`the tasks of ${host} could not be measured: ${stderr}`);
   return usageOf(copies, runs.map(({ stdout }) => stdout).join("\n"));
 }
 

@@ -1,0 +1,29 @@
+import { userInfo } from "node:os";
+import { Command, Option } from "commander";
+import { cluster } from "../cluster-client/chosen-cluster";
+import { alertmanagerOf } from "../cluster-client/monitoring/alertmanager";
+import { ALL, endSilences, silence } from "../cluster-client/monitoring/silences";
+import { parser } from "../command-line/parsers";
+import { readDuration } from "../terminal/past-time";
+import { print } from "../terminal/print";
+
+const duration = parser("a length of time, like 30m, 2h or 7d", (text) => readDuration(text) || undefined);
+
+export const command: Command = new Command("silence")
+  .description("Send no messages about something for a time. The monitoring page still shows its alerts.")
+  .argument(
+    "<what>",
+    `a service, machine address, volume, route or job; an alert, like DiskFillsUp; or ${ALL}`,
+  )
+  .addOption(new Option("--for <time>", "like 30m, 2h or 7d").argParser(duration).default(3_600, "1h"))
+  .addOption(new Option("--end", "end the silence instead").conflicts("for"))
+  .action(async (what: string, options: { for: number; end?: boolean }) => {
+    const ask = alertmanagerOf(await cluster());
+    const ended = (count: number) =>
+      count === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`;
+    const line =
+      options.end === true
+        ? ended(endSilences(ask, what))
+        : silence(ask, { what, seconds: options.for, by: userInfo().username });
+    print(line);
+  });
