@@ -1,5 +1,3 @@
-import type { TaskInfo } from "./task-info";
-
 /** First and last number, both included. */
 export type NumberRange = readonly [begin: number, end: number];
 
@@ -9,6 +7,16 @@ export interface Resources {
   readonly scalars: Readonly<Record<string, number>>;
   /** Ranges by name, such as `ports`: in ascending order, with gaps between them. */
   readonly ranges: Readonly<Record<string, readonly NumberRange[]>>;
+}
+
+/** A resource of a task: a scalar, or ranges of ports. */
+export interface TaskResource {
+  readonly name: string;
+  readonly type: string;
+  readonly scalar?: { readonly value: number | string };
+  readonly ranges?: {
+    readonly range: readonly { readonly begin: number | string; readonly end: number | string }[];
+  };
 }
 
 /** No resources at all. */
@@ -27,7 +35,7 @@ export function parseResources(text: string): Resources {
 }
 
 /** Resources that a task requests. */
-export function resourcesOf({ resources = [] }: Pick<TaskInfo, "resources">): Resources {
+export function resourcesOf({ resources = [] }: { readonly resources?: readonly TaskResource[] }): Resources {
   return resources
     .map(({ name, scalar, ranges }): Resources => {
       if (scalar) return scalarOf(name, Number(scalar.value));

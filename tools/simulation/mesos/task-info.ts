@@ -1,6 +1,6 @@
 import { jsonType } from "./json-value";
 import { MESSAGES } from "./messages";
-import { parseResources, Resources } from "./resources";
+import { parseResources, Resources, type TaskResource } from "./resources";
 
 /** A command of a task. */
 export interface CommandInfo {
@@ -17,16 +17,6 @@ export interface EnvironmentVariable {
   readonly value?: string;
   readonly type?: string;
   readonly secret?: { readonly value?: { readonly data?: string } };
-}
-
-/** A resource of a task: a scalar, or ranges of ports. */
-export interface TaskResource {
-  readonly name: string;
-  readonly type: string;
-  readonly scalar?: { readonly value: number | string };
-  readonly ranges?: {
-    readonly range: readonly { readonly begin: number | string; readonly end: number | string }[];
-  };
 }
 
 /** A volume of a container: a path of the agent, or an image. */

@@ -1,6 +1,5 @@
 import type { Problem } from "./problem";
-import type { Computed } from "./rules";
-import { isAbsent, isFields, UNKNOWN, valuesAt } from "./value";
+import { type Computed, isAbsent, isFields, UNKNOWN, valuesAt } from "./value";
 import type { Fields, Value } from "./value";
 
 /** Values of arguments with which something holds. */

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Cloud, CloudObject } from "./cloud";
 import type { CloudHooks, Offer } from "./hooks";
 import { CloudError } from "./problem";
-import type { Computed, Rules, World } from "./rules";
+import type { Rules, World } from "./rules";
 import type { Block } from "./schema";
 import { fillUnknown, settle } from "./settle";
-import { conform, UNKNOWN } from "./value";
+import { type Computed, conform, UNKNOWN } from "./value";
 import type { Fields } from "./value";
 
 /** A resource type with its schema and its rules. */

@@ -1,8 +1,8 @@
 import { combinationProblems, holds } from "./combination";
 import type { Problem } from "./problem";
-import type { Change, Computed, Rules } from "./rules";
+import type { Change, Rules } from "./rules";
 import type { Block, NestedBlock } from "./schema";
-import { instancesOf, isAbsent, isFields, isList, sameValue, UNKNOWN } from "./value";
+import { type Computed, instancesOf, isAbsent, isFields, isList, sameValue, UNKNOWN } from "./value";
 import type { Fields, Value } from "./value";
 
 /** A request from Terraform for a plan. */

@@ -2,7 +2,7 @@ import type { Cloud, CloudObject } from "./cloud";
 import type { Combination, Condition } from "./combination";
 import type { CloudHooks } from "./hooks";
 import type { Limits } from "./limits";
-import type { Fields, KnownValue, Value } from "./value";
+import type { Computed, Fields, Value } from "./value";
 
 /** Settings from a provider's configuration. The access keys are not kept. */
 export interface Settings {
@@ -29,9 +29,6 @@ export interface Change {
   /** The object after the change. Rules set attributes here. */
   readonly planned: Record<string, Value>;
 }
-
-/** Values for attributes the provider computes. */
-export type Computed = Readonly<Record<string, KnownValue>>;
 
 /** Behaviour of a type that the bindings do not describe. All of it is optional: a type without rules behaves generically. */
 export interface Rules {

@@ -85,3 +85,6 @@ function conformNested(nested: NestedBlock, value: Value | undefined): Value {
   if (value === UNKNOWN) return UNKNOWN;
   return instancesOf(nested, value).map((item) => conform(nested.block, item));
 }
+
+/** Values for attributes the provider computes. */
+export type Computed = Readonly<Record<string, KnownValue>>;

@@ -2,7 +2,6 @@ import type { ServerResponse } from "node:http";
 import type { ClusterEvent } from "../cluster-event";
 import { MESSAGES } from "../messages";
 import type { JsonObject } from "./json";
-import type { Subscription } from "./scheduler-api";
 
 /** The parts of a request that masters and agents use. */
 export interface ApiRequest {
@@ -14,6 +13,9 @@ export interface ApiRequest {
   readonly stream?: string;
   readonly body: string;
 }
+
+/** A framework's request to subscribe. */
+export type Subscription = Omit<Extract<ClusterEvent, { kind: "subscribe" }>, "kind" | "process">;
 
 /** Answer to a request. */
 export interface Answer {

@@ -4,7 +4,7 @@ import type { ClusterEvent, Message } from "../cluster-event";
 import type { ClusterState, FrameworkInfo } from "../cluster-state";
 import { MESSAGES } from "../messages";
 import type { RunningCluster } from "../running-cluster";
-import { type Answer, textAnswer } from "./answer";
+import { type Answer, type Subscription, textAnswer } from "./answer";
 import { statusV1 } from "./task-json";
 
 /** Path at which frameworks subscribe and send their calls. */
@@ -39,9 +39,6 @@ interface SchedulerCall {
   };
   readonly acknowledge?: { readonly agent_id?: Value; readonly task_id?: Value; readonly uuid?: string };
 }
-
-/** A framework's request to subscribe. */
-export type Subscription = Omit<Extract<ClusterEvent, { kind: "subscribe" }>, "kind" | "process">;
 
 /** How the leader's messages are written to a connection. */
 export interface StreamFormat {

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 import type { Cloud } from "../cloud";
-import type { Computed, DataSource, Settings } from "../rules";
-import type { Fields } from "../value";
+import type { DataSource, Settings } from "../rules";
+import type { Computed, Fields } from "../value";
 import { text, texts } from "./checks";
 import { filters } from "./filters";
 import { zoneOf } from "./instance";

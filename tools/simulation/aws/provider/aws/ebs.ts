@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
-import type { Change, Computed, Rules, World } from "../rules";
-import { type Fields, sameValue, type Value } from "../value";
+import type { Change, Rules, World } from "../rules";
+import { type Computed, type Fields, sameValue, type Value } from "../value";
 import { text } from "./checks";
 import { arn, identity } from "./naming";
 

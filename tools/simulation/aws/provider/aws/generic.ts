@@ -1,4 +1,5 @@
-import type { Computed, World } from "../rules";
+import type { World } from "../rules";
+import type { Computed } from "../value";
 import { ACCOUNT, arn, newId } from "./naming";
 
 /** Default values of attributes with these names, for every AWS type whose rules set no better ones. */

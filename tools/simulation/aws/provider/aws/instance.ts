@@ -1,7 +1,7 @@
 import type { CloudObject } from "../cloud";
 import { CloudError } from "../problem";
-import type { Change, Computed, Rules, World } from "../rules";
-import { isFields, isList, sameValue, UNKNOWN } from "../value";
+import type { Change, Rules, World } from "../rules";
+import { type Computed, isFields, isList, sameValue, UNKNOWN } from "../value";
 import type { Fields, Value } from "../value";
 import { elasticAddress, freeAddress, freePublicAddress, refuseAddresses, vpcOf } from "./addresses";
 import { volumes } from "./block-device";

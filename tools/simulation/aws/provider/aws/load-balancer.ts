@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 
 import { CloudError } from "../problem";
-import type { Computed, Rules, World } from "../rules";
-import { isFields, isList } from "../value";
+import type { Rules, World } from "../rules";
+import { type Computed, isFields, isList } from "../value";
 import type { Fields, Value } from "../value";
 import { vpcOf } from "./addresses";
 import { text, texts } from "./checks";

@@ -3,7 +3,14 @@ import { BOOLEAN, DURATION, FlagTable, JSON_TEXT, LIST, PATH, TEXT } from "../..
 import { parseResources } from "../../../../mesos/resources";
 import { Acls, readAcls } from "../acls";
 import { Fatal, programFlags } from "../program";
-import type { ImageGcConfig } from "./image-store";
+
+/** Rules for removing unused images, in the format of `--image_gc_config`. */
+export interface ImageGcConfig {
+  /** Fraction of the disk to keep free. */
+  readonly image_disk_headroom: number;
+  readonly image_disk_watch_interval: { readonly nanoseconds: number };
+  readonly excluded_images: readonly string[];
+}
 
 /** Folder of the programs of Mesos, unless a flag names another one. */
 const PROGRAMS = __dirname;

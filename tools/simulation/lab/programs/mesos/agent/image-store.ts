@@ -12,15 +12,7 @@ import {
 import { LayerStore } from "../../../../mesos/registry/pulled-image";
 import { runProgram } from "../../../../mesos/run-program";
 import { standInFor } from "../../../../mesos/task/container";
-import type { AgentFlags } from "./agent-flags";
-
-/** Rules for removing unused images, in the format of `--image_gc_config`. */
-export interface ImageGcConfig {
-  /** Fraction of the disk to keep free. */
-  readonly image_disk_headroom: number;
-  readonly image_disk_watch_interval: { readonly nanoseconds: number };
-  readonly excluded_images: readonly string[];
-}
+import type { AgentFlags, ImageGcConfig } from "./agent-flags";
 
 /** An image that is there. */
 export interface StoredImage extends RunnableImage {
