@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { CommandRun } from "../../tools/simulation/project/simulated-project";
+import type { CommandRun } from "../../tools/simulation/project/command-run";
 import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
 
 const ACTIONS = { deploy: ["apply"], destroy: ["apply", "-destroy"] };

@@ -2,11 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { deployEvent, plainText } from "../../tools/terraform/deploy-log";
+import { deployEvent } from "../../tools/terraform/deploy-log";
 import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
+import { cdktf } from "../drills/cdktf-command";
 import { unchangedParts } from "./unchanged";
 import { lastStack, type LogEntry, serviceSeconds } from "./launch-log";
 
@@ -160,16 +161,6 @@ export async function onBothStacks(
   onLine?: (line: string) => void,
 ): Promise<void> {
   const flags = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", String(parallelism)];
-  const { code, output } = await project.cdktf([verb, ...STACKS, ...flags], { onLine });
-  if (code !== 0)
-    throw new Error(`cdktf ${verb} ended with ${code} and printed at last:\n${lastLines(output)}`);
+  await cdktf(project, [verb, ...STACKS, ...flags], {}, { onLine });
   process.stderr.write(".");
-}
-
-function lastLines(output: string): string {
-  const lines = output.split("\n").map(plainText);
-  return lines
-    .filter((line) => line.trim() !== "")
-    .slice(-40)
-    .join("\n");
 }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
+import { outputOf } from "../../tools/simulation/project/command-run";
 
 /** Cost of one run of a process. */
 export interface Measurement {
@@ -35,22 +36,13 @@ export async function measure(program: Program, folder: string): Promise<Measure
   return { seconds, peakMiB: Number(readFileSync(peakFile, "utf8")) / 1024 };
 }
 
-function run(program: Program, args: string[], env: Record<string, string>): Promise<void> {
+async function run(program: Program, args: string[], env: Record<string, string>): Promise<void> {
   const child = spawn(process.execPath, args, {
     cwd: program.directory,
     env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", "pipe"],
   });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding("utf8").on("data", (chunk: string) => (output += chunk));
-  }
-  return new Promise((done, fail) => {
-    child.once("error", fail);
-    child.once("close", (code, signal) =>
-      code === 0
-        ? done()
-        : fail(new Error(`${program.name}: node ended with ${code ?? signal} and printed:\n${output}`)),
-    );
-  });
+  const { code, output } = await outputOf(child);
+  if (code !== 0)
+    throw new Error(`${program.name}: node ended with ${child.signalCode ?? code} and printed:\n${output}`);
 }

@@ -20,3 +20,10 @@ export async function inOwnNetwork<Figures>(program: string, args: readonly stri
     rmSync(folder, { recursive: true, force: true });
   }
 }
+
+/** Ends a program that `inOwnNetwork` runs: prints its figures as JSON, and exits. All other processes of its namespace end with it. */
+export function printFigures(figures: Promise<object>): void {
+  // The first process of a namespace ignores signals for which it has no handler.
+  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+  void figures.then((found) => process.stdout.write(JSON.stringify(found), () => process.exit()));
+}

@@ -1,11 +1,17 @@
-import type { Lab } from "../../tools/simulation/lab";
-import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
+import { plainText } from "../../tools/terraform/deploy-log";
+import type { RunOptions, SimulatedProject } from "../../tools/simulation/project/simulated-project";
 
-/** Arguments with which both stacks of the app are deployed and destroyed. */
-export const BOTH_STACKS = [
-  ...["mesos", "sock-shop"],
-  ...["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"],
+/** Arguments of `cdktf deploy` and `destroy` for the stack `mesos` alone. */
+export const MESOS_STACK = [
+  "mesos",
+  "--auto-approve",
+  "--skip-provider-lock",
+  "--terraform-parallelism",
+  "40",
 ];
+
+/** The same for both stacks of the app. */
+export const BOTH_STACKS = ["mesos", "sock-shop", ...MESOS_STACK.slice(1)];
 
 /** Number of lines shown from the output of a failed command. */
 const SHOWN = 40;
@@ -18,11 +24,16 @@ const SHOWN = 40;
  * @throws Error with the end of its output, if it fails
  */
 export async function cdktf(
-  project: SimulatedProject<Lab>,
+  project: SimulatedProject,
   args: readonly string[],
   env?: Readonly<Record<string, string>>,
+  options?: Omit<RunOptions, "env">,
 ): Promise<string> {
-  const { code, output } = await project.cdktf(args, { env });
+  const { code, output } = await project.cdktf(args, { ...options, env });
   if (code === 0) return output;
-  throw new Error(`cdktf ${args[0]} ended with ${code}:\n${output.split("\n").slice(-SHOWN).join("\n")}`);
+  const lines = output
+    .split("\n")
+    .map(plainText)
+    .filter((line) => line.trim() !== "");
+  throw new Error(`cdktf ${args[0]} ended with ${code}:\n${lines.slice(-SHOWN).join("\n")}`);
 }

@@ -8,3 +8,8 @@ export function changeContext({ project }: Pick<SimulatedProject, "project">, ch
   const config = JSON.parse(fs.readFileSync(file, "utf8")) as { context?: object };
   fs.writeFileSync(file, JSON.stringify({ ...config, context: { ...config.context, ...changed } }));
 }
+
+/** Replaces the app in a project's copy by `main.ts` in a folder of the drills. */
+export function useProgram({ project }: Pick<SimulatedProject, "project">, folder: string): void {
+  fs.writeFileSync(path.join(project, "main.ts"), `import "./development/drills/${folder}/main";\n`);
+}

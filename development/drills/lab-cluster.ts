@@ -9,6 +9,9 @@ import { differences, type MesosState, type MesosTaskState, type Served, served 
  */
 const RECOVERY_SEC = 150;
 
+/** Folder of the launcher on a master. */
+export const LAUNCHER = "/opt/cdktf-mesos/launcher";
+
 const STATUS = "/opt/cdktf-mesos/bin/node-status";
 const CLUSTER_STATUS = "/opt/cdktf-mesos/bin/cluster-status";
 
@@ -32,6 +35,9 @@ shift
 exec nsenter --target "$pid" "$@"`;
 
 const ENTER_TRIES = 10;
+
+/** A task with its machine, and the id of its framework. */
+export type PlacedTask = MesosTaskState & { readonly machine: LabMachine; readonly framework: string };
 
 /** The machines of a cluster in a lab, by role. */
 export class LabCluster {
@@ -80,7 +86,7 @@ export class LabCluster {
   }
 
   /** Every task that has not ended, with the machine it runs on. */
-  public async tasks(): Promise<(MesosTaskState & { machine: LabMachine; framework: string })[]> {
+  public async tasks(): Promise<PlacedTask[]> {
     const { slaves, frameworks } = (await this.leading()).state;
     const hosts = new Map(slaves.map(({ id, hostname }) => [id, hostname]));
     return frameworks.flatMap(({ id: framework, tasks }) =>
@@ -90,6 +96,13 @@ export class LabCluster {
         return { ...task, machine, framework };
       }),
     );
+  }
+
+  /** @throws Error unless a service has a task */
+  public async taskOf(service: string): Promise<PlacedTask> {
+    const task = (await this.tasks()).find(({ name }) => name === service);
+    if (task === undefined) throw new Error(`${service} does not run`);
+    return task;
   }
 
   /**
@@ -123,13 +136,18 @@ export class LabCluster {
    *
    * @throws Error when a task has started again, or has ended
    */
-  public async whileTasksGoOn(act: () => Promise<void>): Promise<void> {
+  public async whileTasksGoOn(act: () => Promise<unknown>): Promise<void> {
+    const gone = (await this.endedBy(act)).map(({ id }) => id);
+    if (gone.length > 0) throw new Error(`all tasks must go on, got a new start of ${gone.join(", ")}`);
+  }
+
+  /** Does something, and returns the tasks that have ended or restarted meanwhile. */
+  public async endedBy(act: () => Promise<unknown>): Promise<PlacedTask[]> {
     const before = await this.tasks();
     await act();
     // mesos-execute makes a framework for each start of a task
     const after = new Set((await this.tasks()).map(({ framework }) => framework));
-    const gone = before.filter(({ framework }) => !after.has(framework)).map(({ id }) => id);
-    if (gone.length > 0) throw new Error(`all tasks must go on, got a new start of ${gone.join(", ")}`);
+    return before.filter(({ framework }) => !after.has(framework));
   }
 
   private async clusterWell(): Promise<void> {
@@ -166,6 +184,11 @@ export async function mustSucceed(machine: LabMachine, ...argv: string[]): Promi
     throw new Error(`${argv.join(" ")} on ${machine.address} must succeed, got exit code ${code}: ${said}`);
   }
   return stdout;
+}
+
+/** The same for a Bash script and its arguments. */
+export function runScript(machine: LabMachine, script: string, ...args: string[]): Promise<string> {
+  return mustSucceed(machine, "bash", "-c", script, "bash", ...args);
 }
 
 /** Runs a command in the container of a task. */

@@ -18,7 +18,7 @@ export async function timed(title: string, play: () => Promise<unknown>): Promis
 }
 
 /** Whether none failed. */
-export function allWell(outcomes: readonly Outcome[]): boolean {
+export function allPassed(outcomes: readonly Outcome[]): boolean {
   return outcomes.every(({ failure }) => failure === undefined);
 }
 
@@ -28,15 +28,11 @@ export function outcomeLine({ title, seconds, failure }: Outcome): string {
   return failure === undefined ? `${took}  ${title}` : `${took}  FAILED: ${title}: ${failure}`;
 }
 
-/**
- * A function that does something, prints how it ended, and adds that to the outcomes.
- *
- * @returns a function that tells whether it succeeded
- */
-export function recorder(
-  outcomes: Outcome[],
-  print: (line: string) => void,
-): (title: string, act: () => Promise<unknown>) => Promise<boolean> {
+/** Runs a step, prints and records its outcome, and returns whether it has passed. */
+export type Step = (title: string, act: () => Promise<unknown>) => Promise<boolean>;
+
+/** Makes a `Step` that adds to these outcomes. */
+export function recorder(outcomes: Outcome[], print: (line: string) => void): Step {
   return async (title, act) => {
     const outcome = await timed(title, act);
     print(outcomeLine(outcome));

@@ -2,7 +2,7 @@ import { availableParallelism, loadavg, totalmem } from "node:os";
 import { DEFAULT_SYSTEM } from "../../tools/simulation/lab/systems";
 import { markdownTable } from "../results/markdown-table";
 import type { Outcome } from "./outcome";
-import type { Part, RunOptions } from "./part";
+import type { Listed, Part, RunOptions } from "./part";
 
 /** Default number of masters, and of agents. */
 export const DEFAULT_COUNT = 3;
@@ -28,7 +28,7 @@ export function resultsTable(outcomes: readonly Outcome[], drills: Part["drills"
 }
 
 /** Some parts add figures to the title of a drill. */
-function isOf({ title }: Part["drills"][number], outcomeTitle: string): boolean {
+function isOf({ title }: Listed, outcomeTitle: string): boolean {
   return outcomeTitle === title || outcomeTitle.startsWith(`${title}: `);
 }
 

@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
-import { once } from "node:events";
 import * as path from "node:path";
-import { createInterface } from "node:readline";
 import type { Lab } from "../../tools/simulation/lab";
+import { type CommandRun, outputOf } from "../../tools/simulation/project/command-run";
 import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
 
 const COMMAND = path.join(__dirname, "../../tools/bin/sock-shop.js");
@@ -19,15 +18,28 @@ export interface SockShopOptions {
 }
 
 /**
- * Runs the command `sock-shop` as somebody does who has sourced the project's environment.
+ * Runs the command `sock-shop`, and returns its output.
  *
  * @throws Error with the end of its output, if it fails
  */
 export async function sockShop(
   project: SimulatedProject<Lab>,
   args: readonly string[],
+  options?: SockShopOptions,
+): Promise<string> {
+  const { code, output } = await trySockShop(project, args, options);
+  if (code === 0) return output;
+  throw new Error(
+    `sock-shop ${args.join(" ")} ended with ${code}:\n${output.split("\n").slice(-SHOWN).join("\n")}`,
+  );
+}
+
+/** Runs `sock-shop` in a shell that has sourced the project's environment, and returns its exit code and output. */
+export async function trySockShop(
+  project: SimulatedProject<Lab>,
+  args: readonly string[],
   { env, print }: SockShopOptions = {},
-): Promise<void> {
+): Promise<CommandRun> {
   const environment = path.join(project.project, "..", "environment");
   project.writeEnvironment(environment, env);
   const script = 'source "$1"; shift; exec node "$@"';
@@ -35,14 +47,5 @@ export async function sockShop(
     cwd: project.project,
     stdio: ["ignore", "pipe", "pipe"],
   });
-  const lines: string[] = [];
-  for (const stream of [child.stdout, child.stderr]) {
-    createInterface(stream).on("line", (line) => {
-      lines.push(line);
-      print?.(line);
-    });
-  }
-  const [code] = (await once(child, "close")) as [number | null];
-  if (code === 0) return;
-  throw new Error(`sock-shop ${args.join(" ")} ended with ${code}:\n${lines.slice(-SHOWN).join("\n")}`);
+  return outputOf(child, print);
 }

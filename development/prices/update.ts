@@ -27,7 +27,7 @@ export async function updatePrices(
 }
 
 /** The text of a price table: a line for each list, so that a diff shows which lists changed. */
-export function tableText({ currency, regions }: PriceTable): string {
+function tableText({ currency, regions }: PriceTable): string {
   const blocks = Object.entries(regions).map(([region, lists]) => {
     const lines = lists.map((list) => `      ${JSON.stringify(list)}`).join(",\n");
     return `    ${JSON.stringify(region)}: [\n${lines}\n    ]`;

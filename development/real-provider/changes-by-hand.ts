@@ -19,7 +19,7 @@ interface ChangeByHand {
 }
 
 /** Changes that people make in the EC2 console. */
-export const CHANGES_BY_HAND: Readonly<Record<string, ChangeByHand>> = {
+const CHANGES_BY_HAND: Readonly<Record<string, ChangeByHand>> = {
   "a deleted rule": {
     of: /^module\.default.*\.aws_vpc_security_group_ingress_rule\..*_Ssh/,
     repair: "created",

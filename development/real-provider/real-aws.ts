@@ -2,7 +2,7 @@ import type { Block, NestedBlock, ValueType } from "../../tools/simulation/aws/p
 import { conform, isFields } from "../../tools/simulation/aws/provider/value";
 import type { Fields } from "../../tools/simulation/aws/provider/value";
 import { decodeValue, type DynamicValue, encodeValue } from "../../tools/simulation/aws/provider/wire-value";
-import type { AskedAws, Kind, ObjectPlan, Refusal } from "./asked-aws";
+import { type AskedAws, blockOf, type Kind, type ObjectPlan, type Refusal } from "./asked-aws";
 import { type ProviderClient, startProvider } from "./provider-client";
 
 /** Made-up credentials, and nothing that would ask AWS or a metadata address before the first plan. */
@@ -36,7 +36,7 @@ export class RealAws implements AskedAws {
   static async start(program: string, endpoint: string): Promise<RealAws> {
     const client = await startProvider(program, { AWS_EC2_METADATA_DISABLED: "true", HOME: "/nonexistent" });
     const all = await client.call<WireSchemas>("GetSchema", {});
-    const provider = blockOf(all.provider.block);
+    const provider = fromWire(all.provider.block);
     const services = provider.blocks.find(({ name }) => name === "endpoints")?.block.attributes ?? [];
     const endpoints = [Object.fromEntries(services.map(({ name }) => [name, endpoint]))];
     const config = encodeValue(conform(provider, { ...SETTINGS, endpoints }));
@@ -51,7 +51,7 @@ export class RealAws implements AskedAws {
 
   block(kind: Kind, type: string): Block | undefined {
     const schema = this.schemas[kind][type];
-    const block = this.blocks.get(schema) ?? (schema && blockOf(schema.block));
+    const block = this.blocks.get(schema) ?? (schema && fromWire(schema.block));
     this.blocks.set(schema, block);
     return block;
   }
@@ -60,7 +60,7 @@ export class RealAws implements AskedAws {
     const call = kind === "resource" ? "ValidateResourceTypeConfig" : "ValidateDataSourceConfig";
     const request = {
       type_name: type,
-      config: encodeValue(conform(this.known(kind, type), config)),
+      config: encodeValue(conform(blockOf(this, kind, type), config)),
       client_capabilities: { write_only_attributes_allowed: true },
     };
     const { diagnostics } = await this.client.call<Diagnosed>(call, request);
@@ -68,7 +68,7 @@ export class RealAws implements AskedAws {
   }
 
   async plan(type: string, prior: Fields | null, proposed: Fields, config: Fields): Promise<ObjectPlan> {
-    const block = this.known("resource", type);
+    const block = blockOf(this, "resource", type);
     const whole = (value: Fields | null) => encodeValue(value && conform(block, value));
     const plan = await this.client.call<WirePlan>("PlanResourceChange", {
       type_name: type,
@@ -87,12 +87,6 @@ export class RealAws implements AskedAws {
   /** Ends it. */
   close(): void {
     this.client.close();
-  }
-
-  private known(kind: Kind, type: string): Block {
-    const block = this.block(kind, type);
-    if (block === undefined) throw new Error(`the real provider has no ${kind} ${type}`);
-    return block;
   }
 }
 
@@ -142,7 +136,7 @@ interface WirePlan extends Diagnosed {
   readonly requires_replace: readonly WirePath[];
 }
 
-function blockOf(block: WireBlock): Block {
+function fromWire(block: WireBlock): Block {
   return {
     attributes: block.attributes.map(({ write_only, type, ...attribute }) => ({
       ...attribute,
@@ -154,7 +148,7 @@ function blockOf(block: WireBlock): Block {
       nesting: nested.nesting,
       minItems: nested.min_items,
       maxItems: nested.max_items,
-      block: blockOf(nested.block),
+      block: fromWire(nested.block),
     })),
   };
 }

@@ -1,7 +1,7 @@
 import type { RecordedRules } from "../../tools/simulation/aws/provider/recorded-rules";
 import type { Block } from "../../tools/simulation/aws/provider/schema";
 import { argumentsOf } from "./arguments";
-import type { AskedAws, Kind } from "./asked-aws";
+import { type AskedAws, blockOf, type Kind } from "./asked-aws";
 import { AskedType } from "./asked-type";
 import { recordCombinations } from "./record-combinations";
 import { recordLimits } from "./record-limits";
@@ -18,9 +18,7 @@ export async function recordRules(
   type: string,
   bindings?: Block,
 ): Promise<RecordedRules> {
-  const block = aws.block(kind, type);
-  if (block === undefined) throw new Error(`the provider has no ${kind} ${type}`);
-  const found = argumentsOf(block);
+  const found = argumentsOf(blockOf(aws, kind, type));
   const limits = await recordLimits(aws, kind, type, found);
   const combinations = await recordCombinations(aws, kind, type, found);
   const plans = kind === "data" ? {} : await recordPlans(new AskedType(aws, type, limits), bindings);

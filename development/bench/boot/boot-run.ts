@@ -1,9 +1,9 @@
-import { mkdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LabCluster, mustSucceed } from "../../drills/lab-cluster";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
+import { BOTH_STACKS, cdktf } from "../../drills/cdktf-command";
+import { LabCluster, runScript } from "../../drills/lab-cluster";
 import { deployEvent } from "../../../tools/terraform/deploy-log";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { measureInLab } from "./measure-in-lab";
 
 /** Part of a deploy, in seconds since the deploy began. */
 export interface Span {
@@ -32,8 +32,6 @@ export interface BootImage {
   readonly addresses: readonly string[];
 }
 
-const STACKS = ["mesos", "sock-shop"];
-const ARGS = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
 const MACHINES = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "3" };
 const TIMES = readFileSync(join(__dirname, "boot-times"), "utf8");
 
@@ -44,37 +42,25 @@ const TIMES = readFileSync(join(__dirname, "boot-times"), "utf8");
  * @param image what the machines start from, if it is not the lab's own image
  * @throws Error with the end of the output, if a command fails
  */
-export async function bootOnce(source: string, image?: BootImage): Promise<BootRun> {
-  let run: BootRun | undefined;
-  mkdirSync(source, { recursive: true });
-  const clean = await inLab({ source, print: say }, async ({ lab, standIns, directory, interrupt }) => {
+export function bootOnce(source: string, image?: BootImage): Promise<BootRun> {
+  return measureInLab(source, async ({ lab, interrupt, startProject }) => {
     for (const address of image?.addresses ?? []) await lab.setCircumstances(address, { image });
-    const context = { artifacts: standIns.routes };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
-    try {
-      const resources = new Resources();
-      const cdktf = async (verb: string) => {
-        const { code, output } = await project.cdktf([verb, ...STACKS, ...ARGS], {
-          env: MACHINES,
-          onStart: (child) => interrupt.passTo(child),
-          onLine: (line) => resources.hear(line),
-        });
-        if (code !== 0) throw new Error(`cdktf ${verb} ended with ${code}:\n${output.slice(-4000)}`);
-      };
-      const began = resources.began;
-      await cdktf("deploy");
-      const seconds = Date.now() / 1000 - began;
-      const cluster = new LabCluster(lab);
-      const addresses = cluster.all.map(({ address }) => address);
-      run = { seconds, resources: resources.created, machines: await boots(cluster, began), addresses };
-      await cdktf("destroy");
-    } finally {
-      await project.close();
-    }
-    return true;
+    const project = await startProject();
+    const resources = new Resources();
+    const play = (verb: string) =>
+      cdktf(project, [verb, ...BOTH_STACKS], MACHINES, {
+        onStart: (child) => interrupt.passTo(child),
+        onLine: (line) => resources.hear(line),
+      });
+    const { began } = resources;
+    await play("deploy");
+    const seconds = Date.now() / 1000 - began;
+    const cluster = new LabCluster(lab);
+    const addresses = cluster.all.map(({ address }) => address);
+    const machines = await boots(cluster, began);
+    await play("destroy");
+    return { seconds, resources: resources.created, machines, addresses };
   });
-  if (run === undefined || !clean) throw new Error("the lab was interrupted, or left something behind");
-  return run;
 }
 
 /** Times of the resources in Terraform's output. */
@@ -99,7 +85,7 @@ async function boots(cluster: LabCluster, began: number): Promise<Map<string, Sp
   const machines = new Map<string, Span[]>();
   for (const [role, members] of Object.entries({ master: cluster.masters, agent: cluster.agents })) {
     for (const [index, machine] of members.entries()) {
-      const lines = (await mustSucceed(machine, "/bin/bash", "-c", TIMES)).trim().split("\n");
+      const lines = (await runScript(machine, TIMES)).trim().split("\n");
       machines.set(
         `${role} ${index + 1}`,
         lines.map((line) => spanOf(line, began)),
@@ -112,8 +98,4 @@ async function boots(cluster: LabCluster, began: number): Promise<Map<string, Sp
 function spanOf(line: string, began: number): Span {
   const [begin, end, ...name] = line.split(" ");
   return { name: name.join(" "), begin: Number(begin) - began, end: Number(end) - began };
-}
-
-function say(line: string): void {
-  process.stderr.write(`${line}\n`);
 }

@@ -1,12 +1,13 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeMachineImage } from "../../drills/changes/machine-image";
 import { checkOutRelease } from "../../package/extract-commit";
 import type { Findings } from "../goal";
 import { bootTables, bootVerdicts, timeline } from "./boot-report";
 import { bootOnce } from "./boot-run";
 import { floorOnce } from "./floor";
-import { preparedDisk } from "./prepared-disk";
+import { measureInLab } from "./measure-in-lab";
 import { waterfall } from "./waterfall";
 
 const REPOSITORY = join(__dirname, "../../..");
@@ -23,7 +24,7 @@ export async function measureBoot(): Promise<Findings> {
     const floorSeconds = await floorOnce(join(directory, "2"));
     const released = await bootOnce(release);
     const ours = await bootOnce(REPOSITORY);
-    await preparedDisk(join(directory, "3"), disk);
+    await measureInLab(join(directory, "3"), ({ lab, standIns }) => makeMachineImage(lab, standIns, disk));
     const prepared = await bootOnce(REPOSITORY, { disk, addresses: ours.addresses });
     const results = { floorSeconds, released, ours, prepared };
     return {

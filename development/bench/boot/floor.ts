@@ -1,8 +1,7 @@
-import { mkdirSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
 import type { PlannedMachine } from "../../drills/refusals/planned-machines";
 import { RefusedMachine } from "../../drills/refusals/refused-machine";
+import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
 const PACKAGES = "jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
@@ -13,19 +12,13 @@ const PACKAGES = "jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
  * @param directory folder for the lab
  * @returns seconds until all have finished
  */
-export async function floorOnce(directory: string): Promise<number> {
-  let seconds = 0;
-  mkdirSync(directory, { recursive: true });
-  const print = (line: string) => void process.stderr.write(`${line}\n`);
-  await inLab({ source: directory, print }, async ({ lab }) => {
+export function floorOnce(directory: string): Promise<number> {
+  return measureInLab(directory, async ({ lab }) => {
     const began = Date.now();
     const machines = ["master", "master", "master", "agent", "agent", "agent"] as const;
     await Promise.all(machines.map((role, index) => bootPlain(lab, role, index)));
-    seconds = (Date.now() - began) / 1000;
-    await lab.close();
-    return true;
+    return (Date.now() - began) / 1000;
   });
-  return seconds;
 }
 
 async function bootPlain(

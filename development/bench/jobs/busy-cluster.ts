@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FAILOVER_SEC } from "../../../launcher/model/framework-info";
 import { isLive, type Task } from "../../../tools/simulation/mesos/cluster-state";
 import { answerAsAgent } from "../../../tools/simulation/mesos/http/agent-api";
-import { sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { readRequest, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
 import { taskJson, taskV1Json } from "../../../tools/simulation/mesos/http/task-json";
 import { MESSAGES } from "../../../tools/simulation/mesos/messages";
 import { resourcesOf } from "../../../tools/simulation/mesos/resources";
@@ -14,7 +14,7 @@ import { updated } from "../../../tools/simulation/mesos/task-life";
 import { largeCluster, largeStates, LEADER_ID, SIZE } from "../large-cluster";
 
 /** Time until a new framework has an offer, and how long a run takes, in milliseconds. */
-export const [OFFER_MS, RUN_MS] = [250, 5_000];
+const [OFFER_MS, RUN_MS] = [250, 5_000];
 
 /** How many frameworks that have ended a master remembers. */
 const REMEMBERED = 50;
@@ -84,12 +84,7 @@ export class BusyCluster {
       current: [...member.framework.tasks, ...own.filter(isLive)],
       completed: own.filter((run) => !isLive(run)),
     };
-    const call = {
-      method: "POST",
-      url: request.url ?? "",
-      contentType: "application/json",
-      body: await text(request),
-    };
+    const call = await readRequest(request);
     sendAnswer(
       response,
       answerAsAgent(call, { ...member.agent, tasks }, (file) => file),

@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, openSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
 import { LEADER } from "../large-cluster";
+import { MachineFolder } from "../machine-folder";
 import { processorSec } from "../measured-process";
+import { printFigures } from "../own-network";
 import { BusyCluster } from "./busy-cluster";
 import { type JobFigures, JOBS, MINUTES } from "./jobs";
 
@@ -17,13 +19,12 @@ const SETTINGS = "1 60 600 UTC minutely";
 const NAMES = Array.from({ length: JOBS }, (_, number) => `job${number}`);
 
 /** A folder with the files of a master, and its launcher. */
-class Master {
+class Master extends MachineFolder {
   readonly process: ChildProcess;
-  private readonly folder: string;
 
   /** @param declared the jobs are due at each full minute after this time, in seconds since 1970 */
   constructor(address: string, jobs: readonly string[], declared: number) {
-    this.folder = join(folder, address);
+    super(join(folder, address));
     cpSync(launcherFolder(), this.path("launcher"), { recursive: true });
     this.write("launcher/etc/master", `zk://${address}:2181/mesos`);
     this.write("launcher/etc/launchers", "3\n");
@@ -59,19 +60,6 @@ class Master {
     return NAMES.flatMap((name) => this.read(`launcher/jobs/${name}.runs`).match(/\tTASK_FINISHED\t/g) ?? [])
       .length;
   }
-
-  private path(name: string): string {
-    return join(this.folder, name);
-  }
-
-  private read(name: string): string {
-    return existsSync(this.path(name)) ? readFileSync(this.path(name), "utf8") : "";
-  }
-
-  private write(name: string, text: string): void {
-    mkdirSync(dirname(this.path(name)), { recursive: true });
-    writeFileSync(this.path(name), text);
-  }
 }
 
 async function measure(): Promise<JobFigures> {
@@ -96,6 +84,4 @@ async function measure(): Promise<JobFigures> {
   };
 }
 
-// The first process of a namespace ignores signals for which it has no handler. All other processes end with it.
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
-void measure().then((figures) => process.stdout.write(JSON.stringify(figures), () => process.exit()));
+printFigures(measure());

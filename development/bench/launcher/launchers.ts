@@ -1,12 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { cpSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, mkdirSync, openSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { LABELS } from "../../../lib/mesos/task-definitions/definition-format";
 import { sha256 } from "../../../lib/private/hash";
 import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
 import { extractCommit } from "../../package/extract-commit";
 import { GENERATION } from "../large-cluster";
+import { MachineFolder } from "../machine-folder";
 import { type BenchMesos, MASTER } from "./bench-mesos";
 
 /** The last release whose launcher was a script for each task. */
@@ -18,17 +19,18 @@ export const STEADY_SEC = 5;
 const SCRIPTS = "lib/mesos/launcher";
 
 /** A folder with a launcher and all its files. */
-export class LauncherMachine {
+export class LauncherMachine extends MachineFolder {
   /** The launcher's processes that run, without their children. */
   readonly processes = new Set<ChildProcess>();
   private readonly root: string;
 
   /** @param names the services, each with one replica */
   constructor(
-    private readonly folder: string,
+    folder: string,
     private readonly mesos: BenchMesos,
     private readonly names: readonly string[],
   ) {
+    super(folder);
     this.root = join(folder, SCRIPTS);
     this.write(`${SCRIPTS}/etc/master`, `${MASTER}:${MASTER_PORT}`);
     this.write(`${SCRIPTS}/etc/launchers`, "1\n");
@@ -40,7 +42,7 @@ export class LauncherMachine {
 
   /** The end of what the launcher has printed. */
   get log(): string {
-    return readFileSync(join(this.folder, "log"), "utf8").slice(-2000);
+    return this.read("log").slice(-2000);
   }
 
   /** Installs this clone's launcher. Returns a function that starts it, with the command of its unit. */
@@ -55,8 +57,10 @@ export class LauncherMachine {
   installScripts(): () => void {
     extractCommit(join(__dirname, "../../.."), SCRIPTS_RELEASE, [SCRIPTS], this.folder);
     for (const file of readdirSync(join(this.root, "lib")).map((name) => `${SCRIPTS}/lib/${name}`)) {
-      const script = readFileSync(join(this.folder, file), "utf8");
-      this.write(file, script.replace(/\/(?:etc|run)\/(?:cdktf-mesos|mesos-routes)/g, `${this.folder}$&`));
+      this.write(
+        file,
+        this.read(file).replace(/\/(?:etc|run)\/(?:cdktf-mesos|mesos-routes)/g, `${this.folder}$&`),
+      );
     }
     const restartMs = Number(this.setting("systemd/mesos-task@.service", "RestartSec")) * 1000;
     const startUnit = (name: string): void => {
@@ -95,11 +99,6 @@ export class LauncherMachine {
     const value = new RegExp(`^${name}=(.+)$`, "m").exec(readFileSync(join(this.root, unit), "utf8"))?.[1];
     if (value === undefined) throw new Error(`${unit} must set ${name}`);
     return value;
-  }
-
-  private write(name: string, content: string): void {
-    mkdirSync(dirname(join(this.folder, name)), { recursive: true });
-    writeFileSync(join(this.folder, name), content);
   }
 }
 

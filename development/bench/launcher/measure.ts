@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "../median";
 import { processorSec } from "../measured-process";
+import { printFigures } from "../own-network";
 import type { BenchMesos } from "./bench-mesos";
 import type { RestFigures, SpeedFigures, Trial } from "./launcher-report";
 import { LauncherMachine, STEADY_SEC } from "./launchers";
@@ -83,6 +84,4 @@ async function measure(): Promise<RestFigures | SpeedFigures> {
   return figures;
 }
 
-// The first process of a namespace ignores signals for which it has no handler. All other processes end with it.
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
-void measure().then((figures) => process.stdout.write(JSON.stringify(figures), () => process.exit()));
+printFigures(measure());

@@ -3,15 +3,14 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { createServer as createSocketServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { text } from "node:stream/consumers";
 import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
 import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
 import { fileText } from "../../../tools/simulation/mesos/file-text";
 import { BAD_HABITS } from "../../../tools/simulation/mesos/habits";
-import { sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { readRequest, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
 import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
 import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
-import { serveSubscription, STREAM_HEADER } from "../../../tools/simulation/mesos/http/scheduler-api";
+import { serveSubscription } from "../../../tools/simulation/mesos/http/scheduler-api";
 import { parseResources } from "../../../tools/simulation/mesos/resources";
 import {
   type AgentOrder,
@@ -83,9 +82,8 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
   }
 
   private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method = "GET", url = "/", headers } = request;
-    const [contentType, stream] = [headers["content-type"], headers[STREAM_HEADER]?.toString()];
-    const asked = { method, url, contentType, stream, body: await text(request).catch(() => "") };
+    const asked = await readRequest(request).catch(() => undefined);
+    if (asked === undefined) return;
     const answer = answerAsMaster(asked, { state: this.state, address: MASTER, now: Date.now() / 1000 });
     if (answer.event) this.happen(answer.event);
     if (answer.subscription === undefined) sendAnswer(response, answer);

@@ -4,8 +4,9 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { hostOf, largeStates, LEADER, routeLines, SIZE } from "../large-cluster";
+import { printFigures } from "../own-network";
 import { getShared, PollingAgents } from "./polling-agents";
-import type { AgentFigures, MasterFigures } from "./routes-report";
+import type { AgentFigures, MasterFigures, RouteFigures } from "./routes-report";
 import { RoutedMachine } from "./routed-machine";
 import { AS_SERVICE, processorSec } from "../measured-process";
 
@@ -160,12 +161,9 @@ async function measureAgent(copies: string): Promise<AgentFigures> {
   return { firstSec, laterSec, idle, statusSec, memoryMiB: Number(kiB) / 1024 };
 }
 
-async function main(): Promise<void> {
+async function measure(): Promise<RouteFigures> {
   const [master, copies] = await measureMasters();
-  // All other processes of the namespace end with this one.
-  process.stdout.write(JSON.stringify({ master, agent: await measureAgent(copies) }), () => process.exit());
+  return { master, agent: await measureAgent(copies) };
 }
 
-// The first process of a namespace ignores signals for which it has no handler.
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
-void main();
+printFigures(measure());

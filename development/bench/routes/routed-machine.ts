@@ -1,20 +1,19 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { MachineFolder } from "../machine-folder";
 import { AS_SERVICE } from "../measured-process";
 
 const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
 const [LAUNCHER, ROUTER] = ["opt/cdktf-mesos/launcher", "opt/cdktf-mesos/router"];
 
 /** A folder with the launcher and the router, which keep all their files in it. */
-export class RoutedMachine {
+export class RoutedMachine extends MachineFolder {
   /** @param masters the addresses of all masters, its own first */
-  constructor(
-    private readonly folder: string,
-    masters: readonly string[],
-  ) {
+  constructor(folder: string, masters: readonly string[]) {
+    super(folder);
     cpSync(launcherFolder(), this.path(LAUNCHER), { recursive: true });
     cpSync(join(__dirname, "../../../lib/mesos/routes/node"), this.path(ROUTER), { recursive: true });
     for (const name of readdirSync(this.path(ROUTER), { recursive: true, encoding: "utf8" })) {
@@ -29,18 +28,9 @@ export class RoutedMachine {
     this.write("etc/cdktf-mesos/router/settings.json", '{"behindHttps":false}');
   }
 
-  path(name: string): string {
-    return join(this.folder, name);
-  }
-
-  write(name: string, content: string): void {
-    mkdirSync(dirname(this.path(name)), { recursive: true });
-    writeFileSync(this.path(name), content);
-  }
-
   /** Starts the launcher's process, with the options of its unit. */
   startLauncher(): ChildProcess {
-    const unit = readFileSync(this.path(`${LAUNCHER}/lib/mesos-launcher.service`), "utf8");
+    const unit = this.read(`${LAUNCHER}/lib/mesos-launcher.service`);
     const args = /^ExecStart=\S+ (.+)$/m.exec(unit)?.[1]?.split(" ") ?? [];
     return spawn(
       process.execPath,

@@ -31,16 +31,3 @@ export async function setAddresses(
     if (found.sort().join() !== [...addresses].sort().join()) throw new Error(`got ${shown}`);
   });
 }
-
-/** The name of a machine's Weave router. */
-export async function weaveName(machine: LabMachine): Promise<string> {
-  const report = await mustSucceed(
-    machine,
-    "curl",
-    "-sf",
-    "-H",
-    "Accept: application/json",
-    "127.0.0.1:6784/report",
-  );
-  return (JSON.parse(report) as { Router: { Name: string } }).Router.Name;
-}

@@ -1,15 +1,15 @@
 import { within } from "../../../tools/simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
+import type { Listed } from "../part";
 import { AUTHORITY, NAMES } from "../routes/declared";
-import { setAddresses, weaveName } from "./addresses";
+import { weaveReport } from "../weave-report";
+import { setAddresses } from "./addresses";
 import type { Office, OfficeHost } from "./office";
 import { NOTES_IMAGE } from "./program";
 import { SERVICE } from "./small-app";
 
 /** Something that is checked or changed on the deployed cluster. */
-export interface AccessEvent {
-  readonly name: string;
-  readonly title: string;
+export interface AccessEvent extends Listed {
   readonly play: (office: Office) => Promise<void>;
 }
 
@@ -117,7 +117,7 @@ async function asSameNode(
 ): Promise<void> {
   const { cluster, master, agent } = office;
   const facts = async () =>
-    `${await weaveName(machine)}\n${await within(150, "the route", () => office.notes())}`;
+    `${(await weaveReport(machine)).Router.Name}\n${await within(150, "the route", () => office.notes())}`;
   const before = await facts();
   await cluster.whileTasksGoOn(async () => {
     await change();

@@ -7,7 +7,7 @@ import { RESOLVER } from "../../../tools/simulation/lab/seed";
 import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
 import { within } from "../../../tools/simulation/lab/within";
 import { isOnPath } from "../../../tools/terminal/find-program";
-import { mustSucceed } from "../lab-cluster";
+import { runScript } from "../lab-cluster";
 
 /** The router of the hosts' network, which is the lab itself. */
 const [ADDRESS, PORT] = ["192.168.1.1", 3128];
@@ -42,14 +42,7 @@ export class HttpProxy {
   /** Names the proxy in `/etc/environment` of a machine, without `no_proxy`. */
   public async configure(machine: LabMachine): Promise<void> {
     const script = `printf 'http_proxy="%s"\\nhttps_proxy="%s"\\n' "$1" "$1" >>/etc/environment`;
-    await mustSucceed(
-      machine,
-      "bash",
-      "-c",
-      script,
-      "bash",
-      `http://lab:${this.password}@${ADDRESS}:${PORT}`,
-    );
+    await runScript(machine, script, `http://lab:${this.password}@${ADDRESS}:${PORT}`);
   }
 
   /** Drops all that an address sends to the lab's web itself. */

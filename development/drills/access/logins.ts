@@ -3,7 +3,7 @@ import * as path from "node:path";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { makeKeyPair } from "../../../tools/simulation/aws/account/key-pair";
 import { OWN_KEYS } from "../../../tools/simulation/terraform/prepare-connections";
-import { mustSucceed } from "../lab-cluster";
+import { runScript } from "../lab-cluster";
 
 /** A login as cdktf.json has it. */
 export interface OwnLogin {
@@ -28,7 +28,7 @@ export async function giveLogin(
   fs.mkdirSync(path.dirname(privateKeyFile), { recursive: true });
   fs.writeFileSync(privateKeyFile, key.private, { mode: 0o600 });
   const script = fs.readFileSync(path.join(__dirname, "own-login.sh"), "utf8");
-  await mustSucceed(machine, "bash", "-c", script, "bash", user, String(port), key.public);
+  await runScript(machine, script, user, String(port), key.public);
   return { port, user, privateKeyFile };
 }
 
@@ -36,5 +36,5 @@ export async function giveLogin(
 export async function allowSudo(machine: LabMachine, { user }: OwnLogin): Promise<void> {
   const script =
     'echo "$1 ALL=(ALL) NOPASSWD:ALL" >"/etc/sudoers.d/$1" && su --login "$1" --command "sudo true"';
-  await mustSucceed(machine, "bash", "-c", script, "bash", user);
+  await runScript(machine, script, user);
 }

@@ -2,7 +2,7 @@ import type { HostSettings } from "../../../lib/app/settings/host-settings";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { cdktf } from "../cdktf-command";
+import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { LabCluster } from "../lab-cluster";
@@ -21,12 +21,10 @@ export interface OfficeHost extends PlainHost {
   address: string;
 }
 
-const OPTIONS = ["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
-
 /** A master and an agent that only a jump host reaches, and that reach the web only through a proxy. */
 export class Office {
-  public static async open(place: LabPlace, { source, print }: RunOptions): Promise<Office> {
-    const { lab, directory, standIns } = place;
+  public static async open(place: LabPlace, { print }: RunOptions): Promise<Office> {
+    const { lab, directory } = place;
     // The last one is in another network.
     const plain = await bootHosts(lab, { masters: 1, agents: 2 });
     const [master, agent, jump] = (await Promise.all(
@@ -47,8 +45,7 @@ export class Office {
     const ca = await startAuthority(lab, [master.machine], { directory, print });
     lab.addName(NAMES.notes, agent.address);
     await publishNotesImage(place);
-    const context = { artifacts: standIns.routes, monitoring: false };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
+    const project = await place.startProject({ context: { monitoring: false } });
     declareSmallApp(project.project);
     return new Office(project, proxy, master, agent, jump, ca);
   }
@@ -83,17 +80,16 @@ export class Office {
     changeContext(this.project, { hosts: this.hosts });
   }
 
-  /** Runs `cdktf` for these stacks, and returns its output. */
-  public cdktf(command: "deploy" | "destroy", stacks = ["mesos", "sock-shop"]): Promise<string> {
-    return cdktf(this.project, [command, ...stacks, ...OPTIONS]);
+  /** Runs `cdktf` for both stacks, and returns its output. */
+  public cdktf(command: "deploy" | "destroy"): Promise<string> {
+    return cdktf(this.project, [command, ...BOTH_STACKS]);
   }
 
   /** @throws Error unless the command `sock-shop` succeeds and prints this */
   public async expectOutput(args: readonly string[], text: RegExp): Promise<void> {
-    const lines: string[] = [];
-    await sockShop(this.project, args, { print: (line) => lines.push(line) });
-    if (text.test(lines.join("\n"))) return;
-    throw new Error(`sock-shop ${args.join(" ")} must print ${String(text)}, got:\n${lines.join("\n")}`);
+    const output = await sockShop(this.project, args);
+    if (!text.test(output))
+      throw new Error(`sock-shop ${args.join(" ")} must print ${String(text)}, got:\n${output}`);
   }
 
   /** The page of the task with the volume, over HTTPS. */

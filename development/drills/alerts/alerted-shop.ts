@@ -37,8 +37,8 @@ const INCIDENT_SEC = 360;
 
 /** Deploys a shop with alerts on one master on AWS, and counts the messages for each event. */
 export async function alertedShop(
-  { lab, standIns, directory }: LabPlace,
-  { source, agents, print }: RunOptions,
+  { lab, startProject }: LabPlace,
+  { agents, print }: RunOptions,
 ): Promise<Steps> {
   // It ends with the lab.
   const inbox = await Inbox.open(
@@ -53,13 +53,12 @@ export async function alertedShop(
     requireTls: false,
   };
   const alerts = { mail, webhook: true, heartbeat: true };
-  const context = { artifacts: standIns.routes, agentCount: agents, alerts };
-  const project = await SimulatedProject.start(lab, { source, directory, context });
+  const project = await startProject({ context: { agentCount: agents, alerts } });
   declareOnly(project.project, [SERVICE, DATABASE]);
-  return { project, steps: stepsOf(new AlertedShop(project, inbox, print), project) };
+  return stepsOf(new AlertedShop(project, inbox, print), project);
 }
 
-function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps["steps"] {
+function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
   const { cluster } = shop;
   const lose = (machine: LabMachine, summary: string) =>
     shop.incident(
@@ -133,7 +132,7 @@ class AlertedShop {
     return cdktf(this.project, args, this.env);
   }
 
-  public command(...args: string[]): Promise<void> {
+  public command(...args: string[]): Promise<string> {
     return sockShop(this.project, args, { env: this.env });
   }
 
@@ -171,8 +170,8 @@ class AlertedShop {
    */
   public async incident(
     summary: string,
-    harm: () => Promise<void>,
-    repair: () => Promise<void>,
+    harm: () => Promise<unknown>,
+    repair: () => Promise<unknown>,
   ): Promise<void> {
     this.expect([]);
     const began = Date.now();

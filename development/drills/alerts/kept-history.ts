@@ -33,7 +33,7 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
       );
       if (found[0] !== 1) throw new Error(`carts must have had one copy at ${then}, got [${found.join()}]`);
     });
-  const steps = {
+  return {
     [`${SECOND_RELEASE} makes a cluster with monitoring on AWS`]: async () => {
       await deploy();
       await cluster.remember();
@@ -47,24 +47,17 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
     "a deploy of this version restarts only the tasks of the monitoring, and keeps its history": async () => {
       updateApp(project.project);
       declareOnly(project.project, SERVICES);
-      const before = await cluster.tasks();
-      await deploy();
-      await cluster.untilWell();
-      // mesos-execute makes a framework for each start of a task
-      const frameworks = (await cluster.tasks()).map(({ framework }) => framework);
-      const restarted = new Set(
-        before.filter(({ framework }) => !frameworks.includes(framework)).map(({ name }) => name),
-      );
+      const ended = await cluster.endedBy(() => deploy().then(() => cluster.untilWell()));
+      const restarted = new Set(ended.map(({ name }) => name));
       if ([...restarted].sort().join() !== [AGENT_TASK, PAGE_TASK].join())
         throw new Error(`only ${AGENT_TASK} and ${PAGE_TASK} must restart, got ${[...restarted].join(", ")}`);
       await hasHistory();
     },
-    "the next deploy restarts nothing": () => cluster.whileTasksGoOn(async () => void (await deploy())),
+    "the next deploy restarts nothing": () => cluster.whileTasksGoOn(deploy),
     "the history survives a restart of Prometheus": async () => {
       await sockShop(project, ["restart", PAGE_TASK]);
       await hasHistory();
     },
     "the cluster is destroyed": () => cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH]),
   };
-  return { project, steps };
 }

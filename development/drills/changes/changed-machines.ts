@@ -1,20 +1,18 @@
 import { join } from "node:path";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { Drill } from "../cluster/drill";
 import { CHANGES } from "./changes";
 import { ChangingShop } from "./changing-shop";
 import { unnoticed } from "./customers";
 import { makeMachineImage, PACKAGE_HOSTS } from "./machine-image";
-import { allWell, type Outcome, recorder } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import { allPassed } from "../outcome";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { playDrills } from "../cluster/play";
 
 /** It runs twice, and its page needs no other service. */
 const VISITED = { service: "payment", port: 80, path: "/health" };
 
 /** Changes of machines, while customers request a page of a service with two copies. */
-export const CHANGED_MACHINES: Part = { drills: CHANGES, play: (options) => playChanges(options) };
+export const CHANGED_MACHINES: Part = { drills: CHANGES, play: playChanges };
 
 /** Other things that a run may do. */
 export interface ChangesOptions {
@@ -33,15 +31,14 @@ export interface ChangesOptions {
 }
 
 /** Deploys a shop, changes its machines, and destroys it. */
-export async function playChanges(
+export function playChanges(
   options: RunOptions,
   { before = [], prepare }: ChangesOptions = {},
 ): Promise<Run> {
-  const { source, masters, agents, print } = options;
-  const outcomes: Outcome[] = [];
-  const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    const context = { artifacts: standIns.routes };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
+  const { masters, agents, print } = options;
+  return playInLab(options, async (place) => {
+    const { lab, standIns, directory, interrupt, outcomes, step } = place;
+    const project = await place.startProject();
     prepare?.(project.project);
     const settings = {
       masterCount: String(masters),
@@ -52,29 +49,21 @@ export async function playChanges(
       rebootHours: "off",
     };
     const shop = new ChangingShop(project, settings, print);
-    const run = recorder(outcomes, print);
     const image = { disk: join(directory, "image") };
-    try {
-      const made = await run("a machine that has booted as a master becomes an image with all programs", () =>
-        makeMachineImage(lab, standIns, image.disk),
-      );
-      if (!made) return false;
-      lab.setForAll({ image, hostsGone: PACKAGE_HOSTS });
-      const title =
-        "Sock Shop with two copies of each service that keeps no data, on machines of that image that can install nothing";
-      if (!(await run(title, () => shop.deploy()))) return false;
-      lab.setForAll({ image });
-      const watcher = { print, stopped: () => interrupt.happened };
-      outcomes.push(...(await playDrills(before, shop.cluster, watcher)));
-      for (const change of chosen(CHANGES, options)) {
-        if (interrupt.happened || !allWell(outcomes)) break;
-        await run(change.title, () => unnoticed(shop.cluster, VISITED, () => change.play(shop, lab), print));
-      }
-      await shop.destroy();
-    } finally {
-      await project.close();
+    const made = await step("a machine that has booted as a master becomes an image with all programs", () =>
+      makeMachineImage(lab, standIns, image.disk),
+    );
+    if (!made) return;
+    lab.setForAll({ image, hostsGone: PACKAGE_HOSTS });
+    const title =
+      "Sock Shop with two copies of each service that keeps no data, on machines of that image that can install nothing";
+    if (!(await step(title, () => shop.deploy()))) return;
+    lab.setForAll({ image });
+    await playDrills(before, shop.cluster, place);
+    for (const change of chosen(CHANGES, options)) {
+      if (interrupt.happened || !allPassed(outcomes)) break;
+      await step(change.title, () => unnoticed(shop.cluster, VISITED, () => change.play(shop, lab), print));
     }
-    return allWell(outcomes);
+    await shop.destroy();
   });
-  return { succeeded, outcomes };
 }

@@ -2,15 +2,14 @@ import type { Lab } from "../../../tools/simulation/lab";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
+import type { Listed } from "../part";
 import type { ChangingShop } from "./changing-shop";
 import { rebootAtNight } from "./night-reboots";
 import { sendLogs } from "./sent-logs";
 import { whyMissing } from "./why-missing";
 
 /** A change of the machines that nobody must notice. */
-export interface Change {
-  readonly name: string;
-  readonly title: string;
+export interface Change extends Listed {
   /**
    * Makes the change, and waits until everything is healthy.
    *

@@ -7,7 +7,7 @@ import type { SimulatedProject } from "../../../tools/simulation/project/simulat
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import { LabCluster } from "../lab-cluster";
-import { sockShop } from "../sock-shop-command";
+import { sockShop, trySockShop } from "../sock-shop-command";
 
 /** Values of settings, as in the environment. */
 export type SettingTexts = Partial<Record<SettingName, string>>;
@@ -45,10 +45,7 @@ export class ChangingShop {
 
   /** The lines of `sock-shop status`, whatever its exit code. */
   public async status(): Promise<string[]> {
-    const lines: string[] = [];
-    const print = (line: string) => void lines.push(line);
-    await sockShop(this.project, ["status"], { env: this.env(), print }).catch(() => undefined);
-    return lines;
+    return (await trySockShop(this.project, ["status"], { env: this.env() })).output.split("\n");
   }
 
   /** Destroys both stacks, as they were deployed last. */

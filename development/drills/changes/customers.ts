@@ -37,7 +37,7 @@ const IS_CONNECTED =
 export async function unnoticed(
   cluster: LabCluster,
   visited: Visited,
-  change: () => Promise<void>,
+  change: () => Promise<unknown>,
   print: (line: string) => void,
 ): Promise<void> {
   const customers = new Customers(cluster, visited);

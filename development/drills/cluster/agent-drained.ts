@@ -1,9 +1,9 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type Drill, recovery } from "./drill";
-import { type LabCluster, mustSucceed } from "../lab-cluster";
+import { type LabCluster, LAUNCHER, runScript } from "../lab-cluster";
 
-const DRAIN = "/opt/cdktf-mesos/launcher/bin/drain-agent";
+const DRAIN = `${LAUNCHER}/bin/drain-agent`;
 
 /** Makes a machine register as a new agent, because Mesos does not accept one back that it has marked gone. */
 const FORGET = "systemctl stop mesos-agent && rm -r /var/lib/mesos/agent/meta && systemctl start mesos-agent";
@@ -15,9 +15,9 @@ export const AGENT_DRAINED: Drill = recovery(
   async (cluster) => {
     const agent = cluster.agents[0] as LabMachine;
     const { master } = await cluster.leading();
-    const said = await mustSucceed(master, "bash", "-c", '"$1" "$2" 2>&1', "bash", DRAIN, agent.address);
+    const said = await runScript(master, '"$1" "$2" 2>&1', DRAIN, agent.address);
     if (said.includes("giving up")) throw new Error(`${agent.address} must become empty, got ${said.trim()}`);
-    await mustSucceed(agent, "bash", "-c", FORGET);
+    await runScript(agent, FORGET);
     await registeredAgain(cluster, agent);
   },
   // part of each removal of an agent

@@ -1,12 +1,10 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import type { MesosTaskState } from "../cluster-state";
 import type { Drill } from "./drill";
-import { bash, inContainer, mustSucceed } from "../lab-cluster";
+import { bash, inContainer, mustSucceed, type PlacedTask, runScript } from "../lab-cluster";
 import { listensAsDocumented } from "./listeners";
 import { refusesOthers } from "./access-rules";
 import { acceptsOnlyKeys, installsUpdates, hidesMetadata } from "./hardening";
-
-type PlacedTask = MesosTaskState & { readonly machine: LabMachine };
 
 /** Ports and paths of masters that must not answer without a password. */
 const CLOSED = ["5050/state", "5050/api/v1", "5050/teardown", "5050/master/flags"];
@@ -66,9 +64,9 @@ export const CHECKS: readonly Drill[] = [
     "the boot command runs again on every machine, and changes nothing",
     async ({ all }) => {
       for (const machine of all) {
-        const before = await mustSucceed(machine, "bash", "-c", FOOTPRINT);
+        const before = await runScript(machine, FOOTPRINT);
         await mustSucceed(machine, "/opt/cdktf-mesos/bin/boot-node");
-        const after = await mustSucceed(machine, "bash", "-c", FOOTPRINT);
+        const after = await runScript(machine, FOOTPRINT);
         if (after !== before)
           throw new Error(`${machine.address} must be as it was:\n${before}\ngot:\n${after}`);
       }

@@ -1,7 +1,7 @@
 import { runLab } from "../../../tools/simulation/lab/run-lab";
 import { DRILLS } from ".";
 import { LabCluster } from "../lab-cluster";
-import { allWell, type Outcome } from "../outcome";
+import { allPassed, type Outcome, recorder } from "../outcome";
 import { chosen, type Part, type Run, type RunOptions } from "../part";
 import { playDrills } from "./play";
 
@@ -26,11 +26,11 @@ async function play(options: RunOptions): Promise<Run> {
     whileUp: async (lab, seconds, interrupt) => {
       const title = `${masters} masters, ${agents} agents and all of Sock Shop, from nothing`;
       outcomes.push({ title, seconds, failure: undefined });
-      const watcher = { print, stopped: () => interrupt.happened };
+
       const cluster = new LabCluster(lab);
       await cluster.remember();
-      outcomes.push(...(await playDrills(chosen(DRILLS, options), cluster, watcher)));
-      return allWell(outcomes);
+      await playDrills(chosen(DRILLS, options), cluster, { step: recorder(outcomes, print), interrupt });
+      return allPassed(outcomes);
     },
   });
   return { succeeded, outcomes };

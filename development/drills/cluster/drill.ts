@@ -1,11 +1,8 @@
 import type { LabCluster } from "../lab-cluster";
+import type { Listed } from "../part";
 
 /** A fault or a check on a cluster, and the result it must have. */
-export interface Drill {
-  /** Lower-case words joined by hyphens. */
-  readonly name: string;
-  /** Description for people. */
-  readonly title: string;
+export interface Drill extends Listed {
   /** Number of masters the cluster must have at least. */
   readonly masters: number;
   /** Whether CI plays it. CI skips drills that take longer than a minute or are part of another drill. */

@@ -1,7 +1,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import type { Drill } from "./drill";
-import { inContainer, type LabCluster, mustSucceed } from "../lab-cluster";
+import { inContainer, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { killTask, SERVICE } from "./recoveries";
 
 const KEPT_LOGS = "/opt/cdktf-mesos/bin/kept-logs";
@@ -23,7 +23,7 @@ export const KEPT_LOGS_DRILL: Drill = {
 
 async function play(cluster: LabCluster): Promise<void> {
   const since = Math.floor(Date.now() / 1000);
-  const { machine, id, framework } = await taskOf(cluster);
+  const { machine, id, framework } = await cluster.taskOf(SERVICE);
   const word = `drill-${since}`;
   await writeLine(machine, id, word);
   const found = () => search(machine, since, word);
@@ -36,12 +36,6 @@ async function play(cluster: LabCluster): Promise<void> {
   await killTask(cluster);
   await found();
   await cluster.untilWell();
-}
-
-async function taskOf(cluster: LabCluster) {
-  const task = (await cluster.tasks()).find(({ name }) => name === SERVICE);
-  if (task === undefined) throw new Error(`${SERVICE} does not run`);
-  return task;
 }
 
 /** Has a task write a line to its standard output. */
@@ -64,6 +58,6 @@ async function search(machine: LabMachine, since: number, text: string): Promise
 
 async function isFreed(machine: LabMachine, framework: string): Promise<void> {
   const script = `du --block-size=1 /var/lib/mesos/agent/slaves/*/frameworks/${framework}/executors/*/runs/*/stdout | cut -f 1`;
-  const used = Number(await mustSucceed(machine, "bash", "-c", script));
+  const used = Number(await runScript(machine, script));
   if (!(used < MUCH / 1.5)) throw new Error(`the output of ${SERVICE} takes ${used} bytes`);
 }

@@ -1,9 +1,8 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type Drill, recovery } from "./drill";
-import { type LabCluster, mustSucceed } from "../lab-cluster";
+import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 
-const LAUNCHER = "/opt/cdktf-mesos/launcher";
 const SERVICE = "payment";
 
 /** How long the new version may take to start, and the old one to stop, in seconds. */
@@ -36,10 +35,10 @@ export const MISSED_UPDATE: Drill = recovery(
   async (cluster) => {
     const { master } = await cluster.leading();
     const others = cluster.masters.filter((other) => other !== master);
-    const version = await mustSucceed(master, "bash", "-c", OTHER_VERSION, "bash", LAUNCHER, SERVICE);
+    const version = await runScript(master, OTHER_VERSION, LAUNCHER, SERVICE);
     const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
     const update = (machine: LabMachine) =>
-      mustSucceed(machine, "bash", "-c", INSTALL, "bash", LAUNCHER, SERVICE, version, generation);
+      runScript(machine, INSTALL, LAUNCHER, SERVICE, version, generation);
     await master.pullPlug();
     await cluster.untilServing();
     await Promise.all(others.map(update));
@@ -62,7 +61,7 @@ export const MISSED_UPDATE: Drill = recovery(
 
 async function givesUp(master: LabMachine): Promise<void> {
   await within(UPDATE_SEC, `${SERVICE} on ${master.address}`, async () => {
-    const left = await mustSucceed(master, "bash", "-c", DEFINITIONS, "bash", LAUNCHER, SERVICE);
+    const left = await runScript(master, DEFINITIONS, LAUNCHER, SERVICE);
     if (left !== "") throw new Error(`its old version is still installed: ${left.trim()}`);
   });
 }

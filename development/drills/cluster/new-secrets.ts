@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { secretLines } from "../secret-lines";
-import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
+import { bash, type LabCluster, runScript } from "../lab-cluster";
 
 /** Runs a command of the launcher for each of its services. */
 const FOR_SERVICES = `
@@ -37,14 +37,15 @@ export async function giveNewSecrets(
   const secret = randomBytes(32).toString("hex");
   const join = (role: NodeRole) => (machine: LabMachine) =>
     joinAgain(machine, secretLines(role, secret, options));
-  const onMasters = (...argv: string[]) => Promise.all(masters.map((master) => mustSucceed(master, ...argv)));
+  const onMasters = (script: string, ...args: string[]) =>
+    Promise.all(masters.map((master) => runScript(master, script, ...args)));
   // Tasks would keep the old settings for TLS.
-  await onMasters("bash", "-c", FOR_SERVICES, "bash", "pause-service");
-  await onMasters("bash", "-c", STOP);
+  await onMasters(FOR_SERVICES, "pause-service");
+  await onMasters(STOP);
   await Promise.all(masters.map(join("master")));
   await Promise.all(agents.map(join("agent")));
   await joined();
-  await onMasters("bash", "-c", FOR_SERVICES, "bash", "resume-service");
+  await onMasters(FOR_SERVICES, "resume-service");
 }
 
 async function joinAgain(machine: LabMachine, lines: readonly string[]): Promise<void> {

@@ -1,14 +1,7 @@
+import type { PartLab } from "../part";
 import type { Drill } from "./drill";
 import type { LabCluster } from "../lab-cluster";
-import { type Outcome, recorder, timed } from "../outcome";
-
-/** Callbacks of a run of drills. */
-export interface Watcher {
-  /** Prints a line for each drill. */
-  readonly print: (line: string) => void;
-  /** Whether to stop before the next drill. */
-  readonly stopped: () => boolean;
-}
+import { timed } from "../outcome";
 
 /**
  * Plays drills one after another on a healthy cluster. Drills that need more masters than it has are left out.
@@ -21,16 +14,13 @@ export interface Watcher {
 export async function playDrills(
   drills: readonly Drill[],
   cluster: LabCluster,
-  { print, stopped }: Watcher,
-): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
+  { step, interrupt }: Pick<PartLab, "step" | "interrupt">,
+): Promise<void> {
   for (const drill of drills.filter(({ masters }) => masters <= cluster.masters.length)) {
-    if (stopped()) break;
-    const succeeded = await run(drill.title, () => drill.play(cluster));
+    if (interrupt.happened) break;
+    const succeeded = await step(drill.title, () => drill.play(cluster));
     if (!succeeded && !(await isWellAgain(cluster))) break;
   }
-  return outcomes;
 }
 
 async function isWellAgain(cluster: LabCluster): Promise<boolean> {

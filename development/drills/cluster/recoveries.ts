@@ -1,7 +1,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type Drill, recovery } from "./drill";
-import { bash, type LabCluster, mustSucceed } from "../lab-cluster";
+import { bash, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 
 /**
  * How long a cluster may take to notice that its leader is gone, in seconds: until ZooKeeper's sessions expire, and Linux gives
@@ -133,7 +133,7 @@ const OF_SEVERAL: readonly Drill[] = [
     async (cluster) => {
       const { master } = await cluster.leading();
       const before = await mainProcess(master, "mesos-master");
-      await mustSucceed(master, "bash", "-c", CUT);
+      await runScript(master, CUT);
       try {
         await cluster.untilServing(master);
         await untilEnded(master, "mesos-master", before);
@@ -193,14 +193,12 @@ async function killLauncher(cluster: LabCluster): Promise<void> {
 
 /** Kills the process of a service's task, and waits for another in its place. */
 export async function killTask(cluster: LabCluster, service = SERVICE): Promise<void> {
-  const taskOf = async () => (await cluster.tasks()).find(({ name }) => name === service);
-  const before = await taskOf();
-  if (before === undefined) throw new Error(`${service} does not run`);
+  const before = await cluster.taskOf(service);
   // the pipe ends with grep's complaints about processes that are gone
   await bash(before.machine, KILL_TASK, before.id);
   await within(60, service, async () => {
-    const now = await taskOf();
-    if (now === undefined || now.framework === before.framework) throw new Error("it has not started again");
+    if ((await cluster.taskOf(service)).framework === before.framework)
+      throw new Error("it has not started again");
   });
 }
 

@@ -1,7 +1,6 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { type Drill, recovery } from "./drill";
 import { giveNewSecrets, mesosAnswers } from "./new-secrets";
-import type { LabCluster } from "../lab-cluster";
 import { killProcess } from "./recoveries";
 
 const PEM = "/etc/cdktf-mesos/secrets/tls.pem";
@@ -24,21 +23,6 @@ export const TLS: Drill = recovery(
 export const TLS_AGENT_KILLED: Drill = recovery(
   "tls-agent-killed",
   "the process of mesos-agent is killed on an agent with TLS, and its tasks keep running",
-  async (cluster) => {
-    const agent = cluster.agents[0] as LabMachine;
-    const before = await frameworksOn(cluster, agent);
-    await killProcess(agent, "mesos-agent");
-    await cluster.untilWell();
-    const after = await frameworksOn(cluster, agent);
-    if (after !== before) throw new Error(`tasks must go on in ${before}, got ${after}`);
-  },
-  { short: false },
+  ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
+  { short: false, tasksGoOn: true },
 );
-
-async function frameworksOn(cluster: LabCluster, agent: LabMachine): Promise<string> {
-  const tasks = (await cluster.tasks()).filter(({ machine }) => machine.id === agent.id);
-  return tasks
-    .map(({ framework }) => framework)
-    .sort()
-    .join(" ");
-}

@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import * as path from "node:path";
-import { gunzipSync } from "node:zlib";
-import type { MachineFile } from "../../../lib/machine/cloud-config";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import type { Lab, LabCommandResult, LabMachine } from "../../../tools/simulation/lab";
 import { keepLogs } from "../../../tools/simulation/lab/machine-logs";
+import { nodeSettings } from "../../../tools/simulation/rehearsal/mesos/node-settings";
 import { readSynthesized } from "../../../tools/stacks/stack-files";
+import { type UserDataFile, userDataFiles } from "../../../tools/stacks/user-data";
 import { createInstance } from "../create-instance";
 import { secretLines } from "../secret-lines";
 import { receiveFiles } from "../receive-files";
@@ -33,7 +33,7 @@ export interface ClusterNode {
   readonly role: NodeRole;
   readonly machine: LabMachine;
   /** Files from its user-data. */
-  readonly files: readonly MachineFile[];
+  readonly files: readonly UserDataFile[];
 }
 
 /** A synthesized instance. */
@@ -86,21 +86,11 @@ function synthesize({ source, directory, artifacts, agents }: BootedClusterOptio
   });
   const stack = readSynthesized<InstanceTemplate>(path.join(out, "stacks/mesos/cdk.tf.json"));
   return synthesizedMachines(stack)
-    .map((instance) => ({ ...instance, role: roleOf(instance.userData) }))
+    .map((instance) => ({
+      ...instance,
+      role: nodeSettings(userDataFiles(instance.userData))?.role ?? "agent",
+    }))
     .sort((one, other) => (one.role < other.role ? 1 : -1));
-}
-
-function roleOf(userData: string): NodeRole {
-  const env = filesOf(userData).find(({ path: file }) => file.endsWith("/node.env"));
-  return env?.content.includes('NODE_ROLE="master"') ? "master" : "agent";
-}
-
-function filesOf(userData: string): readonly MachineFile[] {
-  const text = gunzipSync(Buffer.from(userData, "base64")).toString();
-  const { write_files: files } = JSON.parse(text.replace("#cloud-config", "")) as {
-    write_files: { path: string; permissions: string; content: string }[];
-  };
-  return files.map(({ path: file, permissions: mode, content }) => ({ path: file, mode, content }));
 }
 
 async function boot(lab: Lab, { role, userData }: Instance, index: number): Promise<ClusterNode> {
@@ -110,7 +100,7 @@ async function boot(lab: Lab, { role, userData }: Instance, index: number): Prom
   const address = [...octets.slice(0, 3), (octets[3] as number) + index].join(".");
   const name = `${role}-${index}`;
   const machine = await createInstance(lab, { id, name, role, address, subnetId: subnet, userData });
-  return { role, machine, files: filesOf(userData) };
+  return { role, machine, files: userDataFiles(userData) };
 }
 
 /** Lines with the secrets for a node. */

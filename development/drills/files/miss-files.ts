@@ -74,7 +74,7 @@ async function alone(node: ClusterNode, one: FileCase, tell: FileWatcher["tell"]
  *
  * @param recovery script that must then succeed
  */
-export async function missFile(node: ClusterNode, one: FileCase, recovery = one.check): Promise<FileOutcome> {
+async function missFile(node: ClusterNode, one: FileCase, recovery = one.check): Promise<FileOutcome> {
   const { file, change = 'rm -f "$FILE"', read = "true", check, words } = one;
   const started = Date.now();
   const { code, stdout, stderr } = await bash(node, SCRIPT, file, change, read, check, words, recovery);

@@ -1,14 +1,10 @@
 import * as path from "node:path";
-import type { Lab } from "../../../tools/simulation/lab";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
-import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
-import type { Interrupt } from "../../../tools/terminal/interrupt";
 import { bootCluster } from "./booted-cluster";
 import { missEachFile } from "./miss-files";
 import { PLAYED_CASES } from "./played-cases";
 import { prepareProbes } from "./probes";
-import { allWell, type Outcome, timed } from "../outcome";
-import type { Part, Run, RunOptions } from "../part";
+import { timed } from "../outcome";
+import { type Part, type PartLab, playInLab, type Run, type RunOptions } from "../part";
 
 const COUNT = Object.values(PLAYED_CASES).flat().length;
 
@@ -18,22 +14,15 @@ const TITLE = `each of ${COUNT} files and settings of a master and an agent is d
 /** Removes or changes each file of a master and an agent; a check must notice it. */
 export const MISSED_FILES: Part = { drills: [{ name: NAME, title: TITLE }], play };
 
-async function play(options: RunOptions): Promise<Run> {
-  const { source, print } = options;
-  const outcomes: Outcome[] = [];
-  const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    const missed = () => missAll({ source, directory, print }, lab, standIns, interrupt);
-    outcomes.push(await timed(TITLE, missed).finally(() => lab.close()));
-    return allWell(outcomes);
-  });
-  return { succeeded, outcomes };
+function play(options: RunOptions): Promise<Run> {
+  return playInLab(options, async (place) =>
+    place.outcomes.push(await timed(TITLE, () => missAll(place, options))),
+  );
 }
 
 async function missAll(
-  { source, directory, print }: Pick<RunOptions, "source" | "print"> & { readonly directory: string },
-  lab: Lab,
-  standIns: StandInArtifacts,
-  interrupt: Pick<Interrupt, "happened">,
+  { lab, standIns, directory, interrupt }: PartLab,
+  { source, print }: RunOptions,
 ): Promise<void> {
   const nodes = await bootCluster({
     lab,

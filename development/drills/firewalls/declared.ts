@@ -1,9 +1,3 @@
-/** The hosts of the stack in `main.ts`, which it reads from `context.labFirewalls`. */
-export interface Declared {
-  readonly masters: readonly string[];
-  readonly agents: readonly string[];
-}
-
 /** Port that the cluster publishes. */
 export const PUBLISHED_PORT = 31080;
 

@@ -1,10 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { Listed } from "../part";
 
 /** A firewall that the owner of a host has set up. Its scripts run as root. */
-export interface OwnersFirewall {
-  readonly name: string;
-  readonly title: string;
+export interface OwnersFirewall extends Listed {
   readonly packages: readonly string[];
   /** Closes the host except for SSH. It finds `rules` in `$1`. */
   readonly setUp: string;

@@ -1,18 +1,14 @@
 import "../../../lib/app/plain-packages";
-import { App, TerraformStack } from "cdktf";
+import { App } from "cdktf";
 import { HealthCheck, MesosTask } from "../../../lib";
-import { addHostCluster } from "../hosts/host-stack";
-import { type Declared, PUBLISHED_PORT, TASK } from "./declared";
+import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
+import { PUBLISHED_PORT, TASK } from "./declared";
 
 /** One stack on hosts of your own, with a published port and a small web server on each agent. */
 function main(): void {
   const app = new App();
-  const { masters, agents } = app.node.getContext("labFirewalls") as Declared;
-  const cluster = addHostCluster(new TerraformStack(app, "mesos"), {
-    clusterName: "walls",
-    masters: masters.map((host) => ({ host })),
-    agents: agents.map((host) => ({ host })),
-  });
+  const hosts = app.node.getContext("labFirewalls") as HostAddresses;
+  const cluster = addHostCluster(app, hosts, { clusterName: "walls" });
   cluster.allowToAgents("Web", PUBLISHED_PORT, ["192.168.0.0/16"], "the web site");
   new MesosTask(cluster, "Web", {
     ...{ cluster, taskName: TASK.name, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
@@ -21,7 +17,7 @@ function main(): void {
       "--eval",
       `http.createServer((_, answer) => answer.end()).listen(${TASK.port})`,
     ],
-    replicas: agents.length,
+    replicas: hosts.agents.length,
     spread: true,
     healthCheck: HealthCheck.tcp(TASK.port, { graceSec: 300 }),
   });

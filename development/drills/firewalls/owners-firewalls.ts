@@ -1,27 +1,22 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import type { Lab } from "../../../tools/simulation/lab";
-import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { cdktf } from "../cdktf-command";
-import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { useProgram } from "../change-context";
+import { changedLines } from "../changed-lines";
+import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
-import { bash, inNetworkOf, LabCluster, mustSucceed } from "../lab-cluster";
-import { allWell, type Outcome, recorder } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
-import { type Declared, PUBLISHED_PORT, TASK } from "./declared";
+import { bash, inNetworkOf, LabCluster, mustSucceed, runScript } from "../lab-cluster";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
+import { PUBLISHED_PORT, TASK } from "./declared";
 import { FIREWALLS, type OwnersFirewall, UFW } from "./firewalls";
 
 /** Hosts with firewalls of their owner: one master, and an agent for each firewall. */
 export const OWNERS_FIREWALLS: Part = { drills: FIREWALLS, play };
 
 type WalledHost = PlainHost & { readonly firewall: OwnersFirewall };
-
-const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
 
 const CHECK = "/opt/cdktf-mesos/bin/check-firewall";
 
@@ -40,77 +35,63 @@ addresses=$(node --eval 'const r = new dns.Resolver(); r.setServers([process.arg
 for address in $addresses; do curl --silent --show-error --max-time 5 "$address:$3"; done
 timeout 5 bash -c "</dev/tcp/$4/22"`;
 
-async function play(options: RunOptions): Promise<Run> {
-  const { source, print } = options;
+function play(options: RunOptions): Promise<Run> {
+  const { print } = options;
   const firewalls = [UFW, ...chosen(FIREWALLS, options)];
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
-  const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
+  return playInLab(options, async ({ lab, interrupt, startProject, step, keepLogsOfFailure }) => {
     const plain = await bootHosts(lab, { masters: 1, agents: firewalls.length - 1 });
     const hosts = plain.map((host, index) => ({ ...host, firewall: firewalls[index] as OwnersFirewall }));
-    const addresses = hosts.map(({ host }) => host);
-    const labFirewalls: Declared = { masters: addresses.slice(0, 1), agents: addresses.slice(1) };
-    const context = { artifacts: standIns.routes, labFirewalls };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
-    fs.writeFileSync(
-      path.join(project.project, "main.ts"),
-      'import "./development/drills/firewalls/main";\n',
-    );
+    const project = await startProject({ context: { labFirewalls: addressesByRole(hosts) } });
+    useProgram(project, "firewalls");
     const cluster = new LabCluster(lab);
-    try {
-      await Promise.all(hosts.map(close));
-      let rules: string[] = [];
-      const works =
-        (await run("the deploy stops, and names the rule on each host", () => refused(project, hosts))) &&
-        (await run("after the printed commands, nothing is blocked", async () => {
-          await Promise.all(hosts.map((host) => open(host, print)));
-          rules = await Promise.all(hosts.map(rulesOf));
-        })) &&
-        (await run("tasks reach each other and other networks, and the published port is open", async () => {
-          await cdktf(project, ["deploy", ...STACK, SKIP_SYNTH]);
-          await takeAddresses(hosts);
-          await cluster.remember();
-          await untilConnected(cluster, hosts);
-          await Promise.all(hosts.map(({ machine }) => mustSucceed(machine, CHECK)));
-          await reachPublished(hosts);
-        }));
-      for (const firewall of works ? firewalls.slice(1) : []) {
-        if (interrupt.happened) break;
-        await run(`${firewall.title}: the node's rules are back, and tasks go on`, () =>
-          reload(firewall, cluster, hosts),
-        );
-      }
-      if (!allWell(outcomes)) await keepAllLogs(lab, source, print);
-      await run("a destroy leaves the owner's rules", async () => {
-        await cdktf(project, ["destroy", ...STACK, SKIP_SYNTH]);
-        // without the packages that came with the node, the rules could not be listed
-        await Promise.all(hosts.map((host) => install(host, ["iptables", "nftables"])));
-        const ends = await Promise.allSettled(hosts.map((host, at) => sameRules(host, rules[at] ?? "")));
-        const changed = ends.flatMap((end) => (end.status === "rejected" ? [String(end.reason)] : []));
-        if (changed.length > 0) throw new Error(changed.join("\n"));
-      });
-    } finally {
-      await project.close();
+    await Promise.all(hosts.map(close));
+    let rules: string[] = [];
+    const works =
+      (await step("the deploy stops, and names the rule on each host", () => refused(project, hosts))) &&
+      (await step("after the printed commands, nothing is blocked", async () => {
+        await Promise.all(hosts.map((host) => open(host, print)));
+        rules = await Promise.all(hosts.map(rulesOf));
+      })) &&
+      (await step("tasks reach each other and other networks, and the published port is open", async () => {
+        await cdktf(project, ["deploy", ...MESOS_STACK, SKIP_SYNTH]);
+        await takeAddresses(hosts);
+        await cluster.remember();
+        await untilConnected(cluster, hosts);
+        await Promise.all(hosts.map(({ machine }) => mustSucceed(machine, CHECK)));
+        await reachPublished(hosts);
+      }));
+    for (const firewall of works ? firewalls.slice(1) : []) {
+      if (interrupt.happened) break;
+      await step(`${firewall.title}: the node's rules are back, and tasks go on`, () =>
+        reload(firewall, cluster, hosts),
+      );
     }
-    return allWell(outcomes);
+    await keepLogsOfFailure();
+    await step("a destroy leaves the owner's rules", async () => {
+      await cdktf(project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
+      // without the packages that came with the node, the rules could not be listed
+      await Promise.all(hosts.map((host) => install(host, ["iptables", "nftables"])));
+      const ends = await Promise.allSettled(hosts.map((host, at) => sameRules(host, rules[at] ?? "")));
+      const changed = ends.flatMap((end) => (end.status === "rejected" ? [String(end.reason)] : []));
+      if (changed.length > 0) throw new Error(changed.join("\n"));
+    });
   });
-  return { succeeded, outcomes };
 }
 
 async function install({ machine }: WalledHost, packages: readonly string[]): Promise<void> {
   const script =
     'apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"';
-  await mustSucceed(machine, "bash", "-c", script, "bash", ...packages);
+  await runScript(machine, script, ...packages);
 }
 
 async function close(host: WalledHost): Promise<void> {
   const { packages, setUp, rules = "" } = host.firewall;
   await install(host, packages);
-  await mustSucceed(host.machine, "bash", "-c", setUp, "bash", rules);
+  await runScript(host.machine, setUp, rules);
 }
 
 async function refused(project: SimulatedProject<Lab>, hosts: readonly WalledHost[]): Promise<void> {
-  const { code, output } = await project.cdktf(["deploy", ...STACK]);
+  const { code, output } = await project.cdktf(["deploy", ...MESOS_STACK]);
   const missing = hosts.map(({ firewall }) => firewall.printed).filter((text) => !output.includes(text));
   if (code !== 0 && missing.length === 0) return;
   throw new Error(
@@ -133,14 +114,7 @@ async function rulesOf({ machine }: WalledHost): Promise<string> {
 }
 
 async function sameRules(host: WalledHost, before: string): Promise<void> {
-  const [old, now] = [before, await rulesOf(host)].map((text) => new Set(text.split("\n"))) as [
-    Set<string>,
-    Set<string>,
-  ];
-  const lines = [
-    ...[...old].filter((line) => !now.has(line)).map((line) => `- ${line.trim()}`),
-    ...[...now].filter((line) => !old.has(line)).map((line) => `+ ${line.trim()}`),
-  ];
+  const lines = changedLines(before.split("\n"), (await rulesOf(host)).split("\n"));
   if (lines.length > 0) throw new Error(`${host.host} (${host.firewall.name}):\n${lines.join("\n")}`);
 }
 
@@ -189,7 +163,7 @@ async function reload(
   await cluster.whileTasksGoOn(async () => {
     for (const host of hosts.filter((one) => one.firewall === firewall)) {
       const before = await rulesOf(host);
-      await mustSucceed(host.machine, "bash", "-c", firewall.reload);
+      await runScript(host.machine, firewall.reload);
       await within(RESTORE_SEC, "the rules", () => sameRules(host, before));
     }
     await cluster.untilWell();

@@ -1,8 +1,9 @@
-import { mustSucceed } from "../lab-cluster";
+import { runScript } from "../lab-cluster";
 import type { Lab } from "../../../tools/simulation/lab";
 import { bootVerdict } from "../../../tools/simulation/lab/boot-verdict";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
+import type { HostAddresses } from "./host-stack";
 
 /** How long a plain machine may take to boot, in seconds. */
 const BOOT_SEC = 120;
@@ -61,8 +62,14 @@ export async function bootHosts(
 
 /** `context.hosts` of cdktf.json for these machines. The last agent holds the volumes, because the drills remove the first. */
 export function hostsContext(hosts: readonly PlainHost[]): object {
+  const { masters, agents } = addressesByRole(hosts);
+  return { user: USER, masters, agents, volumeHost: agents.at(-1) };
+}
+
+/** The addresses of these machines. */
+export function addressesByRole(hosts: readonly PlainHost[]): HostAddresses {
   const of = (role: string) => hosts.filter((host) => host.role === role).map(({ host }) => host);
-  return { user: USER, masters: of("master"), agents: of("agent"), volumeHost: of("agent").at(-1) };
+  return { masters: of("master"), agents: of("agent") };
 }
 
 /** Id that all machines have, as clones of one have. Weave would give their routers the same name. */
@@ -74,7 +81,7 @@ async function booted(machine: LabMachine, isClone: boolean): Promise<void> {
     if (errors.length > 0) throw new Error(`cloud-init: ${errors.join("; ")}`);
   });
   const clone = `echo ${MACHINE_ID} >/etc/machine-id && systemctl restart systemd-journald`;
-  if (isClone) await mustSucceed(machine, "bash", "-c", clone);
+  if (isClone) await runScript(machine, clone);
   // sudo notes in a file that somebody has used it
   await machine.run(["su", "--login", USER, "--command", "sudo true"]);
 }

@@ -1,4 +1,5 @@
-import { mustSucceed } from "../lab-cluster";
+import { changedLines } from "../changed-lines";
+import { mustSucceed, runScript } from "../lab-cluster";
 import type { PlainHost } from "./boot-hosts";
 
 /** Paths that change by themselves, caches, logs and backups of programs that install packages, and a disk of the lab. */
@@ -22,13 +23,11 @@ find / -xdev \\( ${SKIPPED} \\) -prune -o -printf '%y %m %u %g %p %l\\n' -type f
 /** Lines of each host, by its address. */
 export type Footprints = ReadonlyMap<string, ReadonlySet<string>>;
 
-const NONE: ReadonlySet<string> = new Set();
-
 /** Notes packages, users, files and network of each host. */
 export async function footprints(hosts: readonly PlainHost[]): Promise<Footprints> {
   const found = await Promise.all(
     hosts.map(async ({ host, machine }) => {
-      const lines = (await mustSucceed(machine, "bash", "-c", FOOTPRINT)).split("\n");
+      const lines = (await runScript(machine, FOOTPRINT)).split("\n");
       return [host, new Set(lines)] as const;
     }),
   );
@@ -48,10 +47,8 @@ export async function changedSince(
 ): Promise<void> {
   const now = await footprints(hosts);
   const differences = hosts.flatMap(({ host, role }) => {
-    const [old, current] = [before.get(host) ?? NONE, now.get(host) ?? NONE];
-    const gone = [...old].filter((line) => !current.has(line)).map((line) => `- ${line}`);
-    const added = [...current].filter((line) => !old.has(line)).map((line) => `+ ${line}`);
-    const lines = [...gone, ...added].filter((line) => ignored?.test(line) !== true);
+    const changed = changedLines(before.get(host) ?? [], now.get(host) ?? []);
+    const lines = changed.filter((line) => ignored?.test(line) !== true);
     return lines.length === 0 ? [] : [`${role} ${host}:`, ...lines.slice(0, SHOWN), `${lines.length} in all`];
   });
   if (differences.length > 0) throw new Error(differences.join("\n"));

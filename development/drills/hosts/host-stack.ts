@@ -1,16 +1,27 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import type { TerraformStack } from "cdktf";
+import { type App, TerraformStack } from "cdktf";
 import { DefaultsVersion, HostCluster, type HostClusterProps } from "../../../lib";
 import { readContext } from "../../../lib/app";
 import { shellExports } from "../../../lib/app/shell-outputs";
 import { addOutput } from "../../../lib/app/stack-outputs";
 import { Variables } from "../../../lib/app/variables/variables";
 
-/** Makes plain machines of the lab a cluster, with the outputs that `sock-shop` reads. */
+/** The addresses of plain machines, by role. */
+export interface HostAddresses {
+  readonly masters: readonly string[];
+  readonly agents: readonly string[];
+  /** A host that gets another `instanceId`, so that it is set up again. */
+  readonly renewed?: string;
+}
+
+/** Makes plain machines of the lab a cluster in the stack `mesos`, with the outputs that `sock-shop` reads. */
 export function addHostCluster(
-  stack: TerraformStack,
-  props: Pick<HostClusterProps, "clusterName" | "masters" | "agents" | "router">,
+  app: App,
+  addresses: HostAddresses,
+  props: Pick<HostClusterProps, "clusterName" | "router">,
 ): HostCluster {
+  const stack = new TerraformStack(app, "mesos");
+  const hostOf = (host: string) => ({ host, instanceId: host === addresses.renewed ? "renewed" : undefined });
   const { settings, artifacts } = readContext(
     process.env,
     stack.node.getAllContext() as Record<string, unknown>,
@@ -20,6 +31,8 @@ export function addHostCluster(
   const cluster = new HostCluster(stack, "Cluster", {
     ...artifacts,
     ...props,
+    masters: addresses.masters.map(hostOf),
+    agents: addresses.agents.map(hostOf),
     ssh: { user: "admin", privateKeyFile: variables.privateKeyFile, port: variables.sshPort },
     defaultsVersion: DefaultsVersion.V3,
   });
@@ -27,12 +40,7 @@ export function addHostCluster(
     hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId })),
   );
   addOutput(stack, "cluster", "For sock-shop", { ssh_user: cluster.sshUser, masters, agents });
-  addOutput(
-    stack,
-    "agent_addresses",
-    "For sock-shop",
-    props.agents.map(({ host }) => host),
-  );
+  addOutput(stack, "agent_addresses", "For sock-shop", addresses.agents);
   addOutput(stack, "exports", "For sock-shop", shellExports(cluster, variables));
   return cluster;
 }

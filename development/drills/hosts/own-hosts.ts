@@ -8,10 +8,10 @@ import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../change-context";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
-import { LabCluster, mustSucceed } from "../lab-cluster";
+import { LabCluster, runScript } from "../lab-cluster";
 import { pageTells } from "./monitoring-page";
-import { allWell, type Outcome, recorder } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import type { Step } from "../outcome";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { playDrills } from "../cluster/play";
 import { declareWriter, deleteKept, VOLUME_DRILLS, writtenLines } from "./volume-drills";
 
@@ -28,69 +28,54 @@ export const OWN_HOSTS: Part = { drills: HOST_DRILLS, play };
 
 /** Boots plain machines, and leaves them up until an interrupt, for a deploy by hand. */
 export function keepHosts(options: Omit<RunOptions, "only">): Promise<boolean> {
-  const { source, masters, agents, print } = options;
-  return inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    const hosts = await bootHosts(lab, { masters, agents });
-    const context = { artifacts: standIns.routes, hosts: hostsContext(hosts) };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
-    try {
-      print(`The plain machines are ${hosts.map(({ host, role }) => `${host} (${role})`).join(", ")}.`);
-      howToReach({ project, directory, stacks: STACKS, settings: {} }).forEach(print);
-      await interrupt.wait();
-      return true;
-    } finally {
-      await project.close();
-    }
+  const { print } = options;
+  return inLab(options, async ({ lab, directory, interrupt, startProject }) => {
+    const hosts = await bootHosts(lab, options);
+    const project = await startProject({ context: { hosts: hostsContext(hosts) } });
+    print(`The plain machines are ${hosts.map(({ host, role }) => `${host} (${role})`).join(", ")}.`);
+    howToReach({ project, directory, stacks: STACKS, settings: {} }).forEach(print);
+    await interrupt.wait();
+    return true;
   });
 }
 
-async function play(options: RunOptions): Promise<Run> {
-  const { source, masters, agents, print } = options;
-  const outcomes: Outcome[] = [];
-  const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    const hosts = await bootHosts(lab, { masters, agents });
+function play(options: RunOptions): Promise<Run> {
+  const { masters, agents } = options;
+  return playInLab(options, async ({ lab, interrupt, startProject, step }) => {
+    const hosts = await bootHosts(lab, options);
     // the agent behind the router, which stays in the list
     const holder = hosts.at(-1) as PlainHost;
-    const context = { artifacts: standIns.routes, hosts: hostsContext(hosts) };
-    const project = await SimulatedProject.start(lab, {
-      ...{ source, directory },
-      context: { ...context, clusterMetrics: true, labWriter: { host: holder.host, version: "1" } },
+    const labWriter = { host: holder.host, version: "1" };
+    const project = await startProject({
+      context: { hosts: hostsContext(hosts), clusterMetrics: true, labWriter },
     });
-    const run = recorder(outcomes, print);
-    try {
-      declareWriter(project);
-      const before = await footprints(hosts);
-      let lines: string[] = [];
-      const title = `${masters} masters and ${agents} agents in two networks become a cluster with all of Sock Shop`;
-      if (await run(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
-        const cluster = new LabCluster(lab);
-        await cluster.remember();
-        await takeAddresses(hosts);
-        await run("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
-        await run("the monitoring page shows orders, and within a minute that a database was stopped", () =>
-          pageTells(project, cluster),
-        );
-        await run("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
-        const watcher = { print, stopped: () => interrupt.happened };
-        outcomes.push(...(await playDrills(chosen(HOST_DRILLS, options), cluster, watcher)));
-        if (agents >= ENOUGH_AGENTS) await changeHosts(project, hosts, before, run);
-      }
-      await run(
-        "a destroy leaves every file and package of the hosts as it was, and all data of a volume",
-        async () => {
-          const output = await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH]);
-          await writtenLines(holder.machine, lines);
-          await deleteKept(holder.machine, output);
-          const here = hosts.filter(({ machine }) => machine.running);
-          await changedSince(here, before);
-        },
+    declareWriter(project);
+    const before = await footprints(hosts);
+    let lines: string[] = [];
+    const title = `${masters} masters and ${agents} agents in two networks become a cluster with all of Sock Shop`;
+    if (await step(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
+      const cluster = new LabCluster(lab);
+      await cluster.remember();
+      await takeAddresses(hosts);
+      await step("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
+      await step("the monitoring page shows orders, and within a minute that a database was stopped", () =>
+        pageTells(project, cluster),
       );
-    } finally {
-      await project.close();
+      await step("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
+      await playDrills(chosen(HOST_DRILLS, options), cluster, { step, interrupt });
+      if (agents >= ENOUGH_AGENTS) await changeHosts(project, hosts, before, step);
     }
-    return allWell(outcomes);
+    await step(
+      "a destroy leaves every file and package of the hosts as it was, and all data of a volume",
+      async () => {
+        const output = await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH]);
+        await writtenLines(holder.machine, lines);
+        await deleteKept(holder.machine, output);
+        const here = hosts.filter(({ machine }) => machine.running);
+        await changedSince(here, before);
+      },
+    );
   });
-  return { succeeded, outcomes };
 }
 
 /** Removes an agent, and makes it the master. The first deploy also updates the task with volumes. */
@@ -98,19 +83,19 @@ async function changeHosts(
   project: SimulatedProject<Lab>,
   hosts: readonly PlainHost[],
   before: Footprints,
-  run: ReturnType<typeof recorder>,
+  step: Step,
 ): Promise<void> {
   const left = hosts.filter(({ role }) => role === "agent")[0] as PlainHost;
   const others = hosts.filter((host) => host !== left);
   const holder = hosts.at(-1) as PlainHost;
-  await run("an agent that leaves the list is as it was, and the shop goes on", async () => {
+  await step("an agent that leaves the list is as it was, and the shop goes on", async () => {
     changeContext(project, { hosts: hostsContext(others), labWriter: { host: holder.host, version: "2" } });
     await cdktf(project, ["deploy", ...BOTH_STACKS]);
     await changedSince([left], before);
     const last = (await writtenLines(holder.machine)).at(-1);
     if (last?.split(" ")[1] !== "2") throw new Error(`version 2 of the writer must write, got "${last}"`);
   });
-  await run("it takes the place of a master that does not come back", async () => {
+  await step("it takes the place of a master that does not come back", async () => {
     const [gone, ...rest] = others as [PlainHost, ...PlainHost[]];
     await gone.machine.pullPlug();
     const context = hostsContext([{ ...left, role: "master" }, ...rest]);
@@ -123,7 +108,7 @@ async function changeHosts(
 async function bootsInOrder(hosts: readonly PlainHost[]): Promise<void> {
   for (const { host, machine } of hosts) {
     const script = "systemd-analyze verify --generators=yes --man=no default.target 2>&1 || true";
-    const said = await mustSucceed(machine, "bash", "-c", script);
+    const said = await runScript(machine, script);
     const cycle = said.split("\n").filter((line) => /ordering cycle|Found dependency/.test(line));
     if (cycle.length > 0) throw new Error(`${host}: ${cycle.join("; ")}`);
   }

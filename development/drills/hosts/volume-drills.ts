@@ -88,8 +88,7 @@ export async function withNewWriter(
   cluster: LabCluster,
   fault: (agent: LabMachine) => Promise<void>,
 ): Promise<void> {
-  const agent = (await cluster.tasks()).find(({ name }) => name === "writer")?.machine;
-  if (agent === undefined) throw new Error("the writer does not run");
+  const { machine: agent } = await cluster.taskOf("writer");
   const before = await writtenLines(agent);
   const startOf = (line = "") => line.trim().split(" ")[2];
   await fault(agent);

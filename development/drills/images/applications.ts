@@ -1,18 +1,12 @@
 import { settingEnvName } from "../../../lib/app/settings/settings";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { cdktf } from "../cdktf-command";
-import { allWell, type Outcome, recorder } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { APP_IMAGES, taskNameOf } from "./app-images";
 import { deployImages, doesItsWork } from "./deploy-images";
 import { buildImages } from "./image-layout";
 
 /** The stack of the cluster alone: without Sock Shop, the applications have room. */
-const CLUSTER = [
-  ...["mesos", "--ignore-missing-stack-dependencies"],
-  ...["--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"],
-];
+const CLUSTER = [...MESOS_STACK, "--ignore-missing-stack-dependencies"];
 
 /** The cluster, on which all of them fit. The machines of a lab share the memory of its host. */
 const SETTINGS = {
@@ -38,30 +32,18 @@ async function play(options: RunOptions): Promise<Run> {
   const drills = chosen(IMAGE_DRILLS, options);
   const images = drills.map(({ image }) => image);
   const archives = await buildImages(images, source, print);
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
-  const succeeded = await inLab(
-    { ...options, images: archives },
-    async ({ lab, standIns, directory, interrupt }) => {
-      const context = { artifacts: standIns.routes };
-      const project = await SimulatedProject.start(lab, { source, directory, context });
-      try {
-        const title = `a cluster runs ${images.length} applications, each as a task with its image alone`;
-        await run(title, async () => {
-          await cdktf(project, ["deploy", ...CLUSTER], SETTINGS);
-          await deployImages(project, "deploy", images, SETTINGS);
-        });
-        for (const drill of drills)
-          if (!interrupt.happened) await run(drill.title, () => doesItsWork(lab, drill.image));
-        await run("they are destroyed", async () => {
-          await deployImages(project, "destroy", images, SETTINGS);
-          await cdktf(project, ["destroy", ...CLUSTER], SETTINGS);
-        });
-      } finally {
-        await project.close();
-      }
-      return allWell(outcomes);
-    },
-  );
-  return { succeeded, outcomes };
+  return playInLab({ ...options, images: archives }, async ({ lab, interrupt, startProject, step }) => {
+    const project = await startProject();
+    const title = `a cluster runs ${images.length} applications, each as a task with its image alone`;
+    await step(title, async () => {
+      await cdktf(project, ["deploy", ...CLUSTER], SETTINGS);
+      await deployImages(project, "deploy", images, SETTINGS);
+    });
+    for (const drill of drills)
+      if (!interrupt.happened) await step(drill.title, () => doesItsWork(lab, drill.image));
+    await step("they are destroyed", async () => {
+      await deployImages(project, "destroy", images, SETTINGS);
+      await cdktf(project, ["destroy", ...CLUSTER], SETTINGS);
+    });
+  });
 }

@@ -46,8 +46,7 @@ export async function deployImages(
 export async function doesItsWork(lab: Lab, image: AppImage): Promise<void> {
   const name = taskNameOf(image);
   await within(WORK_SEC, name, async () => {
-    const task = (await new LabCluster(lab).tasks()).find((one) => one.name === name);
-    if (task === undefined) throw new Error("it does not run");
+    const task = await new LabCluster(lab).taskOf(name);
     const run = (command: string) => inContainer(task.machine, task.id, "bash", "-c", command);
     const { stdout, stderr } = await run(image.work);
     if (!image.result.test(stdout))

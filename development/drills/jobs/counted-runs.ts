@@ -1,15 +1,13 @@
-import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { Interrupt } from "../../../tools/terminal/interrupt";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints, takeAddresses } from "../hosts/footprint";
-import { allWell, type Outcome, outcomeLine, recorder, timed } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import { LAUNCHER } from "../lab-cluster";
+import { type Outcome, outcomeLine, timed } from "../outcome";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { DEPLOY_EVENTS, deployFirst } from "./deploy-events";
 import { FAILURE_EVENTS } from "./failure-events";
 import type { JobEvent } from "./job-event";
-import { JobStack, LAUNCHER } from "./job-stack";
+import { JobStack } from "./job-stack";
 import { RUN_EVENTS } from "./run-events";
 
 /** Jobs on hosts of your own, whose runs are counted on the agents while commands, masters and agents fail. */
@@ -18,30 +16,19 @@ export const COUNTED_RUNS: Part = { drills: [...RUN_EVENTS, ...DEPLOY_EVENTS, ..
 /** Six tries would otherwise take more than five minutes. */
 const SHORTER_WAITS = `echo BACKOFF_MOST_SEC=20 >${LAUNCHER}/etc/periods && systemctl restart mesos-launcher`;
 
-async function play(options: RunOptions): Promise<Run> {
-  const { source, print } = options;
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
-  const succeeded = await inLab(options, async ({ lab, standIns, directory, interrupt }) => {
+function play(options: RunOptions): Promise<Run> {
+  return playInLab(options, async ({ lab, interrupt, startProject, outcomes, step, keepLogsOfFailure }) => {
     const hosts = await bootHosts(lab, options);
     const before = await footprints(hosts);
-    const context = { artifacts: standIns.routes };
-    const project = await SimulatedProject.start(lab, { source, directory, context });
-    const stack = new JobStack(project, hosts);
-    try {
-      if (await run("a new cluster runs a migration, and then its service", () => begin(stack, hosts)))
-        outcomes.push(...(await playEvents(stack, options, interrupt)));
-      if (!allWell(outcomes)) await keepAllLogs(lab, source, print);
-      await run("a destroy leaves the hosts as they were", async () => {
-        await stack.destroy();
-        await changedSince(hosts, before);
-      });
-    } finally {
-      await project.close();
-    }
-    return allWell(outcomes);
+    const stack = new JobStack(await startProject(), hosts);
+    if (await step("a new cluster runs a migration, and then its service", () => begin(stack, hosts)))
+      outcomes.push(...(await playEvents(stack, options, interrupt)));
+    await keepLogsOfFailure();
+    await step("a destroy leaves the hosts as they were", async () => {
+      await stack.destroy();
+      await changedSince(hosts, before);
+    });
   });
-  return { succeeded, outcomes };
 }
 
 async function begin(stack: JobStack, hosts: readonly PlainHost[]): Promise<void> {

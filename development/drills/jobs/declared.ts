@@ -1,7 +1,7 @@
+import type { HostAddresses } from "../hosts/host-stack";
+
 /** `context.labJobs` in the cdktf.json of the lab's copy of the project. */
-export interface Declared {
-  readonly masters: readonly string[];
-  readonly agents: readonly string[];
+export interface Declared extends HostAddresses {
   /** Version of the job `migrate` and of the service `app`. From the second on, the migration runs until the lab ends it. */
   readonly version: string;
   /** Whether the job `old` is no longer declared. */

@@ -1,9 +1,11 @@
 import type { ChildProcess } from "node:child_process";
 import { within } from "../../../tools/simulation/lab/within";
-import type { CommandRun, RunOptions } from "../../../tools/simulation/project/simulated-project";
+import type { CommandRun } from "../../../tools/simulation/project/command-run";
+import type { RunOptions } from "../../../tools/simulation/project/simulated-project";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
+import { LAUNCHER } from "../lab-cluster";
 import type { JobEvent } from "./job-event";
-import { expectOutput, type JobStack, LAUNCHER, now } from "./job-stack";
+import { expectOutput, type JobStack, now } from "./job-stack";
 import { endRun, type SeenRun } from "./runs";
 
 /** How long a deploy may take to reach a job on a busy machine, in seconds. */

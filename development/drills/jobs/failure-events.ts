@@ -7,10 +7,10 @@ import { groupOf } from "../../../tools/simulation/lab/group-name";
 import { within } from "../../../tools/simulation/lab/within";
 import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { CUT, UNCUT } from "../cluster/recoveries";
-import { mustSucceed } from "../lab-cluster";
+import { LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { UNTIL_ENDED } from "./declared";
 import { expectSeconds, type JobEvent } from "./job-event";
-import { dailyAt, type JobStack, LAUNCHER, now, sleepUntil, STEP_SEC } from "./job-stack";
+import { dailyAt, type JobStack, now, sleepUntil, STEP_SEC } from "./job-stack";
 import { isTimedOut } from "./run-events";
 import { dueOf, endRun, type SeenRun } from "./runs";
 
@@ -134,7 +134,7 @@ async function loseRecords(stack: JobStack): Promise<void> {
 async function series(stack: JobStack): Promise<string> {
   const faults: ((leader: LabMachine) => Promise<unknown>)[] = [
     (leader) => mustSucceed(leader, "systemctl", "restart", "mesos-master"),
-    (leader) => mustSucceed(leader, "bash", "-c", HANG),
+    (leader) => runScript(leader, HANG),
     (leader) => pause(stack, leader, 25),
     (leader) => losePower(stack, leader),
   ];
@@ -185,11 +185,11 @@ async function cutOffAgent(stack: JobStack): Promise<string> {
   const limitSec = 140;
   const { agent } = await stack.start("cut-off", { workSec: UNTIL_ENDED, tries: 2, limitSec });
   await stack.reported("cut-off", ({ last }) => last?.state === "TASK_RUNNING");
-  await mustSucceed(agent, "bash", "-c", CUT);
+  await runScript(agent, CUT);
   try {
     endRun(await stack.begun("cut-off", 2, limitSec + STEP_SEC));
   } finally {
-    await mustSucceed(agent, "bash", "-c", UNCUT);
+    await runScript(agent, UNCUT);
   }
   const [first, second] = (await stack.exited("cut-off", 0, 2)) as [SeenRun, SeenRun];
   const worked = expectSeconds("the first try", first.seen - first.began, limitSec - 10, limitSec + 5);

@@ -1,9 +1,8 @@
+import type { Listed } from "../part";
 import type { JobStack } from "./job-stack";
 
 /** Something that happens to jobs of its own. */
-export interface JobEvent {
-  readonly name: string;
-  readonly title: string;
+export interface JobEvent extends Listed {
   /** Whether it is played only if `--only` names it. */
   readonly onRequest?: true;
   /** Returns what it has measured, for its title. */

@@ -1,28 +1,18 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
+import type { CommandRun } from "../../../tools/simulation/project/command-run";
 import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import type {
-  CommandRun,
-  RunOptions,
-  SimulatedProject,
-} from "../../../tools/simulation/project/simulated-project";
+import type { RunOptions, SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { JobState } from "../../../tools/cluster-client/jobs";
-import { cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
-import type { PlainHost } from "../hosts/boot-hosts";
-import { LabCluster, mustSucceed } from "../lab-cluster";
-import { sockShop } from "../sock-shop-command";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { changeContext, useProgram } from "../change-context";
+import { addressesByRole, type PlainHost } from "../hosts/boot-hosts";
+import { LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
+import { trySockShop } from "../sock-shop-command";
 import type { Declared } from "./declared";
 import { refuseRepeated, runsOn, type SeenRun } from "./runs";
-
-const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
-
-/** Folder of the launcher on a master. */
-export const LAUNCHER = "/opt/cdktf-mesos/launcher";
 
 /** How long a step may take on a busy machine, in seconds. */
 export const STEP_SEC = 180;
@@ -70,39 +60,34 @@ export class JobStack {
     public readonly project: SimulatedProject<Lab>,
     hosts: readonly PlainHost[],
   ) {
-    const [masters = [], agents = []] = ["master", "agent"].map((role) =>
-      hosts.filter((host) => host.role === role).map(({ host }) => host),
-    );
-    this.declared = { masters, agents, version: "1" };
+    this.declared = { ...addressesByRole(hosts), version: "1" };
     this.cluster = new LabCluster(project.account);
-    fs.writeFileSync(path.join(project.project, "main.ts"), 'import "./development/drills/jobs/main";\n');
+    useProgram(project, "jobs");
   }
 
   /** Deploys it with these changes, or without any as it was synthesized last. */
   public deploy(changed?: Partial<Declared>, options?: RunOptions): Promise<CommandRun> {
     this.declared = { ...this.declared, ...changed };
     changeContext(this.project, { labJobs: this.declared });
-    return this.project.cdktf(["deploy", ...STACK, ...(changed === undefined ? [SKIP_SYNTH] : [])], options);
+    return this.project.cdktf(
+      ["deploy", ...MESOS_STACK, ...(changed === undefined ? [SKIP_SYNTH] : [])],
+      options,
+    );
   }
 
   public async destroy(): Promise<void> {
-    await cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH]);
+    await cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
   }
 
   /** Runs the command `sock-shop`. */
-  public async sockShop(...args: string[]): Promise<CommandRun> {
-    const lines: string[] = [];
-    const code = await sockShop(this.project, args, { print: (line) => lines.push(line) }).then(
-      () => 0,
-      ({ message }: Error) => Number(/ended with (\d+)/.exec(message)?.[1]),
-    );
-    return { code, output: lines.join("\n") };
+  public sockShop(...args: string[]): Promise<CommandRun> {
+    return trySockShop(this.project, args);
   }
 
   /** Runs a script as root on all masters that are on. */
   public async onMasters(script: string, ...args: string[]): Promise<void> {
     const masters = this.cluster.masters.filter(({ running }) => running);
-    await Promise.all(masters.map((master) => mustSucceed(master, "bash", "-c", script, "bash", ...args)));
+    await Promise.all(masters.map((master) => runScript(master, script, ...args)));
   }
 
   /**
@@ -145,7 +130,7 @@ export class JobStack {
     const { masters, agents } = this.cluster;
     const status = `/opt/cdktf-mesos/bin/cluster-status --wait 30 ${agents.length} ${masters.length}`;
     await within(STEP_SEC, "the cluster", async () => {
-      await mustSucceed(await this.leader(), "bash", "-c", status);
+      await runScript(await this.leader(), status);
       for (const master of masters) await mustSucceed(master, "systemctl", "is-active", "mesos-launcher");
       if (!this.runs("app").some(({ seen }) => seen > now() - 10))
         throw new Error("the service does not run");

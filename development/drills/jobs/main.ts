@@ -1,6 +1,6 @@
 import "../../../lib/app/plain-packages";
-import { App, Fn, TerraformStack } from "cdktf";
-import { type HostCluster, MesosJob, MesosTask, TaskSecret } from "../../../lib";
+import { App, Fn } from "cdktf";
+import { MesosJob, MesosTask, TaskSecret } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
 import { type Declared, NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
 import { work } from "./work";
@@ -10,7 +10,7 @@ function main(): void {
   const app = new App();
   const declared = app.node.getContext("labJobs") as Declared;
   const { version } = declared;
-  const cluster = createCluster(new TerraformStack(app, "mesos"), declared);
+  const cluster = addHostCluster(app, declared, { clusterName: "jobs" });
   new MesosJob(cluster, "Migrate", {
     ...work(cluster, version, version === "1" ? 1 : UNTIL_ENDED),
     jobName: "migrate",
@@ -30,14 +30,6 @@ function main(): void {
   if (declared.withoutOld !== true)
     new MesosJob(cluster, "Old", { ...work(cluster, "1", UNTIL_ENDED), jobName: "old", runOnDeploy: false });
   app.synth();
-}
-
-function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
-  return addHostCluster(stack, {
-    clusterName: "jobs",
-    masters: declared.masters.map((host) => ({ host })),
-    agents: declared.agents.map((host) => ({ host })),
-  });
 }
 
 main();

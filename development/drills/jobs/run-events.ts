@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { JobState } from "../../../tools/cluster-client/jobs";
-import { mustSucceed } from "../lab-cluster";
+import { LAUNCHER, mustSucceed } from "../lab-cluster";
 import { NIGHTLY, SECRET, UNTIL_ENDED } from "./declared";
 import { expectSeconds, type JobEvent } from "./job-event";
-import { dailyAt, expectOutput, type JobStack, LAUNCHER, now, STEP_SEC } from "./job-stack";
+import { dailyAt, expectOutput, type JobStack, now, STEP_SEC } from "./job-stack";
 import { dueOf, endRun, type SeenRun } from "./runs";
 
 /** Events in which no machine or process fails, so that all can be played at the same time. */

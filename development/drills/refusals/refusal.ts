@@ -1,5 +1,6 @@
 import type { Lab } from "../../../tools/simulation/lab/index";
 import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
+import type { Listed } from "../part";
 
 /** Lab, stand-ins and address range for a refusal. */
 export interface RefusalWorld {
@@ -10,10 +11,7 @@ export interface RefusalWorld {
 }
 
 /** A fault that keeps a machine from becoming a node, and the report that it must cause. */
-export interface Refusal {
-  readonly name: string;
-  /** Description for people. */
-  readonly title: string;
+export interface Refusal extends Listed {
   /** Whether it takes less than a minute on two cores, so that CI plays it. */
   readonly short?: boolean;
   /**

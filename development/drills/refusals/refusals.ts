@@ -3,15 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ArtifactSource } from "../../../lib/machine/artifact-source";
 import type { Route } from "../../../tools/simulation/lab/programs/package/stand-ins";
 import { aptSource, expiredRepository, foreignProgram, lacksLibrary, mesosOf } from "./bad-artifacts";
-import type { Refusal, RefusalWorld } from "./refusal";
+import type { Refusal } from "./refusal";
 import { delayedBoot, refusedBoot } from "./refused-boot";
 import { REFUSED_CLUSTERS } from "./refused-clusters";
-
-/** First VPC range for refusals; lower ones are for clusters of the lab. */
-const FIRST_RANGE = 100;
-
-/** Number of refusals played at the same time: as many machines as two cores can run. */
-const SIDE_BY_SIDE = 6;
 
 const HOURS = 3600;
 
@@ -242,23 +236,4 @@ function hybrid(): Refusal {
     check: "check-image",
     says: [/got v1 and v2 \(hybrid\);/, /boot it with systemd\.unified_cgroup_hierarchy=1/],
   });
-}
-
-/** Plays a refusal in a VPC of its own. */
-export async function playRefusal(refusal: Refusal, world: Omit<RefusalWorld, "range">): Promise<void> {
-  await refusal.play({ ...world, range: FIRST_RANGE + REFUSALS.indexOf(refusal) });
-}
-
-/** Plays refusals, several at the same time. Returns at once, with a promise for the result of each. */
-export function playRefusals(
-  refusals: readonly Refusal[],
-  world: Omit<RefusalWorld, "range">,
-): ReadonlyMap<string, Promise<void>> {
-  const lanes = Array.from({ length: SIDE_BY_SIDE }, () => Promise.resolve());
-  const ends = refusals.map((refusal, index) => {
-    const end = (lanes[index % SIDE_BY_SIDE] as Promise<void>).then(() => playRefusal(refusal, world));
-    lanes[index % SIDE_BY_SIDE] = end.catch(() => undefined);
-    return [refusal.name, end] as const;
-  });
-  return new Map(ends);
 }

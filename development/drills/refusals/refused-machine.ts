@@ -2,11 +2,13 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { NODE_SECRETS } from "../../../lib/mesos/node/node-secrets";
 import { bootVerdict, type BootVerdict } from "../../../tools/simulation/lab/boot-verdict";
 import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../tools/simulation/lab/index";
+import { within } from "../../../tools/simulation/lab/within";
 import { createInstance } from "../create-instance";
+import { bash, runScript } from "../lab-cluster";
 import { receiveFiles } from "../receive-files";
+import { secretLines } from "../secret-lines";
 import type { PlannedMachine } from "./planned-machines";
 
 const BIN = "/opt/cdktf-mesos/bin";
@@ -25,7 +27,7 @@ export class RefusedMachine {
     circumstances: Circumstances = {},
   ): Promise<RefusedMachine> {
     const { name, role, address, subnet, userData } = planned;
-    const id = `i-${hash(address).slice(0, 17)}`;
+    const id = `i-${createHash("sha256").update(address).digest("hex").slice(0, 17)}`;
     await lab.setCircumstances(address, circumstances);
     await lab.hooks.created?.("aws_subnet", { id: `subnet-${subnet}`, cidr_block: subnet });
     const subnetId = `subnet-${subnet}`;
@@ -46,7 +48,7 @@ export class RefusedMachine {
 
   /** Runs a bash script on it. */
   public bash(script: string, ...args: string[]): Promise<LabCommandResult> {
-    return this.machine.run(["/bin/bash", "-c", script, "bash", ...args]);
+    return bash(this.machine, script, ...args);
   }
 
   /**
@@ -54,14 +56,8 @@ export class RefusedMachine {
    *
    * @throws Error with the script's last output, when the time is up
    */
-  public async until(script: string, seconds: number): Promise<void> {
-    const deadline = Date.now() + seconds * 1000;
-    for (;;) {
-      const { code, stdout, stderr } = await this.bash(script);
-      if (code === 0) return;
-      if (Date.now() > deadline) throw this.complaint(`${script}: not within ${seconds} s`, stdout + stderr);
-      await sleep(LOOK_AGAIN_MS);
-    }
+  public until(script: string, seconds: number): Promise<unknown> {
+    return within(seconds, this.planned.name, () => runScript(this.machine, script));
   }
 
   /**
@@ -86,11 +82,7 @@ export class RefusedMachine {
   public join(secret: string): Promise<LabCommandResult> {
     const script = `${receiveFiles(this.planned.role)}
       umask 077; printf '%s\\n' "$1" >/run/join.env; timeout 60 ${BIN}/join-node /run/join.env`;
-    const own = NODE_SECRETS.filter(({ roles }) => roles.includes(this.planned.role));
-    return this.bash(
-      script,
-      own.map(({ name, purpose }) => `${name}="${hash(`${purpose}:${secret}`)}"`).join("\n"),
-    );
+    return this.bash(script, secretLines(this.planned.role, secret).join("\n"));
   }
 
   /**
@@ -134,8 +126,4 @@ export class RefusedMachine {
     await this.lab.hooks.deleted?.("aws_instance", { id: this.machine.id });
     await this.setCircumstances({});
   }
-}
-
-function hash(text: string): string {
-  return createHash("sha256").update(text).digest("hex");
 }

@@ -1,7 +1,8 @@
-import { inLab } from "../../../tools/simulation/lab/run-lab";
-import { allWell, type Outcome, outcomeLine, timed } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
-import { playRefusal, REFUSALS } from "./refusals";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
+import { REFUSALS } from "./refusals";
+
+/** Each refusal has a VPC range of its own, from this one on; lower ones are for clusters of the lab. */
+const FIRST_RANGE = 100;
 
 /** Number of refusals played at the same time: as many machines as two cores can run. */
 const SIDE_BY_SIDE = 6;
@@ -10,21 +11,18 @@ const SIDE_BY_SIDE = 6;
 export const REFUSED_MACHINES: Part = { drills: REFUSALS, play };
 
 async function play(options: RunOptions): Promise<Run> {
-  const { print, only } = options;
-  const outcomes = new Map<string, Outcome>();
-  const succeeded = await inLab(options, async ({ lab, standIns, interrupt }) => {
-    const waiting = chosen(REFUSALS, { only });
+  const waiting = chosen(REFUSALS, options);
+  const { succeeded, outcomes } = await playInLab(options, ({ lab, standIns, interrupt, step }) => {
     const lane = async () => {
-      for (let next = waiting.shift(); next !== undefined && !interrupt.happened; next = waiting.shift()) {
-        const refusal = next;
-        const outcome = await timed(refusal.title, () => playRefusal(refusal, { lab, standIns }));
-        print(outcomeLine(outcome));
-        outcomes.set(refusal.name, outcome);
+      while (!interrupt.happened) {
+        const refusal = waiting.shift();
+        if (refusal === undefined) return;
+        const range = FIRST_RANGE + REFUSALS.indexOf(refusal);
+        await step(refusal.title, () => refusal.play({ lab, standIns, range }));
       }
     };
-    await Promise.all(Array.from({ length: SIDE_BY_SIDE }, lane)).finally(() => lab.close());
-    return allWell([...outcomes.values()]);
+    return Promise.all(Array.from({ length: SIDE_BY_SIDE }, lane));
   });
-  const inOrder = REFUSALS.map(({ name }) => outcomes.get(name)).filter((outcome) => outcome !== undefined);
+  const inOrder = REFUSALS.flatMap(({ title }) => outcomes.filter((outcome) => outcome.title === title));
   return { succeeded, outcomes: inOrder };
 }

@@ -7,7 +7,7 @@ import { RESOLVER } from "../../../tools/simulation/lab/seed";
 import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
 import { within } from "../../../tools/simulation/lab/within";
 import { isOnPath } from "../../../tools/terminal/find-program";
-import { mustSucceed } from "../lab-cluster";
+import { runScript } from "../lab-cluster";
 import { AUTHORITY, AUTHORITY_PORT } from "./declared";
 import { request } from "./request";
 
@@ -47,7 +47,7 @@ export async function startAuthority(
     stdio: "ignore",
   });
   lab.addName(AUTHORITY, WEB_ADDRESS);
-  for (const master of masters) await mustSucceed(master, "bash", "-c", TRUST, "bash", cert);
+  for (const master of masters) await runScript(master, TRUST, cert);
   const connect = () => lab.network.connect(WEB_ADDRESS, MANAGEMENT_PORT);
   return (await within(60, "pebble", () => request(`https://${AUTHORITY}/roots/0`, { connect, ca: cert })))
     .body;

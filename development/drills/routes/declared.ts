@@ -1,9 +1,7 @@
+import type { HostAddresses } from "../hosts/host-stack";
+
 /** `context.labRoutes` in the cdktf.json of the lab's copy of the project. */
-export interface Declared {
-  readonly masters: readonly string[];
-  readonly agents: readonly string[];
-  /** An agent that is set up again. */
-  readonly renewed?: string;
+export interface Declared extends HostAddresses {
   /** Version of the task `notes`. The version `bad` never becomes healthy. */
   readonly version: string;
   readonly copies: number;

@@ -2,16 +2,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { AGENT_DRAINED } from "../cluster/agent-drained";
-import { bash, mustSucceed } from "../lab-cluster";
+import { bash, mustSucceed, runScript } from "../lab-cluster";
+import type { Listed } from "../part";
 import { CERTIFICATE_SEC } from "./authority";
 import { NAMES } from "./declared";
 import { request } from "./request";
 import type { RoutedStack } from "./routed-stack";
 
 /** Something that happens under load. */
-export interface RouteEvent {
-  readonly name: string;
-  readonly title: string;
+export interface RouteEvent extends Listed {
   /**
    * Least number of masters for it.
    *
@@ -111,7 +110,7 @@ async function reinstall({ cluster }: RoutedStack): Promise<void> {
   for (const agent of cluster.agents) {
     const worker = () => mustSucceed(agent, "pgrep", "--newest", "--exact", "haproxy");
     const install = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall haproxy";
-    await mustSucceed(agent, "bash", "-c", install);
+    await runScript(agent, install);
     await within(60, "the new program", async () => {
       const program = await mustSucceed(agent, "readlink", `/proc/${(await worker()).trim()}/exe`);
       if (program.includes("deleted")) throw new Error(`the router still runs ${program}`);

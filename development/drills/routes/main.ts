@@ -1,7 +1,7 @@
 import "../../../lib/app/plain-packages";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { App, Fn, TerraformStack } from "cdktf";
+import { App, Fn } from "cdktf";
 import {
   HealthCheck,
   type HostCluster,
@@ -21,7 +21,15 @@ import { AUTHORITY, AUTHORITY_PORT, type Declared, NAMES, SHARED_ADDRESS } from 
 function main(): void {
   const app = new App();
   const declared = app.node.getContext("labRoutes") as Declared;
-  const cluster = createCluster(new TerraformStack(app, "mesos"), declared);
+  const cluster = addHostCluster(app, declared, {
+    clusterName: "notes",
+    router: {
+      cidrs: ["0.0.0.0/0"],
+      acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
+      acmeEmail: declared.acmeEmail,
+      sharedAddress: SHARED_ADDRESS,
+    },
+  });
   if (declared.jobSchedule === undefined) addDatabase(cluster, declared);
   else
     new MesosJob(cluster, "Tick", {
@@ -47,22 +55,6 @@ function main(): void {
     routes: [{ host: NAMES.wiki, port: 8080 }],
   });
   app.synth();
-}
-
-function createCluster(stack: TerraformStack, declared: Declared): HostCluster {
-  const hostsOf = (hosts: readonly string[]) =>
-    hosts.map((host) => ({ host, instanceId: host === declared.renewed ? "renewed" : undefined }));
-  return addHostCluster(stack, {
-    clusterName: "notes",
-    masters: hostsOf(declared.masters),
-    agents: hostsOf(declared.agents),
-    router: {
-      cidrs: ["0.0.0.0/0"],
-      acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir`,
-      acmeEmail: declared.acmeEmail,
-      sharedAddress: SHARED_ADDRESS,
-    },
-  });
 }
 
 function addDatabase(cluster: HostCluster, declared: Declared): void {

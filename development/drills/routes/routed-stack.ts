@@ -1,13 +1,11 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
-import { cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
-import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { changeContext, useProgram } from "../change-context";
+import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";
@@ -17,27 +15,19 @@ import { Balancer } from "./balancer";
 import { type Declared, NAMES, SHARED_ADDRESS } from "./declared";
 import { type Reply, request, type RequestOptions } from "./request";
 
-const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
-
 /** The stack of `main.ts` in a lab, behind a load balancer. */
 export class RoutedStack {
   /** Boots plain hosts and an authority for certificates. Nothing is deployed yet. */
   public static async start(
-    { lab, standIns, directory }: LabPlace,
+    { lab, directory, startProject }: LabPlace,
     options: RunOptions,
   ): Promise<RoutedStack> {
-    const { source, print } = options;
+    const { print } = options;
     const hosts = await bootHosts(lab, options);
     const masters = hosts.filter(({ role }) => role === "master").map(({ machine }) => machine);
     const ca = await startAuthority(lab, masters, { directory, print });
     for (const name of Object.values(NAMES)) lab.addName(name, SHARED_ADDRESS);
-    const context = { artifacts: standIns.routes };
-    return new RoutedStack(
-      await SimulatedProject.start(lab, { source, directory, context }),
-      hosts,
-      ca,
-      print,
-    );
+    return new RoutedStack(await startProject(), hosts, ca, print);
   }
 
   public readonly cluster: LabCluster;
@@ -51,13 +41,10 @@ export class RoutedStack {
     private readonly ca: string,
     private readonly print: (line: string) => void,
   ) {
-    const [masters = [], agents = []] = ["master", "agent"].map((role) =>
-      hosts.filter((host) => host.role === role).map(({ host }) => host),
-    );
-    this.declared = { masters, agents, version: "1", copies: 3, port: 3000 };
+    this.declared = { ...addressesByRole(hosts), version: "1", copies: 3, port: 3000 };
     this.cluster = new LabCluster(project.account);
     this.balancer = new Balancer(this.cluster.agents);
-    fs.writeFileSync(path.join(project.project, "main.ts"), 'import "./development/drills/routes/main";\n');
+    useProgram(project, "routes");
   }
 
   /** The first agent, which holds no volume. */
@@ -91,7 +78,7 @@ export class RoutedStack {
   public async deploy(changed: Partial<Declared> = {}): Promise<void> {
     this.declared = { ...this.declared, ...changed };
     changeContext(this.project, { labRoutes: this.declared });
-    const output = await cdktf(this.project, ["deploy", ...STACK]);
+    const output = await cdktf(this.project, ["deploy", ...MESOS_STACK]);
     for (const line of new Set(output.match(/(?:await|leave)-routes: .*/g))) this.print(`        ${line}`);
     await takeAddresses(this.hosts);
   }
@@ -99,27 +86,18 @@ export class RoutedStack {
   /** @throws Error unless a deploy with these changes fails with this text */
   public async refusedDeploy(changed: Partial<Declared>, text: RegExp): Promise<void> {
     changeContext(this.project, { labRoutes: { ...this.declared, ...changed } });
-    const { code, output } = await this.project.cdktf(["deploy", ...STACK]);
+    const { code, output } = await this.project.cdktf(["deploy", ...MESOS_STACK]);
     if (code !== 0 && text.test(output)) return;
     throw new Error(`the deploy must fail with ${String(text)}, got:\n${output.slice(-6000)}`);
   }
 
   /** Runs the command `sock-shop`, and prints and returns its output. */
-  public async sockShop(...args: string[]): Promise<string> {
-    const lines: string[] = [];
-    await sockShop(this.project, args, { print: (line) => lines.push(line) });
-    for (const line of lines) this.print(`        ${line}`);
-    return lines.join("\n");
+  public sockShop(...args: string[]): Promise<string> {
+    return sockShop(this.project, args, { print: (line) => this.print(`        ${line}`) });
   }
 
   /** Destroys it, and returns the output. */
   public destroy(): Promise<string> {
-    return cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH]);
-  }
-
-  /** Ends the balancer and the lab. */
-  public close(): Promise<void> {
-    this.balancer.close();
-    return this.project.close();
+    return cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
   }
 }

@@ -1,13 +1,11 @@
 import type { LabMachine } from "../../../tools/simulation/lab";
-import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";
-import { bash, mustSucceed } from "../lab-cluster";
-import { allWell, type Outcome, recorder, timed, outcomeLine } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import { bash, mustSucceed, runScript } from "../lab-cluster";
+import { type Outcome, timed, outcomeLine } from "../outcome";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { POSTGRES } from "../volumes/declared";
 import { NAMES, SHARED_ADDRESS } from "./declared";
 import { ROUTE_EVENTS, type RouteEvent } from "./events";
@@ -22,18 +20,16 @@ const NOTES = `https://${NAMES.notes}/`;
 async function play(options: RunOptions): Promise<Run> {
   const { source, print } = options;
   const images = await buildImages([POSTGRES], source, print);
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
-  const succeeded = await inLab({ ...options, images }, async (place) => {
-    const { lab, interrupt } = place;
+  return playInLab({ ...options, images }, async (place) => {
+    const { interrupt, outcomes, step, keepLogsOfFailure } = place;
     const stack = await RoutedStack.start(place, options);
     const { hosts } = stack;
     const before = await footprints(hosts);
     try {
-      await run("a program on port 443 of an agent stops the deploy, which names it", () =>
+      await step("a program on port 443 of an agent stops the deploy, which names it", () =>
         takePort(stack, hosts),
       );
-      if (await run("two applications with a name each, HTTPS and a database run", () => begin(stack))) {
+      if (await step("two applications with a name each, HTTPS and a database run", () => begin(stack))) {
         const events = chosen(ROUTE_EVENTS, options).filter(({ masters = 1 }) => masters <= options.masters);
         const load = new Load(NOTES, stack.way(NOTES));
         for (const event of events) {
@@ -42,23 +38,21 @@ async function play(options: RunOptions): Promise<Run> {
           print(outcomeLine(outcomes.at(-1) as Outcome));
         }
         await load.stop();
-        await run("`sock-shop status` and the metrics show the requests of each route", () =>
+        await step("`sock-shop status` and the metrics show the requests of each route", () =>
           showsRequests(stack),
         );
-        await run("the shared address moves when its agent loses power", () => moveAddress(stack));
+        await step("the shared address moves when its agent loses power", () => moveAddress(stack));
       }
-      if (!allWell(outcomes)) await keepAllLogs(lab, source, print);
-      await run("a destroy saves the certificates, and leaves the hosts as they were", async () => {
+      await keepLogsOfFailure();
+      await step("a destroy saves the certificates, and leaves the hosts as they were", async () => {
         if (!(await stack.destroy()).includes("certificates of the routes are saved"))
           throw new Error("none were saved");
         await changedSince(hosts, before);
       });
     } finally {
-      await stack.close();
+      stack.balancer.close();
     }
-    return allWell(outcomes);
   });
-  return { succeeded, outcomes };
 }
 
 async function takePort(stack: RoutedStack, hosts: readonly PlainHost[]): Promise<void> {
@@ -123,7 +117,7 @@ async function showsRequests(stack: RoutedStack): Promise<void> {
   const status = await stack.sockShop("status");
   if (!/^notes\.example\.com +notes +[1-9]/m.test(status)) throw new Error("its table must have the route");
   const ask = `curl --silent http://${stack.agent.address}:6781/agent`;
-  const metrics = await mustSucceed(stack.agent, "bash", "-c", ask);
+  const metrics = await runScript(stack.agent, ask);
   if (!/^mesos_route_responses_total\{.*route="notes\.example\.com".*code="2xx"\} \d/m.test(metrics)) {
     throw new Error(`the metrics must have the route, got ${metrics.slice(-500)}`);
   }

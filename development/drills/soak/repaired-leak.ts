@@ -1,7 +1,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { runsOn } from "../jobs/runs";
-import { bash, mustSucceed } from "../lab-cluster";
+import { bash, runScript } from "../lab-cluster";
 import type { RoutedStack } from "../routes/routed-stack";
 
 /** Asks for an empty file, as the masters of earlier releases did for hours, until Mesos fails to serve it. */
@@ -39,5 +39,5 @@ export async function repairLeak(stack: RoutedStack): Promise<void> {
 }
 
 function printed(machines: readonly LabMachine[], script: string): Promise<string[]> {
-  return Promise.all(machines.map((machine) => mustSucceed(machine, "bash", "-c", script)));
+  return Promise.all(machines.map((machine) => runScript(machine, script)));
 }

@@ -2,17 +2,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
-import { keepAllLogs } from "../../../tools/simulation/lab/machine-logs";
-import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { Interrupt } from "../../../tools/terminal/interrupt";
 import { served } from "../cluster-state";
 import { mainProcess } from "../cluster/recoveries";
-import { LAUNCHER } from "../jobs/job-stack";
 import { runsOn } from "../jobs/runs";
-import { bash, mustSucceed } from "../lab-cluster";
-import { allWell, type Outcome, recorder } from "../outcome";
-import type { Part, Run, RunOptions } from "../part";
+import { bash, LAUNCHER, runScript } from "../lab-cluster";
+import { type Part, playInLab, type Run, type RunOptions } from "../part";
 import { NAMES } from "../routes/declared";
 import { crashCopy } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
@@ -52,38 +48,30 @@ const WATCHED = [
 /** A copy crashes after this many samples. */
 const CRASH_SAMPLES = 6;
 
-async function play(options: RunOptions): Promise<Run> {
-  const { source, print, hours } = options;
+function play(options: RunOptions): Promise<Run> {
+  const { hours } = options;
   const pace = hours === undefined ? FAST : { samples: 60 * hours, sampleSec: 60, jobSec: 60, periods: "" };
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, print);
-  const succeeded = await inLab(options, async (place) => {
+  return playInLab(options, async (place) => {
+    const { interrupt, step, keepLogsOfFailure } = place;
     const stack = await RoutedStack.start(place, options);
     try {
-      if (await run("an application with HTTPS and a job run", () => begin(stack, pace))) {
-        await run(LEVEL.title, () => stayLevel(stack, pace, { ...options, interrupt: place.interrupt }));
-        await run("the job has kept running, and the application answers", () => stillWorks(stack, pace));
-        await run("a deploy repairs masters that have run out of descriptors", () => repairLeak(stack));
+      if (await step("an application with HTTPS and a job run", () => begin(stack, pace))) {
+        await step(LEVEL.title, () => stayLevel(stack, pace, { ...options, interrupt }));
+        await step("the job has kept running, and the application answers", () => stillWorks(stack, pace));
+        await step("a deploy repairs masters that have run out of descriptors", () => repairLeak(stack));
       }
-      if (!allWell(outcomes)) await keepAllLogs(place.lab, source, print);
-      await run("a destroy succeeds", () => stack.destroy());
+      await keepLogsOfFailure();
+      await step("a destroy succeeds", () => stack.destroy());
     } finally {
-      await stack.close();
+      stack.balancer.close();
     }
-    return allWell(outcomes);
   });
-  return { succeeded, outcomes };
 }
 
 async function begin(stack: RoutedStack, { jobSec, periods }: Pace): Promise<void> {
   // Launchers read it when they start.
   for (const master of stack.cluster.masters)
-    await mustSucceed(
-      master,
-      "bash",
-      "-c",
-      `mkdir -p ${LAUNCHER}/etc && echo ${periods} >${LAUNCHER}/etc/periods`,
-    );
+    await runScript(master, `mkdir -p ${LAUNCHER}/etc && echo ${periods} >${LAUNCHER}/etc/periods`);
   await stack.deploy({ copies: 2, jobSchedule: jobSec < 60 ? `*:*:0/${jobSec}` : "*:*" });
   await stack.expect(NOTES, 200);
 }

@@ -7,7 +7,7 @@ import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { ChangingShop } from "../changes/changing-shop";
 import { unnoticed } from "../changes/customers";
 import { VOLUMES } from "../hosts/volume-drills";
-import { type LabCluster, mustSucceed } from "../lab-cluster";
+import { type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 import { startEarlier } from "./earlier-release";
 import { dockerIsOn, keepingIdentities } from "./identities";
@@ -31,8 +31,8 @@ export async function earlierCloud(
   const shop = new ChangingShop(project, { ...SETTINGS, ...(hasCopies && { copies: "2" }) }, print);
   const { cluster } = shop;
   const deploy = () => cdktf(project, ["deploy", ...BOTH_STACKS], shop.env());
-  const underLoad = (change: () => Promise<void>) => unnoticed(cluster, FRONT_PAGE, change, print);
-  const steps = {
+  const underLoad = (change: () => Promise<unknown>) => unnoticed(cluster, FRONT_PAGE, change, print);
+  return {
     [`${commit} deploys Sock Shop to 3 masters and 2 agents on AWS`]: async () => {
       await deploy();
       await cluster.remember();
@@ -50,8 +50,7 @@ export async function earlierCloud(
     "`sock-shop move-data` gives the databases volumes": async () => {
       await underLoad(() => sockShop(project, ["move-data"], { env: shop.env() }));
       await cluster.untilWell();
-      for (const { file, text } of ROWS)
-        await mustSucceed(holder(cluster), "bash", "-c", 'echo "$1" >"$0"', file, text);
+      for (const { file, text } of ROWS) await runScript(holder(cluster), 'echo "$2" >"$1"', file, text);
     },
     "`sock-shop renew` replaces each machine by one without Docker: no request fails, and the volumes keep their data":
       async () => {
@@ -66,7 +65,6 @@ export async function earlierCloud(
       },
     "the cluster is destroyed": () => shop.destroy(),
   };
-  return { project, steps };
 }
 
 /** The first agent holds the volumes of the shop. */

@@ -32,7 +32,7 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
   const plain = await footprints([master]);
   const dockers: OwnersDocker[] = [];
   const dockersAreSame = () => Promise.all(dockers.map((docker) => docker.isSame()));
-  const steps = {
+  return {
     [`${commit} makes three hosts a cluster, and their owner uses the Docker of the agents`]: async () => {
       await deploy();
       await takeAddresses(all);
@@ -60,7 +60,8 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
         await TRAFFIC.play(cluster);
         await dockerIsOn(cluster, cluster.agents);
         await dockersAreSame();
-        await nothingToRenew(project, ENV);
+        const left = await sockShop(project, ["renew", "--dry-run"], { env: ENV });
+        if (left !== "nothing to do") throw new Error(`all hosts must be up to date, got: ${left}`);
       },
     "a destroy leaves the master as it was, and the Docker of the agents": async () => {
       await cdktf(project, ["destroy", ...BOTH_STACKS, SKIP_SYNTH], ENV);
@@ -68,12 +69,4 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
       await changedSince([master], plain);
     },
   };
-  return { project, steps };
-}
-
-async function nothingToRenew(project: Steps["project"], env: Record<string, string>): Promise<void> {
-  const lines: string[] = [];
-  await sockShop(project, ["renew", "--dry-run"], { env, print: (line) => lines.push(line) });
-  if (lines.join() !== "nothing to do")
-    throw new Error(`all hosts must be up to date, got: ${lines.join("; ")}`);
 }

@@ -14,16 +14,12 @@ export const LAST_WITH_DOCKER = "602a229d";
  * @param context more context for its cdktf.json
  */
 export function startEarlier(
-  { lab, standIns, directory }: LabPlace,
+  { directory, startProject }: LabPlace,
   commit: string,
-  context: object = {},
+  context: Record<string, unknown> = {},
 ): Promise<SimulatedProject<Lab>> {
   const source = join(directory, "release");
   mkdirSync(source);
   checkOutRelease(source, commit);
-  return SimulatedProject.start(lab, {
-    source,
-    directory,
-    context: { artifacts: standIns.routes, ...context },
-  });
+  return startProject({ source, context });
 }

@@ -1,13 +1,6 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
-import { type LabCluster, mustSucceed } from "../lab-cluster";
-
-/** The parts of `weave report` that are compared. */
-interface WeaveReport {
-  readonly Router: { readonly Name: string };
-  readonly IPAM: {
-    readonly Entries: readonly { readonly Token: string; readonly Size: number; readonly Peer: string }[];
-  };
-}
+import type { LabCluster } from "../lab-cluster";
+import { weaveReport } from "../weave-report";
 
 /**
  * Does something that changes no task, no name of a router and no range of addresses.
@@ -32,15 +25,7 @@ async function identities(cluster: LabCluster): Promise<string> {
 }
 
 async function router(machine: LabMachine): Promise<string> {
-  const ask = [
-    "curl",
-    "--fail",
-    "--silent",
-    "--header",
-    "Accept: application/json",
-    "http://127.0.0.1:6784/report",
-  ];
-  const { Router, IPAM } = JSON.parse(await mustSucceed(machine, ...ask)) as WeaveReport;
+  const { Router, IPAM } = await weaveReport(machine);
   const own = IPAM.Entries.filter(({ Peer }) => Peer === Router.Name);
   return [machine.id, Router.Name, ...own.map(({ Token, Size }) => `${Token}+${Size}`)].join(" ");
 }

@@ -1,7 +1,6 @@
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
-import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { declareOnly } from "../../package/declare-services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { reboot } from "../cluster/recoveries";
@@ -20,11 +19,10 @@ const OF_RESTART = /interface veth[0-9a-f]{7}$| \/var\/lib\/containerd\//;
 const START_SEC = 60;
 
 /** Deploys onto hosts of which one has a Docker of its owner. */
-export async function ownDocker(source: string, { lab, standIns, directory }: LabPlace): Promise<Steps> {
+export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps> {
   const hosts = await bootHosts(lab, { masters: 1, agents: 2 });
   const [master, host] = hosts as [PlainHost, PlainHost];
-  const context = { artifacts: standIns.routes, hosts: hostsContext(hosts) };
-  const project = await SimulatedProject.start(lab, { source, directory, context });
+  const project = await startProject({ context: { hosts: hostsContext(hosts) } });
   declareOnly(project.project, ["payment"]);
   const cluster = new LabCluster(lab);
   let docker: OwnersDocker;
@@ -34,7 +32,7 @@ export async function ownDocker(source: string, { lab, standIns, directory }: La
     await within(START_SEC, "the owner's Docker", () => docker.isSameAfterBoot());
     await TRAFFIC.play(cluster);
   };
-  const steps = {
+  return {
     "a deploy leaves a host's own Docker, its container and its firewall rules as they are": async () => {
       docker = await OwnersDocker.use(host, master.host, { install: true });
       before = await footprints([host]);
@@ -59,5 +57,4 @@ export async function ownDocker(source: string, { lab, standIns, directory }: La
       await changedSince([host], before, OF_RESTART);
     },
   };
-  return { project, steps };
 }

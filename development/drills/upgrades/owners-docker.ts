@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { changedLines } from "../changed-lines";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { bash } from "../lab-cluster";
 
@@ -49,9 +50,7 @@ export class OwnersDocker {
 
   private async expect(before: readonly string[], now: readonly string[]): Promise<void> {
     if (before.join("\n") !== now.join("\n")) {
-      const gone = before.filter((line) => !now.includes(line)).map((line) => `- ${line}`);
-      const added = now.filter((line) => !before.includes(line)).map((line) => `+ ${line}`);
-      const lines = [...gone, ...added].join("\n") || "another order of its rules";
+      const lines = changedLines(before, now).join("\n") || "another order of its rules";
       throw new Error(`the Docker of ${this.host.host} must be as it was, got:\n${lines}`);
     }
     await asOwner(this.host, "reach", this.other, "22");

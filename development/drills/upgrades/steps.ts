@@ -1,19 +1,12 @@
-import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
-import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { type Drill, DRILLS } from "../cluster";
-import type { RunOptions } from "../part";
+import type { Listed, RunOptions } from "../part";
 
-/** Steps that build on each other, by their titles, and the project that they deploy. */
-export interface Steps {
-  readonly project: SimulatedProject<Lab>;
-  readonly steps: Readonly<Record<string, () => Promise<unknown>>>;
-}
+/** Steps that build on each other, by their titles. */
+export type Steps = Readonly<Record<string, () => Promise<unknown>>>;
 
 /** A drill that needs a lab of its own. */
-export interface Upgrade {
-  readonly name: string;
-  readonly title: string;
+export interface Upgrade extends Listed {
   readonly start: (place: LabPlace, options: RunOptions) => Promise<Steps>;
 }
 

@@ -1,7 +1,5 @@
-import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { FIRST_RELEASE, SECOND_RELEASE } from "../../package/extract-commit";
-import { allWell, type Outcome, recorder } from "../outcome";
-import { chosen, type Part, type Run, type RunOptions } from "../part";
+import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { earlierCloud } from "./earlier-cloud";
 import { earlierHosts } from "./earlier-hosts";
 import { LAST_WITH_DOCKER } from "./earlier-release";
@@ -18,7 +16,7 @@ const DRILLS: readonly Upgrade[] = [
   {
     name: "own-docker",
     title: "a host's own Docker is the same before a deploy, after it, and after a destroy",
-    start: (place, { source }) => ownDocker(source, place),
+    start: ownDocker,
   },
   ...[SECOND_RELEASE, FIRST_RELEASE].map((commit): Upgrade => ({
     name: `aws-of-${commit}`,
@@ -36,25 +34,17 @@ export function inOwnLabs(drills: readonly Upgrade[]): Part {
 }
 
 async function play(drills: readonly Upgrade[], options: RunOptions): Promise<Run> {
-  const outcomes: Outcome[] = [];
-  const run = recorder(outcomes, options.print);
-  let succeeded = true;
+  const runs: Run[] = [];
   let stopped = false;
   for (const { start } of chosen(drills, options)) {
     if (stopped) break;
-    const clean = await inLab(options, async (place) => {
-      const { project, steps } = await start(place, options);
-      try {
-        for (const [title, step] of Object.entries(steps)) {
-          if (place.interrupt.happened || !(await run(title, step))) break;
-        }
-      } finally {
-        stopped = place.interrupt.happened;
-        await project.close();
+    const run = await playInLab(options, async (place) => {
+      for (const [title, act] of Object.entries(await start(place, options))) {
+        if (place.interrupt.happened || !(await place.step(title, act))) break;
       }
-      return true;
+      stopped = place.interrupt.happened;
     });
-    succeeded &&= clean;
+    runs.push(run);
   }
-  return { succeeded: succeeded && allWell(outcomes), outcomes };
+  return { succeeded: runs.every((run) => run.succeeded), outcomes: runs.flatMap((run) => run.outcomes) };
 }

@@ -1,15 +1,14 @@
 import type { Drill } from "../cluster/drill";
 import { killTask, RECOVERIES } from "../cluster/recoveries";
 import { VOLUME_DRILLS, VOLUMES, withNewWriter } from "../hosts/volume-drills";
-import { mustSucceed } from "../lab-cluster";
+import { mustSucceed, runScript } from "../lab-cluster";
+import type { Listed } from "../part";
 import { DATABASE, PORT } from "./declared";
 import { backUpEveryMinute } from "./scheduled-backups";
 import type { VolumeStack } from "./volume-stack";
 
 /** Something that the data of volumes must survive. */
-export interface VolumeEvent {
-  readonly name: string;
-  readonly title: string;
+export interface VolumeEvent extends Listed {
   /** Number of masters that the cluster must have at least; by default 1. */
   readonly masters?: number;
   /**
@@ -75,7 +74,7 @@ function like(drill: string, name: string, title: string): VolumeEvent {
 
 function crash({ cluster }: VolumeStack): Promise<void> {
   return withNewWriter(cluster, async (agent) => {
-    await mustSucceed(agent, "bash", "-c", KILL_SERVER, "bash", String(PORT));
+    await runScript(agent, KILL_SERVER, String(PORT));
     await killTask(cluster, "writer");
   });
 }

@@ -1,12 +1,10 @@
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
-import { pipeline } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { LabMachine } from "../../../tools/simulation/lab";
+import { forwardPort } from "../../../tools/simulation/project/forward-port";
 import type { Backup } from "../../../tools/cluster-client/volumes/restic";
 import { mustSucceed } from "../lab-cluster";
 import { DATABASE, KEEP, PASSWORD } from "./declared";
@@ -28,15 +26,9 @@ export async function backUpEveryMinute(stack: VolumeStack, renew: () => Promise
   const master = stack.cluster.masters[0] as LabMachine;
   const server = readFileSync(join(__dirname, "restic-server.js"), "utf8");
   await mustSucceed(master, "systemd-run", "--unit=restic-server", "node", "--eval", server, String(PORT));
-  const forwarder = createServer((near) => {
-    master
-      .connect(PORT)
-      .then((far) => pipeline(near, far, near))
-      .catch(() => near.destroy());
-  }).listen(0, "127.0.0.1");
+  const forwarder = await forwardPort(() => master.connect(PORT).catch(() => undefined));
   try {
-    await once(forwarder, "listening");
-    const repository = new Repository(`rest:http://127.0.0.1:${(forwarder.address() as AddressInfo).port}/`);
+    const repository = new Repository(`rest:${forwarder.url}/`);
     await stack.cluster.whileTasksGoOn(() =>
       stack.deploy({ repository: `rest:http://${master.address}:${PORT}/` }),
     );

@@ -6,16 +6,14 @@ import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { stageProject } from "../../../tools/simulation/project/staged-project";
 import type { CloudObject } from "../../../tools/simulation/aws/provider";
-import { cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { cdktf, MESOS_STACK } from "../cdktf-command";
+import { changeContext, useProgram } from "../change-context";
 import { writtenLines } from "../hosts/volume-drills";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";
 import { sockShop } from "../sock-shop-command";
 import { type Declared, DISKS, PASSWORD, PASSWORD_VARIABLE, PORT } from "./declared";
 import { RowClient } from "./row-client";
-
-const STACK = ["mesos", "--auto-approve", "--skip-provider-lock", "--terraform-parallelism", "40"];
 
 /** A copy of the volumes outside the cluster. */
 export interface Backup {
@@ -57,7 +55,7 @@ export class VolumeStack {
       RESTIC_PASSWORD: PASSWORD,
       [`TF_VAR_${PASSWORD_VARIABLE}`]: PASSWORD,
     };
-    this.useOwnProgram();
+    useProgram(this.project, "volumes");
   }
 
   /** The machine that has the volumes now. */
@@ -75,7 +73,7 @@ export class VolumeStack {
   public async deploy(changed: Partial<Declared> = {}): Promise<void> {
     this.declared = { ...this.declared, ...changed };
     changeContext(this.project, { labVolumes: this.declared });
-    await cdktf(this.project, ["deploy", ...STACK], this.env);
+    await cdktf(this.project, ["deploy", ...MESOS_STACK], this.env);
     await this.cluster.remember();
     this.client.start();
   }
@@ -86,7 +84,7 @@ export class VolumeStack {
    * @throws Error unless it fails with this text, before it has created a machine
    */
   public async refusedDeploy(text: string): Promise<void> {
-    const { code, output } = await this.project.cdktf(["deploy", ...STACK], { env: this.env });
+    const { code, output } = await this.project.cdktf(["deploy", ...MESOS_STACK], { env: this.env });
     if (code !== 0 && output.includes(text) && this.cluster.all.length === 0) return;
     throw new Error(`the deploy must create no machine and print "${text}", got:\n${output}`);
   }
@@ -103,7 +101,7 @@ export class VolumeStack {
    *
    * @throws Error with the end of that output, if it fails
    */
-  public sockShop(...args: string[]): Promise<void> {
+  public sockShop(...args: string[]): Promise<string> {
     return sockShop(this.project, args, { env: this.env, print: (line) => this.print(line) });
   }
 
@@ -145,7 +143,7 @@ export class VolumeStack {
   public async destroy(): Promise<void> {
     const { cloud } = this.project.provider;
     const earlier = cloud.objects("aws_ebs_snapshot").map(({ id }) => id);
-    const output = await cdktf(this.project, ["destroy", ...STACK, SKIP_SYNTH], this.env);
+    const output = await cdktf(this.project, ["destroy", ...MESOS_STACK, SKIP_SYNTH], this.env);
     await this.client.stop();
     requireDisks("the end of the destroy must list", listedAsKept(output));
     const left = cloud
@@ -160,17 +158,10 @@ export class VolumeStack {
   public startAfresh(): void {
     const { source, artifacts } = this.options;
     stageProject(source, this.project.project, { artifacts, labVolumes: this.declared });
-    this.useOwnProgram();
+    useProgram(this.project, "volumes");
     // The folder itself is mounted in the sandbox of Terraform.
     const records = path.join(String(this.project.variables().HOME), ".cdktf-mesos");
     for (const entry of fs.readdirSync(records)) fs.rmSync(path.join(records, entry), { recursive: true });
-  }
-
-  private useOwnProgram(): void {
-    fs.writeFileSync(
-      path.join(this.project.project, "main.ts"),
-      'import "./development/drills/volumes/main";\n',
-    );
   }
 }
 

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { createInterface } from "node:readline";
+import { outputOf } from "../project/command-run";
 import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "./systems";
 
 /** Folders that the lab keeps between runs, outside of any project. */
@@ -32,7 +32,7 @@ const JQ_SOURCES = ["build-jq-repository"];
 const PROGRAM_SOURCES = ["build-program-repository", "packages/node.txt"];
 
 /** Lines in the builders' output that show their progress. */
-const TOLD = /^(?:I: (?<step>.*?)(?:\.\.\.)?|(?<fetched>Fetched .*))$/;
+const PROGRESS = /^(?:I: (?<step>.*?)(?:\.\.\.)?|(?<fetched>Fetched .*))$/;
 
 /**
  * Builds the tree and the repository if the cache lacks them. A change in their sources, such as a list of packages, builds them
@@ -151,20 +151,16 @@ export async function build(
   const once = [path.join(__dirname, "build-once"), target, path.resolve(__dirname, script), ...args];
   const env = { ...process.env, LAB_RELEASE: SYSTEMS[system].release, LAB_SYSTEM: SYSTEMS[system].title };
   const child = spawn("setpriv", [...ISOLATED, "bash", ...once], { env, stdio: ["ignore", "pipe", "pipe"] });
-  const heard: string[] = [];
-  const hear = (line: string) => {
-    heard.push(line);
-    const told = TOLD.exec(line)?.groups;
-    if (told) print(`  ${told.step ?? told.fetched}`);
-  };
-  createInterface(child.stdout).on("line", hear);
-  createInterface(child.stderr).on("line", hear);
-  const code = await new Promise((resolve, reject) => child.once("error", reject).once("close", resolve));
+  const { code, output } = await outputOf(child, (line) => {
+    const progress = PROGRESS.exec(line)?.groups;
+    if (progress) print(`  ${progress.step ?? progress.fetched}`);
+  });
   if (code === 0) return;
-  const refusal = heard.find((line) => line.startsWith("lab: "));
+  const lines = output.split("\n");
+  const refusal = lines.find((line) => line.startsWith("lab: "));
   if (refusal !== undefined) throw new Error(refusal);
   throw new Error(
-    `lab: ${script} must succeed, got exit code ${String(code)} after ${JSON.stringify(heard.slice(-5).join("\n"))}; ` +
+    `lab: ${script} must succeed, got exit code ${code} after ${JSON.stringify(lines.slice(-5).join("\n"))}; ` +
       "fix that and run it again",
   );
 }

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import * as path from "node:path";
-import { isRegistryRequest, serveRegistry } from "../mesos/registry/registry-server";
+import { decoded, isRegistryRequest, sendFile, serveRegistry } from "../mesos/registry/registry-server";
 
 /**
  * Serves the files of the host that a request names. A folder `v2` in them acts as an image registry.
@@ -22,15 +22,7 @@ export function serveFiles(
     response.writeHead(404, { "content-type": "text/plain" }).end("the lab has no such file\n");
     return;
   }
-  response.writeHead(200, {
-    "content-type": "application/octet-stream",
-    "content-length": stat.size,
-  });
-  if (request.method === "HEAD") response.end();
-  else
-    fs.createReadStream(file)
-      .on("error", () => response.destroy())
-      .pipe(response);
+  sendFile(file, stat.size, request, response);
 }
 
 /**
@@ -48,12 +40,4 @@ export function fileFor(
   if (site === undefined || name === undefined || name.includes("\0")) return undefined;
   // normalized as an absolute path, it cannot climb above the site
   return path.join(site, path.posix.normalize(`/${name}`));
-}
-
-function decoded(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -81,13 +81,9 @@ export class LabNamespace {
    */
   public async isolate(machine: string, address: string, isolated: boolean): Promise<void> {
     const rule = ["INPUT", "--source", machine, "--destination", address, "--jump", "DROP"];
-    const iptables = async (verb: string) => {
-      const child = this.start(["iptables", "--wait", verb, ...rule], { stdio: "ignore" });
-      const [code] = (await once(child, "close")) as [number | null];
-      return code === 0;
-    };
-    if ((await iptables("--check")) === isolated) return;
-    if (await iptables(isolated ? "--insert" : "--delete")) return;
+
+    if ((await this.iptables("--check", ...rule)) === isolated) return;
+    if (await this.iptables(isolated ? "--insert" : "--delete", ...rule)) return;
     throw new Error(
       `lab: iptables must take the rule ${JSON.stringify(rule.join(" "))}; does this kernel have it?`,
     );
@@ -127,9 +123,8 @@ export class LabNamespace {
       // the router would take the first packets of Weave from outside for its own, and then change the port of those from inside
       ["--append", "INPUT", "--protocol", "udp", "--dport", "6783:6784", "--jump", "DROP"],
     ]) {
-      const child = this.start(["iptables", "--wait", ...rule], { stdio: "ignore" });
-      const [code] = (await once(child, "close")) as [number | null];
-      if (code !== 0) throw new Error(`lab: iptables must take the rule ${JSON.stringify(rule.join(" "))}`);
+      if (!(await this.iptables(...rule)))
+        throw new Error(`lab: iptables must take the rule ${JSON.stringify(rule.join(" "))}`);
     }
   }
 
@@ -137,5 +132,11 @@ export class LabNamespace {
   public async close(): Promise<void> {
     this.connector.close();
     await this.holder.end();
+  }
+
+  /** Runs iptables in the lab's network, and returns whether it succeeded. */
+  private async iptables(...args: string[]): Promise<boolean> {
+    const [code] = await once(this.start(["iptables", "--wait", ...args], { stdio: "ignore" }), "close");
+    return code === 0;
   }
 }

@@ -8,6 +8,7 @@ import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { refuse } from "../aws/account/loopback-network";
 import { firstProcessBelow, followPauses, innerPidOf, signalProcess } from "../aws/account/process-family";
 import { findProgram } from "../../terminal/find-program";
+import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
 import { lentNode } from "./lent-node";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
@@ -263,17 +264,9 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
 /** Forwards a connection to another one, and refuses it if that cannot be made. */
 export function forward(socket: net.Socket, inside: Promise<net.Socket>): void {
   inside.then(
-    (other) => join(socket, other),
+    (other) => joinSockets(socket, other),
     () => refuse(socket),
   );
-}
-
-/** Joins two connections; when one breaks, so does the other. */
-function join(one: net.Socket, other: net.Socket): void {
-  if (one.destroyed) return void other.destroy();
-  one.on("error", () => other.destroy()).on("close", () => other.destroy());
-  other.on("error", () => one.destroy()).on("close", () => one.destroy());
-  one.pipe(other).pipe(one);
 }
 
 async function runOnHost([program = "", ...args]: readonly string[]): Promise<LabCommandResult> {

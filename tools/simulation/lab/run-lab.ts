@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { defaultStacks } from "../project/default-stacks";
 import { makeRunDirectory } from "../project/run-directory";
-import { SimulatedProject } from "../project/simulated-project";
+import { SimulatedProject, type SimulatedProjectOptions } from "../project/simulated-project";
 import { addImageArchive } from "../mesos/registry/image-archive";
 import { type Interrupt, onInterrupt } from "../../terminal/interrupt";
 import { prepareCache } from "./cache";
@@ -23,7 +23,11 @@ export interface LabPlace {
   /** The lab's folder, which is removed at the end. */
   readonly directory: string;
   readonly interrupt: Interrupt;
+  /** Copies the project into the lab, with the artifacts in its context. Call it at most once. It is closed with the lab. */
+  readonly startProject: (options?: ProjectOptions) => Promise<SimulatedProject<Lab>>;
 }
+
+type ProjectOptions = Partial<Pick<SimulatedProjectOptions, "source" | "context" | "folderImages">>;
 
 /** Project, programs and output of a lab. */
 export interface LabOptions {
@@ -77,25 +81,19 @@ export interface DeployOptions {
 export function runLab(
   options: Omit<LabRunOptions, "directory" | "stacks"> & LabOptions & DeployOptions,
 ): Promise<boolean> {
-  const { source, build = true, print } = options;
-  return inLab(options, async ({ lab, standIns, directory, interrupt }) => {
-    // the app reads the first key, and the clusters of other programs the second
-    const context = { artifacts: standIns.routes, "cdktf-mesos:labArtifacts": standIns.routes };
-    const folderImages = { build, print };
-    const project = await SimulatedProject.start(lab, { source, directory, context, folderImages });
-    try {
-      const stacks = options.stacks ?? (await defaultStacks(project, ["mesos"]));
-      return await new LabRun(project, { ...options, directory, stacks }, interrupt).play();
-    } finally {
-      await project.close();
-    }
+  const { build = true, print } = options;
+  return inLab(options, async ({ standIns, directory, interrupt, startProject }) => {
+    // the app reads the key `artifacts`, and the clusters of other programs read this one
+    const context = { "cdktf-mesos:labArtifacts": standIns.routes };
+    const project = await startProject({ context, folderImages: { build, print } });
+    const stacks = options.stacks ?? (await defaultStacks(project, ["mesos"]));
+    return new LabRun(project, { ...options, directory, stacks }, interrupt).play();
   });
 }
 
 /**
- * Starts a lab in a project's folder, does something in it, and checks that nothing is left.
+ * Starts a lab in a project's folder, does something in it, closes it, and checks that nothing is left.
  *
- * @param use works in the lab, and closes it at the end
  * @returns whether everything succeeded
  * @throws Error with the fix, when this host cannot run the lab
  */
@@ -132,8 +130,7 @@ async function labUntil(
       );
     const lab = await startLab({ directory, artifacts: standIns.artifacts, ...real.cached });
     ({ sshPort } = lab);
-    if (interrupt.happened) await lab.close();
-    else succeeded = await use({ lab, standIns, directory, interrupt });
+    succeeded = await useAndClose({ lab, standIns, directory, interrupt }, source, use);
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }
@@ -142,4 +139,25 @@ async function labUntil(
   if (leftovers.length === 0)
     print("nothing is left: no process, no mount, no control group, no listener, no file");
   return succeeded && leftovers.length === 0 && !interrupt.happened;
+}
+
+async function useAndClose(
+  place: Omit<LabPlace, "startProject">,
+  source: string,
+  use: (place: LabPlace) => Promise<boolean>,
+): Promise<boolean> {
+  const { lab, standIns, directory, interrupt } = place;
+  let open: Lab | SimulatedProject<Lab> | undefined = lab;
+  const startProject: LabPlace["startProject"] = async (options) => {
+    const context = { artifacts: standIns.routes, ...options?.context };
+    // A project closes its lab, also when it fails to start.
+    open = undefined;
+    open = await SimulatedProject.start(lab, { source, directory, ...options, context });
+    return open;
+  };
+  try {
+    return !interrupt.happened && (await use({ ...place, startProject }));
+  } finally {
+    await open?.close();
+  }
 }

@@ -19,18 +19,8 @@ export async function forwardPort(dial: () => Promise<net.Socket | undefined>): 
     const to = await dial();
     if (from.destroyed) return void to?.destroy();
     if (to === undefined) return void from.resetAndDestroy();
-    for (const [one, other] of [
-      [from, to],
-      [to, from],
-    ] as const) {
-      sockets.add(one);
-      one.pipe(other);
-      one.on("error", () => other.destroy());
-      one.on("close", () => {
-        sockets.delete(one);
-        other.destroy();
-      });
-    }
+    sockets.add(from.on("close", () => sockets.delete(from)));
+    joinSockets(from, to);
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -41,4 +31,12 @@ export async function forwardPort(dial: () => Promise<net.Socket | undefined>): 
       for (const socket of sockets) socket.destroy();
     },
   };
+}
+
+/** Joins two connections; when one breaks, so does the other. */
+export function joinSockets(one: net.Socket, other: net.Socket): void {
+  if (one.destroyed) return void other.destroy();
+  one.on("error", () => other.destroy()).on("close", () => other.destroy());
+  other.on("error", () => one.destroy()).on("close", () => one.destroy());
+  one.pipe(other).pipe(one);
 }

@@ -1,7 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import type { Interrupt } from "../../terminal/interrupt";
 import { Narrator, printLastLines } from "../../terraform/narrator";
-import type { CommandRun, SimulatedProject } from "./simulated-project";
+import type { CommandRun } from "./command-run";
+import type { SimulatedProject } from "./simulated-project";
 
 /** Options for running `cdktf deploy` or `cdktf destroy`. */
 export interface NarratedRunOptions {

@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { createInterface } from "node:readline";
 import { temporaryFolder } from "../aws/account/leftovers";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
@@ -17,6 +16,7 @@ import { startTestProvider } from "../aws/provider";
 import type { TestProvider } from "../aws/provider";
 import { reattachEnvironment } from "../aws/provider/reattach";
 import { cdktfCli, LATE_MODULES } from "../../stacks/cdktf-cli";
+import { type CommandRun, outputOf } from "./command-run";
 import { FolderImages, type FolderImagesOptions } from "./folder-images/folder-images";
 import { stageProject } from "./staged-project";
 
@@ -51,12 +51,6 @@ export interface SimulatedProjectOptions {
    * @default - Terraform's scripts look for a builder themselves, without the user's home and network
    */
   readonly folderImages?: FolderImagesOptions;
-}
-
-/** Exit code and complete output of a command. */
-export interface CommandRun {
-  readonly code: number;
-  readonly output: string;
 }
 
 /** Options for running a command. */
@@ -219,17 +213,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
       stdio: ["ignore", "pipe", "pipe"],
     });
     onStart?.(child);
-    const lines: string[] = [];
-    for (const stream of [child.stdout, child.stderr]) {
-      createInterface(stream).on("line", (line) => {
-        lines.push(line);
-        onLine?.(line);
-      });
-    }
-    return new Promise((resolve, reject) => {
-      child.once("error", reject);
-      child.once("close", (code) => resolve({ code: code ?? -1, output: lines.join("\n") }));
-    });
+    return outputOf(child, onLine);
   }
 
   /** The caller's environment without variables that give access to an account, plus the rehearsal's variables. */

@@ -1,6 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { ParsedKey, utils } from "ssh2";
+import { USERS } from "../aws/account/machine-root";
+
+/** Home directories of root and of the other users of a machine. */
+export const HOMES = ["/root", ...USERS.map((user) => `/home/${user}`)];
 
 /** A user who can log in, from a line of `/etc/passwd`. */
 export interface Login {

@@ -1,8 +1,7 @@
 import * as path from "node:path";
 import type { Duplex } from "node:stream";
-import { USERS } from "../aws/account/machine-root";
 import type { NamespaceMode } from "../aws/account/namespace";
-import { authorize } from "./authorized-keys";
+import { authorize, HOMES } from "./authorized-keys";
 import { Machine } from "./machine";
 import { type Forwarding, SshServer } from "./ssh-server";
 
@@ -45,7 +44,7 @@ export class Bastions {
   private async boot(): Promise<Machine> {
     const { directory, mode, publicKey, forwardTo } = this.options;
     const machine = await Machine.boot({ directory: path.join(directory, "bastion"), name: "bastion", mode });
-    authorize(machine.root, ["/root", ...USERS.map((user) => `/home/${user}`)], publicKey);
+    authorize(machine.root, HOMES, publicKey);
     this.server = new SshServer(machine, forwardTo);
     return machine;
   }

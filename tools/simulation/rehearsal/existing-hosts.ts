@@ -1,12 +1,9 @@
 import type { Duplex } from "node:stream";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { ExistingMaster } from "../aws/account/simulated-account";
-import { parseResources } from "../mesos/resources";
 import { Instance, type InstanceOptions } from "./instance";
+import { DEFAULT_RESOURCES } from "./mesos/clusters";
 import type { NodeSettings } from "./mesos/node-settings";
-
-/** Resources of each agent. */
-const AGENT = parseResources("cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000]");
 
 /** Beginning of the agents' addresses. Nothing outside the rehearsal connects to them. */
 const AGENT_ADDRESSES = "198.51.100.";
@@ -35,7 +32,7 @@ export class ExistingHosts {
     const cluster = addresses.join(" ");
     const settings = { cluster, masters: addresses, quorum: Math.floor(masters.length / 2) + 1 };
     const isAlone = masters.length === 1;
-    const asMaster: NodeSettings = { ...settings, role: "master", resources: AGENT };
+    const asMaster: NodeSettings = { ...settings, role: "master", resources: DEFAULT_RESOURCES };
     await Promise.all(
       masters.map(async ({ name, address, mesosAddress }) => {
         await this.launch(name, mesosAddress, isAlone ? undefined : asMaster);

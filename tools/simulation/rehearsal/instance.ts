@@ -3,9 +3,8 @@ import * as path from "node:path";
 import type { Duplex } from "node:stream";
 import type { UserDataFile } from "../../stacks/user-data";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
-import { USERS } from "../aws/account/machine-root";
 import { NamespaceMode } from "../aws/account/namespace";
-import { authorize } from "./authorized-keys";
+import { authorize, HOMES } from "./authorized-keys";
 import { Machine } from "./machine";
 import type { Cluster } from "./mesos/cluster";
 import type { Clusters, Membership } from "./mesos/clusters";
@@ -70,23 +69,11 @@ export interface InstanceOptions {
   readonly faults?: Faults;
 }
 
-const HOMES = ["/root", ...USERS.map((user) => `/home/${user}`)];
-
 /** A machine with an SSH server, systemd and the other programs that the rehearsal simulates. */
 export class Instance implements CloudMachine {
   /** Starts an instance and waits until it answers. If its power was cut before, it boots from its old disk. */
-  public static async launch({
-    directory,
-    id,
-    mode,
-    publicKey,
-    faults = {},
-    clusters,
-    files,
-    node,
-    address,
-    forwardTo,
-  }: InstanceOptions): Promise<Instance> {
+  public static async launch(options: InstanceOptions): Promise<Instance> {
+    const { directory, id, mode, clusters, files, address } = options;
     const folder = path.join(directory, id);
     const isMaster = nodeSettings(files ?? [])?.role === "master";
     const ports = [
@@ -96,25 +83,15 @@ export class Instance implements CloudMachine {
     ];
     const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports });
     try {
-      return await Instance.equip(machine, folder, { publicKey, faults, clusters, files, node, forwardTo });
+      return await Instance.equip(machine, folder, options);
     } catch (error) {
       await machine.powerOff();
       throw error;
     }
   }
 
-  private static async equip(
-    machine: Machine,
-    folder: string,
-    {
-      publicKey,
-      faults = {},
-      clusters,
-      files = [],
-      node,
-      forwardTo,
-    }: Omit<InstanceOptions, "directory" | "id" | "mode">,
-  ): Promise<Instance> {
+  private static async equip(machine: Machine, folder: string, options: InstanceOptions): Promise<Instance> {
+    const { publicKey, faults = {}, clusters, files = [], node, forwardTo } = options;
     planFaults(machine.root, faults);
     authorize(machine.root, HOMES, publicKey);
     const sshServer = new SshServer(machine, forwardTo);

@@ -7,7 +7,7 @@ import { Holder, processGone } from "../aws/account/holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { createMachineRoot, emptyVolatile, USERS } from "../aws/account/machine-root";
 import { NamespaceMode } from "../aws/account/namespace";
-import { commandLineOf, FAMILY_VARIABLE, signalProcess } from "../aws/account/process-family";
+import { commandLineOf, FAMILY_VARIABLE, orIfGone, signalProcess } from "../aws/account/process-family";
 import type { Outcome } from "../mesos/status-update";
 import { findProgram } from "../../terminal/find-program";
 import { MachineCommand } from "./machine-command";
@@ -34,12 +34,6 @@ export interface MachineOptions {
    * @default - none
    */
   readonly ports?: readonly number[];
-  /**
-   * Login names besides root.
-   *
-   * @default USERS
-   */
-  readonly users?: readonly string[];
 }
 
 /** Options for starting a command. */
@@ -106,7 +100,7 @@ export class Machine {
   public static async boot(options: MachineOptions): Promise<Machine> {
     const root = path.join(options.directory, "root");
     if (fs.existsSync(root)) emptyVolatile(root);
-    else createMachineRoot(root, { name: options.name, users: options.users ?? USERS });
+    else createMachineRoot(root, { name: options.name, users: USERS });
     const holder = await holdMachine(root, options).catch((error: unknown) => {
       fs.rmSync(options.directory, { recursive: true, force: true });
       throw error;
@@ -249,7 +243,7 @@ export class Machine {
  * @throws Error when its processes do not end
  */
 export async function sweepMachine(directory: string): Promise<void> {
-  const pid = Number(readIfPresent(holderFile(directory)));
+  const pid = Number(orIfGone(() => fs.readFileSync(holderFile(directory), "utf8"), ""));
   // the id may have been given to another process since
   if (pid > 0 && commandLineOf(pid).includes(directory)) {
     signalProcess(pid, "SIGKILL");
@@ -276,12 +270,4 @@ function holdMachine(
 
 function machineName(name: string): string {
   return `machine ${JSON.stringify(name)}`;
-}
-
-function readIfPresent(file: string): string | undefined {
-  try {
-    return fs.readFileSync(file, "utf8");
-  } catch {
-    return undefined;
-  }
 }

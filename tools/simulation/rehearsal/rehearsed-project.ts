@@ -12,21 +12,6 @@ export type RehearsedProjectOptions = SimulatedProjectOptions & Omit<RehearsalOp
  *
  * @throws Error that names the fix, when this host cannot run a rehearsal
  */
-export async function startRehearsedProject({
-  source,
-  context,
-  warn,
-  realProvider,
-  folderImages,
-  ...options
-}: RehearsedProjectOptions): Promise<RehearsedProject> {
-  const { directory } = options;
-  return SimulatedProject.start(await startRehearsal(options), {
-    source,
-    directory,
-    context,
-    warn,
-    realProvider,
-    folderImages,
-  });
+export async function startRehearsedProject(options: RehearsedProjectOptions): Promise<RehearsedProject> {
+  return SimulatedProject.start(await startRehearsal(options), options);
 }

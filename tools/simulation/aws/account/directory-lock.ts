@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { processFile } from "./process-family";
 
 /** Purpose of a locked folder. */
 export type DirectoryUse = "lab" | "rehearsal";
@@ -33,12 +34,7 @@ function lockFile(directory: string, use: DirectoryUse): string {
 
 /** Process id and start time, because ids are reused. Undefined when there is no such process. */
 export function identityOf(pid: number): string | undefined {
-  try {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, "utf8");
-    // the name before the last parenthesis may hold spaces; the start time is field 22
-    const startTime = stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
-    return `${pid} ${startTime}`;
-  } catch {
-    return undefined;
-  }
+  const stat = processFile(pid, "stat");
+  // the name before the last parenthesis may hold spaces; the start time is field 22
+  return stat === "" ? undefined : `${pid} ${stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]}`;
 }

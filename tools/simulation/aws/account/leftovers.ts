@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { identityOf } from "./directory-lock";
+import { orIfGone, processFile } from "./process-family";
 
 /** System resources that a rehearsal used. */
 export interface Footprint {
@@ -44,8 +45,8 @@ export function leftBehind({ directory, sshPort, namespaceHolders = [] }: Footpr
 export function processesOf(directory: string): ProcessEntry[] {
   return processes().filter(
     ({ pid }) =>
-      read(pid, "mountinfo").includes(`${directory}/`) ||
-      read(pid, "environ")
+      processFile(pid, "mountinfo").includes(`${directory}/`) ||
+      processFile(pid, "environ")
         .split("\0")
         .includes(`TMPDIR=${temporaryFolder(directory)}`),
   );
@@ -89,31 +90,22 @@ function mountsOf(directory: string): string[] {
 }
 
 function mounts(): string[] {
-  return read(process.pid, "mountinfo").split("\n");
+  return processFile(process.pid, "mountinfo").split("\n");
 }
 
 function processes(): ProcessEntry[] {
   return fs
     .readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
-    .map((pid) => ({ pid: Number(pid), command: read(Number(pid), "cmdline").replaceAll("\0", " ").trim() }));
-}
-
-/** Reads a file of a process from `/proc`; empty if the process has ended or belongs to another user. */
-function read(pid: number, file: string): string {
-  try {
-    return fs.readFileSync(`/proc/${pid}/${file}`, "utf8");
-  } catch {
-    return "";
-  }
+    .map((pid) => ({
+      pid: Number(pid),
+      command: processFile(Number(pid), "cmdline").replaceAll("\0", " ").trim(),
+    }));
 }
 
 function namespacesIn(pid: number): string[] {
-  try {
-    return ["mnt", "net", "pid", "user", "uts"].map((kind) => fs.readlinkSync(`/proc/${pid}/ns/${kind}`));
-  } catch {
-    return [];
-  }
+  const kinds = ["mnt", "net", "pid", "user", "uts"];
+  return orIfGone(() => kinds.map((kind) => fs.readlinkSync(`/proc/${pid}/ns/${kind}`)), []);
 }
 
 /** State of a listening socket in the kernel's table. */

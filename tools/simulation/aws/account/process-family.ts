@@ -37,11 +37,12 @@ function lookForFamily({ entering, mark, adopter }: Command): number[] {
 }
 
 /** These processes and all below them. */
-function descendantsOf(pids: readonly number[]): number[] {
+export function descendantsOf(pids: readonly number[]): number[] {
   return pids.flatMap((pid) => [pid, ...descendantsOf(childrenOf(pid))]);
 }
 
-function isRunning(pid: number): boolean {
+/** Whether a process exists, and is no zombie. */
+export function isRunning(pid: number): boolean {
   return (statOf(pid)?.state ?? "Z") !== "Z";
 }
 
@@ -87,7 +88,7 @@ export function childrenOf(pid: number): number[] {
 
 /** The command line of a process, its arguments separated by NUL; empty when it is gone. */
 export function commandLineOf(pid: number): string {
-  return orIfGone(() => fs.readFileSync(`/proc/${pid}/cmdline`, "utf8"), "");
+  return processFile(pid, "cmdline");
 }
 
 function statOf(pid: number): { readonly state: string; readonly session: number } | undefined {
@@ -102,8 +103,13 @@ function markOf(pid: number): string | undefined {
   return MARK.exec(orIfGone(() => fs.readFileSync(`/proc/${pid}/environ`, "latin1"), ""))?.[1];
 }
 
+/** A file of a process in /proc; empty if that process has ended, or belongs to another user. */
+export function processFile(pid: number, file: string): string {
+  return orIfGone(() => fs.readFileSync(`/proc/${pid}/${file}`, "utf8"), "");
+}
+
 /** Reads something of a process in /proc. Returns `otherwise` if that process has ended, or belongs to another user. */
-function orIfGone<T>(read: () => T, otherwise: T): T {
+export function orIfGone<T>(read: () => T, otherwise: T): T {
   try {
     return read();
   } catch {
@@ -124,5 +130,5 @@ export function followPauses(entering: number, ended: Promise<unknown>): void {
 }
 
 function isStopped(pid: number): boolean {
-  return orIfGone(() => /\) T [^)]*$/.test(fs.readFileSync(`/proc/${pid}/stat`, "utf8")), false);
+  return statOf(pid)?.state === "T";
 }

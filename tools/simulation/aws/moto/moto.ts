@@ -61,7 +61,7 @@ export interface AwsRequest {
  * @returns the folder with its Python packages
  * @throws Error if that fails; the reason has been printed
  */
-export function provideMoto(): string {
+function provideMoto(): string {
   const { status, stdout } = spawnSync("bash", [join(__dirname, "bin/private-moto")], {
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],

@@ -1,7 +1,11 @@
-import type { ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { text } from "node:stream/consumers";
 import type { ClusterEvent } from "../cluster-event";
 import { MESSAGES } from "../messages";
 import type { JsonObject } from "./json";
+
+/** Header that names the connection to which a call of a framework belongs. */
+export const STREAM_HEADER = "mesos-stream-id";
 
 /** The parts of a request that masters and agents use. */
 export interface ApiRequest {
@@ -12,6 +16,13 @@ export interface ApiRequest {
   /** Its header `Mesos-Stream-Id`. */
   readonly stream?: string;
   readonly body: string;
+}
+
+/** Reads a request to its end. */
+export async function readRequest(request: IncomingMessage): Promise<ApiRequest> {
+  const { method = "GET", url = "/", headers } = request;
+  const [contentType, stream] = [headers["content-type"], headers[STREAM_HEADER]?.toString()];
+  return { method, url, contentType, stream, body: await text(request) };
 }
 
 /** A framework's request to subscribe. */

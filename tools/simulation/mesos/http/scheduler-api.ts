@@ -4,14 +4,11 @@ import type { ClusterEvent, Message } from "../cluster-event";
 import type { ClusterState, FrameworkInfo } from "../cluster-state";
 import { MESSAGES } from "../messages";
 import type { RunningCluster } from "../running-cluster";
-import { type Answer, type Subscription, textAnswer } from "./answer";
+import { type Answer, STREAM_HEADER, type Subscription, textAnswer } from "./answer";
 import { statusV1 } from "./task-json";
 
 /** Path at which frameworks subscribe and send their calls. */
 export const SCHEDULER_PATH = "/api/v1/scheduler";
-
-/** Header that names the connection to which a call of a framework belongs. */
-export const STREAM_HEADER = "mesos-stream-id";
 
 /** Interval of the heartbeats to a subscribed framework, in seconds. */
 const HEARTBEAT_SEC = 15;

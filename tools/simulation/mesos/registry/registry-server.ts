@@ -56,7 +56,7 @@ export function serveRegistry(folder: string, request: IncomingMessage, response
   const [url = ""] = (request.url ?? "").split("?");
   if (url === ROOT && fs.existsSync(path.join(folder, ROOT)))
     return send(request, response, "{}", "application/json");
-  const [, repository = "", kind, reference = ""] = PART.exec(decoded(url)) ?? [];
+  const [, repository = "", kind, reference = ""] = PART.exec(decoded(url) ?? "") ?? [];
   const repositoryFolder = path.join(folder, ROOT, repository);
   if (kind === undefined || repository.split("/").includes(".."))
     return refuse(request, response, "NAME_UNKNOWN");
@@ -64,7 +64,17 @@ export function serveRegistry(folder: string, request: IncomingMessage, response
   const file = path.join(repositoryFolder, "blobs", reference);
   const stat = fs.statSync(file, { throwIfNoEntry: false });
   if (stat === undefined) return refuse(request, response, "BLOB_UNKNOWN");
-  response.writeHead(200, { "content-type": "application/octet-stream", "content-length": stat.size });
+  sendFile(file, stat.size, request, response);
+}
+
+/** Answers with the bytes of a file. */
+export function sendFile(
+  file: string,
+  size: number,
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
+  response.writeHead(200, { "content-type": "application/octet-stream", "content-length": size });
   if (request.method === "HEAD") response.end();
   else
     fs.createReadStream(file)
@@ -73,7 +83,7 @@ export function serveRegistry(folder: string, request: IncomingMessage, response
 }
 
 /** Format of a manifest. Those of OCI often do not name it. */
-export function formatOf(text: string): string {
+function formatOf(text: string): string {
   const { mediaType, config, manifests } = JSON.parse(text) as Manifest;
   if (mediaType !== undefined) return mediaType;
   if (manifests !== undefined) return FORMATS.ociIndex;
@@ -122,10 +132,11 @@ function refuse(request: IncomingMessage, response: ServerResponse, code: string
   send(request, response, JSON.stringify({ errors: [{ code, message }] }), "application/json", 404);
 }
 
-function decoded(text: string): string {
+/** The path of a URL without its escapes; undefined if one is malformed. */
+export function decoded(text: string): string | undefined {
   try {
     return decodeURIComponent(text);
   } catch {
-    return "";
+    return undefined;
   }
 }

@@ -9,8 +9,8 @@ import type { NodeSettings } from "./node-settings";
 /** A master's session with ZooKeeper lasts 10 s, and agents usually register again in one. */
 const FAIL_OVER = { electionSec: 10, reregisterSec: 1, reregisterTimeoutSec: REREGISTER_TIMEOUT_SEC };
 
-/** Resources of a machine that is a cluster of its own. */
-const ALONE = parseResources("cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000]");
+/** Resources of an agent that has no user-data: one of an existing cluster, or a machine that is a cluster of its own. */
+export const DEFAULT_RESOURCES = parseResources("cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000]");
 
 /** A machine's part in a cluster. */
 export interface Membership {
@@ -91,7 +91,7 @@ export class Clusters {
   private joinAlone(machine: Machine): Membership {
     const cluster = newCluster([machine.address], 1, this.options);
     const master = asMaster(cluster, machine);
-    const agent = asAgent(cluster, machine, { resources: ALONE });
+    const agent = asAgent(cluster, machine, { resources: DEFAULT_RESOURCES });
     this.alone.add(cluster);
     master.start();
     agent.start();

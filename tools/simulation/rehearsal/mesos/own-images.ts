@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { childrenOf, firstProcessBelow } from "../../aws/account/process-family";
+import { childrenOf, firstProcessBelow, orIfGone } from "../../aws/account/process-family";
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
@@ -184,11 +184,7 @@ function insideImage(first: number): number {
 }
 
 function rootOf(pid: number): string | undefined {
-  try {
-    return fs.readlinkSync(`/proc/${pid}/root`);
-  } catch {
-    return undefined; // it ended meanwhile
-  }
+  return orIfGone(() => fs.readlinkSync(`/proc/${pid}/root`), undefined);
 }
 
 function etcFiles(hostname: string, address: string): Readonly<Record<string, string>> {

@@ -50,7 +50,7 @@ export function parseJournalctl(args: readonly string[]): JournalctlRequest {
 }
 
 /** Formats a line as journalctl does. */
-export function formatEntry(
+function formatEntry(
   { at, unit, text }: JournalEntry,
   output: JournalctlRequest["output"],
   host: string,

@@ -7,7 +7,7 @@ const execute = promisify(execFile);
 export async function run(
   program: string,
   args: readonly string[],
-  options: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv } = {},
+  options: { readonly cwd?: string } = {},
 ): Promise<string> {
   const { stdout } = await execute(program, args, { ...options, maxBuffer: 64 * 1024 * 1024 });
   return stdout;

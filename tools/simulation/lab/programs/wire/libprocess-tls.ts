@@ -22,7 +22,7 @@ export interface LibprocessTls {
  * @throws Error with the message of the real Mesos
  * @see https://github.com/apache/mesos/blob/master/3rdparty/libprocess/src/openssl.cpp
  */
-export function libprocessTls(env: NodeJS.ProcessEnv): LibprocessTls | undefined {
+function libprocessTls(env: NodeJS.ProcessEnv): LibprocessTls | undefined {
   const text = (name: string) => env[`LIBPROCESS_SSL_${name}`];
   const isOn = (name: string) => ["true", "1"].includes(text(name) ?? "");
   if (!isOn("ENABLED")) return undefined;

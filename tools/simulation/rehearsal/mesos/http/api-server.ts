@@ -1,15 +1,21 @@
 import * as http from "node:http";
 import * as net from "node:net";
 import * as path from "node:path";
-import { text } from "node:stream/consumers";
 import { answerAsAgent } from "../../../mesos/http/agent-api";
-import { Answer, ApiRequest, jsonAnswer, NOT_FOUND, sendAnswer } from "../../../mesos/http/answer";
+import {
+  Answer,
+  ApiRequest,
+  jsonAnswer,
+  NOT_FOUND,
+  readRequest,
+  sendAnswer,
+} from "../../../mesos/http/answer";
 import { assetAnswer, isAsset, WEBUI_DIR } from "../../../mesos/http/assets";
 import { agentFrameworksJson } from "../../../mesos/http/executor-json";
 import { answerAsMaster } from "../../../mesos/http/master-api";
 import { isLive, tasksOn } from "../../../mesos/cluster-state";
 import { AGENT_PORT, MASTER_PORT } from "../../../mesos/http/mesos-release";
-import { serveSubscription, STREAM_HEADER } from "../../../mesos/http/scheduler-api";
+import { serveSubscription } from "../../../mesos/http/scheduler-api";
 import type { Machine } from "../../machine";
 import { hostPath } from "../../machine-path";
 import type { Cluster } from "../cluster";
@@ -74,9 +80,8 @@ export class ApiServer {
   }
 
   private async serve(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
-    const { socket, method = "GET", url = "/", headers } = request;
-    const stream = headers[STREAM_HEADER]?.toString();
-    const asked = { method, url, contentType: headers["content-type"], stream, body: await text(request) };
+    const { socket, url = "/", headers } = request;
+    const asked = await readRequest(request);
     const address = this.owner(socket);
     if (socket.localPort === MASTER_PORT && isAsset(url))
       return sendAnswer(response, this.asset(url, address));

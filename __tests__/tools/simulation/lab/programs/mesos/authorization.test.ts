@@ -25,8 +25,9 @@ import {
 } from "../../../../../../tools/simulation/lab/programs/wire/json-lines";
 import { masterInfo } from "../../../../../../tools/simulation/lab/programs/zookeeper/master-info";
 import type { Message } from "../../../../../../tools/simulation/mesos/cluster-event";
+import { STREAM_HEADER } from "../../../../../../tools/simulation/mesos/http/answer";
 import { basicAuthorization } from "../../../../../../tools/simulation/mesos/http/basic-auth";
-import { SCHEDULER_PATH, STREAM_HEADER } from "../../../../../../tools/simulation/mesos/http/scheduler-api";
+import { SCHEDULER_PATH } from "../../../../../../tools/simulation/mesos/http/scheduler-api";
 import { parseResources } from "../../../../../../tools/simulation/mesos/resources";
 
 const HOST = "127.0.0.1";

@@ -16,7 +16,7 @@ export interface ImageGcConfig {
 const PROGRAMS = __dirname;
 
 /** Flags of the real mesos-agent, limited to those that are used in practice. */
-export const AGENT_FLAGS: FlagTable = {
+const AGENT_FLAGS: FlagTable = {
   acls: { read: readAcls },
   advertise_ip: TEXT,
   advertise_port: TEXT,

@@ -1,7 +1,7 @@
 import type * as http from "node:http";
 import * as path from "node:path";
 import { answerAsAgent } from "../../../../mesos/http/agent-api";
-import { sendAnswer } from "../../../../mesos/http/answer";
+import { readRequest, sendAnswer } from "../../../../mesos/http/answer";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
 import type { StatusUpdate } from "../../../../mesos/status-update";
 import { sendLine, textOf } from "../../wire/json-lines";
@@ -56,12 +56,7 @@ async function answer(
   if (asked === "/monitor/statistics") return json(response, agent.statistics);
   const seen = { ...agent.view, ...agent.frameworks(may) };
   const locate = (inside: string) => path.join(agent.sandboxes, inside);
-  const call = {
-    method: request.method ?? "GET",
-    url: request.url ?? "/",
-    contentType: request.headers["content-type"],
-  };
-  sendAnswer(response, answerAsAgent({ ...call, body: await textOf(request) }, seen, locate));
+  sendAnswer(response, answerAsAgent(await readRequest(request), seen, locate));
 }
 
 /**

@@ -1,5 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
+import { isRunning, signalProcess } from "../../../../aws/account/process-family";
 import { isTerminal, Status, type Task } from "../../../../mesos/cluster-state";
 import type { AgentView } from "../../../../mesos/http/agent-api";
 import { executorJson } from "../../../../mesos/http/executor-json";
@@ -86,7 +86,7 @@ export class Agent {
   /** Takes over the tasks that ran when it last stopped. After a reboot there are none. */
   public async recover(): Promise<void> {
     const kept = this.checkpoint.tasks();
-    const alive = this.checkpoint.hasRebooted ? [] : kept.filter(({ pid }) => isAlive(pid));
+    const alive = this.checkpoint.hasRebooted ? [] : kept.filter(({ pid }) => isRunning(pid));
     await this.networks.clean(alive.map(({ container }) => container));
     for (const task of alive) this.tasks.set(task.container, { ...task, launchedAt: now(), isOver: false });
     const gone = kept.filter((task) => !alive.includes(task));
@@ -251,7 +251,7 @@ export class Agent {
       const pid = await startContainer({ ...plan, checkpoint: info.checkpoint });
       if (isWanted()) return this.keep({ ...current(), pid });
       // the task was given up meanwhile
-      kill(pid);
+      signalProcess(pid, "SIGKILL");
       await destroyContainer(flags, networks, container);
     } catch (error) {
       if (isWanted()) this.report(current(), launchFailure((error as Error).message));
@@ -329,7 +329,7 @@ export class Agent {
   private watch(): void {
     const limit = this.flags.executor_registration_timeout ?? 60;
     for (const running of this.tasks.values()) {
-      const gone = running.pid > 0 && !isAlive(running.pid);
+      const gone = running.pid > 0 && !isRunning(running.pid);
       if (running.isOver && gone) void this.destroy(running.container);
       if (running.isOver) continue;
       const late = running.send === undefined && now() - running.launchedAt > limit;
@@ -346,8 +346,8 @@ export class Agent {
     this.ending.add(container);
     const executor = this.tasks.get(container)?.pid ?? 0;
     const command = this.checkpoint.commandOf(container);
-    if (executor > 0) kill(executor);
-    if (command > 0) kill(-command);
+    if (executor > 0) signalProcess(executor, "SIGKILL");
+    if (command > 0) signalProcess(-command, "SIGKILL");
     await destroyContainer(this.flags, this.networks, container);
     this.tasks.delete(container);
     this.checkpoint.forget(container);
@@ -362,20 +362,4 @@ function executorFailure(message: string, reason: string): StatusUpdate {
 function unauthorized(task: string, framework: string): StatusUpdate {
   const message = MESSAGES.unauthorizedOnAgent(task, framework);
   return { state: "TASK_ERROR", message, source: "SOURCE_AGENT", reason: "REASON_TASK_UNAUTHORIZED" };
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    return !/^\d+ \(.*\) Z/.test(fs.readFileSync(`/proc/${pid}/stat`, "utf8"));
-  } catch {
-    return false;
-  }
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, "SIGKILL");
-  } catch {
-    // it has ended by itself
-  }
 }

@@ -58,7 +58,7 @@ function passedSocket(name: string): ExecutorSocket {
 }
 
 /** Sockets that systemd has passed to a process. */
-export function passedDescriptors(
+function passedDescriptors(
   { LISTEN_PID: pid, LISTEN_FDS: count = "0", LISTEN_FDNAMES: names = "" }: NodeJS.ProcessEnv,
   own: number,
 ): readonly { readonly descriptor: number; readonly name: string }[] {

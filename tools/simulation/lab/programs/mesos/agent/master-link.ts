@@ -1,9 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type { Credential } from "../../../../mesos/http/basic-auth";
 import { LineStream, post, postForLines } from "../../wire/json-lines";
-import { detectLeader } from "../../zookeeper/leader-detector";
-import { parseZkUrl } from "../../zookeeper/zk-url";
 import { proveAgent } from "../agent-proof";
+import { followLeader, type MasterAddress } from "../execute/leader-source";
 import { AGENT_PATHS, AgentUpdate, Registration, ToAgent } from "../messages";
 import { Fatal, log } from "../program";
 
@@ -23,7 +22,7 @@ export interface MasterLinkOptions {
 
 /** An agent's connection to the leading master. It connects again whenever the connection breaks or another master leads. */
 export class MasterLink {
-  private leader?: { host: string; port: number };
+  private leader?: MasterAddress;
   private stream?: LineStream;
   private readonly waiting: Omit<AgentUpdate, "agent">[] = [];
   private agent = "";
@@ -31,17 +30,7 @@ export class MasterLink {
   private hasLeft = false;
 
   constructor(private readonly options: MasterLinkOptions) {
-    const { master, failed } = options;
-    if (!master.startsWith("zk://")) {
-      const [host = "", port] = master.replace(/^master@/, "").split(":");
-      this.turnTo({ host, port: Number(port) });
-      return;
-    }
-    detectLeader(
-      parseZkUrl(master),
-      (info) => this.turnTo(info && { host: info.address.ip, port: info.address.port }),
-      failed,
-    );
+    followLeader(options.master, (leader) => this.turnTo(leader), options.failed);
   }
 
   /** Host of the master it is registered with. */
@@ -63,7 +52,7 @@ export class MasterLink {
     stream?.close();
   }
 
-  private turnTo(leader: { host: string; port: number } | undefined): void {
+  private turnTo(leader: MasterAddress | undefined): void {
     this.leader = leader;
     this.stream?.close();
     this.stream = undefined;

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { descendantsOf, processFile } from "../../../../aws/account/process-family";
 
 /** Ticks of the kernel's clock in a second, and bytes of a page, on the machines of the lab. */
 const [TICKS, PAGE] = [100, 4096];
@@ -8,8 +8,8 @@ const [TICKS, PAGE] = [100, 4096];
  * may not have.
  */
 export function processUsage(pid: number): Record<string, number> {
-  const stats = family(pid).flatMap((one) => {
-    const fields = read(`/proc/${one}/stat`).replace(/^.*\) /s, "");
+  const stats = descendantsOf([pid]).flatMap((one) => {
+    const fields = processFile(one, "stat").replace(/^.*\) /s, "");
     return fields === "" ? [] : [fields.split(" ").map(Number)];
   });
   // the fields of proc(5), whose numbers begin with 3 after the name
@@ -22,18 +22,4 @@ export function processUsage(pid: number): Record<string, number> {
     cpus_system_time_secs: total(15, 17) / TICKS,
     mem_rss_bytes: total(24) * PAGE,
   };
-}
-
-function family(pid: number): number[] {
-  const children = read(`/proc/${pid}/task/${pid}/children`).split(" ").filter(Boolean).map(Number);
-  return [pid, ...children.flatMap(family)];
-}
-
-/** Empty if the process has ended. */
-function read(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
 }

@@ -15,7 +15,7 @@ import { Fatal, programFlags } from "../program";
 const NUMBER: FlagDefinition = { read: readNumber };
 
 /** Flags of the real mesos-master, limited to those that are used in practice. */
-export const MASTER_FLAGS: FlagTable = {
+const MASTER_FLAGS: FlagTable = {
   acls: { read: readAcls },
   advertise_ip: TEXT,
   advertise_port: TEXT,

@@ -2,7 +2,13 @@ import type * as http from "node:http";
 import type { ClusterEvent } from "../../../../mesos/cluster-event";
 import { ClusterState, emptyCluster } from "../../../../mesos/cluster-state";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
-import { type Answer, sendAnswer } from "../../../../mesos/http/answer";
+import {
+  type Answer,
+  readRequest,
+  sendAnswer,
+  STREAM_HEADER,
+  type Subscription,
+} from "../../../../mesos/http/answer";
 import { assetAnswer, isAsset, WEBUI_DIR } from "../../../../mesos/http/assets";
 import { answerAsMaster } from "../../../../mesos/http/master-api";
 import {
@@ -12,10 +18,8 @@ import {
   SCHEDULER_PATH,
   schedulerCall,
   serveSubscription,
-  STREAM_HEADER,
   type StreamFormat,
   streamRefusal,
-  type Subscription,
 } from "../../../../mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../mesos/messages";
 import { sendLine, textOf } from "../../wire/json-lines";
@@ -133,12 +137,12 @@ async function fromApi(
   response: http.ServerResponse,
 ) {
   const { leader, leading, info, flags } = view;
-  const { method = "GET", url = "/", headers } = request;
+  const { url = "/" } = request;
   if (leader === undefined && leading?.pid === info.pid && !isAboutItself(url)) {
     return void response.writeHead(503).end(NOT_RECOVERED);
   }
   const state = leader?.state ?? followerState(view);
-  const asked = { method, url, contentType: headers["content-type"], body: await textOf(request) };
+  const asked = await readRequest(request);
   const answerFrom = (known: ClusterState) =>
     answerAsMaster(asked, { state: known, name: flags.cluster, address: info.hostname, now: now() });
   const { event, refused } = answerFrom(state);

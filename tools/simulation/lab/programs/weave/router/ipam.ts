@@ -71,11 +71,6 @@ export class Ipam {
     return Object.values(this.addresses).map(parseAddress);
   }
 
-  /** The address of a container, without the prefix length. */
-  public addressOf(id: string): string | undefined {
-    return this.addresses[id];
-  }
-
   /** Allocates an address for a container, and waits until there is one. */
   public async allocate(id: string, wanted: AbortSignal): Promise<string | undefined> {
     while (!wanted.aborted && this.addresses[id] === undefined) {

@@ -4,7 +4,7 @@ import { Connection, Gossip } from "./connection";
 import { Link, mergePeers, Peer, reachable, undialled } from "./topology";
 
 /** Port on which routers connect to each other. */
-export const MESH_PORT = 6783;
+const MESH_PORT = 6783;
 
 const TICK_MS = 1000;
 

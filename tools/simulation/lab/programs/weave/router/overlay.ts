@@ -4,7 +4,7 @@ import { createSocket } from "node:dgram";
 import * as fs from "node:fs";
 
 /** The containers' bridge, and its port to the other machines. */
-export const BRIDGE = "weave";
+const BRIDGE = "weave";
 const TUNNEL = "vxlan-6784";
 
 /** Port and id of the tunnel, the same as in real Weave. */

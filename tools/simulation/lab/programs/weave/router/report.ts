@@ -15,7 +15,7 @@ export interface RouterView {
 }
 
 /** Version of Weave that the stand-in reports. */
-export const WEAVE_VERSION = "3.0.2";
+const WEAVE_VERSION = "3.0.2";
 
 /** Answer to `/report`. */
 export function report({ name, nick, encrypted, mesh, ipam, subnet }: RouterView): object {

@@ -97,7 +97,7 @@ export function richest(ring: Ring, peers: readonly string[]): string | undefine
 }
 
 /** The spans of a peer. */
-export function spansOf(ring: Ring, peer: string): Ring {
+function spansOf(ring: Ring, peer: string): Ring {
   return ring.filter((span) => span.peer === peer);
 }
 

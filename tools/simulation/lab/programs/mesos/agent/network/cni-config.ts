@@ -21,7 +21,7 @@ export function findNetwork(directory: string, name: string): CniConfig | undefi
 }
 
 /** All networks of a directory. */
-export function readNetworks(directory: string): readonly CniConfig[] {
+function readNetworks(directory: string): readonly CniConfig[] {
   return fs
     .readdirSync(directory, { withFileTypes: true })
     .filter((entry) => !entry.isDirectory())
