@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 
 import ts from "typescript";
 
@@ -11,16 +11,19 @@ import {
   LAST_RELEASE,
   SECOND_RELEASE,
 } from "../development/package/extract-commit";
+import type { ImportRoutes } from "../tools/new-project/released-paths";
+import { stageLibrary } from "../tools/new-project/stage";
 
 const REPOSITORY = join(__dirname, "..");
-const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE];
+/** The last commit of `main` before `lib/legacy` and `lib/mesos/placement`. People may have installed it from git. */
+const BEFORE_LEGACY_FOLDER = "300c2799";
+const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE, BEFORE_LEGACY_FOLDER];
 
-const { exports: routes, typesVersions } = JSON.parse(
-  readFileSync(join(REPOSITORY, "package.json"), "utf8"),
-) as {
-  exports: Record<string, string>;
-  typesVersions: Record<"*", Record<string, [string]>>;
-};
+const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-released-"));
+const stage = join(directory, "stage");
+
+beforeAll(() => stageLibrary(REPOSITORY, stage));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Names that a file exports: those of values and those of types. */
 interface Exported {
@@ -32,7 +35,12 @@ function exportsOf(file: string): Exported {
   const source = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.ES2022, true);
   const found: Exported = { values: [], types: [] };
   for (const statement of source.statements) {
-    if (
+    if (ts.isExportDeclaration(statement) && statement.exportClause === undefined) {
+      const path = (statement.moduleSpecifier as ts.StringLiteral).text;
+      const { values, types } = exportsOf(join(dirname(file), `${path}.ts`));
+      found.values.push(...values);
+      found.types.push(...types);
+    } else if (
       ts.isExportDeclaration(statement) &&
       statement.exportClause &&
       ts.isNamedExports(statement.exportClause)
@@ -65,30 +73,35 @@ function isExported(statement: ts.HasModifiers): boolean {
   return ts.getModifiers(statement)?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) === true;
 }
 
-/** Every file that programs can import, without its extension: `lib/mesos/node/ports`. */
-function importable(folder: string): string[] {
-  return readdirSync(join(folder, "lib"), { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".ts") && !file.startsWith("private/"))
-    .map((file) => `lib/${file.replace(/\.ts$/, "")}`);
+function readManifest(folder: string): ImportRoutes {
+  return JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as ImportRoutes;
 }
 
-/** The source to which `import "cdktf-mesos/…"` leads today. */
-function sourceOf(path: string): string {
-  const route = routes[`./${path}`] ?? `./${path}.js`;
-  return join(REPOSITORY, route.replace(/\.js$/, ".ts"));
+/** Every path that programs can import, like `lib/mesos/node/ports`: the files, and the aliases in package.json. */
+function importable(folder: string): string[] {
+  const files = readdirSync(join(folder, "lib"), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".ts") && !file.startsWith("private/"))
+    .map((file) => `lib/${file.replace(/\.ts$/, "")}`);
+  const aliases = Object.keys(readManifest(folder).exports ?? {}).filter((path) =>
+    /^\.\/lib\/[^*]+$/.test(path),
+  );
+  return [...files, ...aliases.map((path) => path.slice(2))];
+}
+
+/** The source to which `import "cdktf-mesos/…"` resolves in a package. */
+function sourceOf(path: string, folder = stage): string {
+  const route = readManifest(folder).exports?.[`./${path}`] ?? `./${path}.js`;
+  return join(folder, route.replace(/\.js$/, ".ts"));
 }
 
 describe("every path and name that programs could import from a release", () => {
-  const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-released-"));
-  afterAll(() => rmSync(directory, { recursive: true }));
-
   it("is still there", () => {
     const releases = RELEASES.map((commit) => {
       const folder = mkdtempSync(join(directory, `${commit}-`));
-      extractCommit(REPOSITORY, commit, ["lib"], folder);
+      extractCommit(REPOSITORY, commit, ["lib", "package.json"], folder);
       return { commit, folder, paths: importable(folder) };
     });
-    const sources = [...new Set(releases.flatMap(({ paths }) => paths.map(sourceOf)))];
+    const sources = [...new Set(releases.flatMap(({ paths }) => paths.map((path) => sourceOf(path))))];
 
     expect(sources.filter((source) => !existsSync(source))).toEqual([]);
     const load = `console.log(JSON.stringify(process.argv.slice(1).map((file) => Object.keys(require(file)))))`;
@@ -102,8 +115,9 @@ describe("every path and name that programs could import from a release", () => 
 
     const gone = releases.flatMap(({ commit, folder, paths }) =>
       paths.flatMap((path) => {
-        const [then, now] = [exportsOf(join(folder, `${path}.ts`)), exportsOf(sourceOf(path))];
-        const values = then.values.filter((name) => !loaded.get(sourceOf(path))?.includes(name));
+        const source = sourceOf(path);
+        const [then, now] = [exportsOf(sourceOf(path, folder)), exportsOf(source)];
+        const values = then.values.filter((name) => !loaded.get(source)?.includes(name));
         const types = then.types.filter((name) => ![...now.values, ...now.types].includes(name));
         return [...values, ...types].map((name) => `${commit}, ${path}: ${name}`);
       }),
@@ -112,13 +126,14 @@ describe("every path and name that programs could import from a release", () => 
   });
 
   it("has types where TypeScript does not read `exports`, also after a move", () => {
-    const moved = Object.entries(routes).filter(
+    const manifest = readManifest(stage);
+    const moved = Object.entries(manifest.exports).filter(
       ([path, route]) =>
         /^\.\/lib\/[^*.]+$/.test(path) && route !== `${path}.js` && route !== `${path}/index.js`,
     );
 
     expect(moved.length).toBeGreaterThan(0);
     for (const [path, route] of moved)
-      expect(typesVersions["*"][path.slice(2)]).toEqual([route.slice(2).replace(/\.js$/, ".d.ts")]);
+      expect(manifest.typesVersions["*"][path.slice(2)]).toEqual([route.slice(2).replace(/\.js$/, ".d.ts")]);
   });
 });

@@ -2,7 +2,9 @@ import { gunzipSync } from "node:zlib";
 
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
-import { MesosStack, readArtifacts, readSettings, StateLocation } from "../../lib/app";
+import { MesosStack, StateLocation } from "../../lib/app/index";
+import { readArtifacts } from "../../lib/legacy/app";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "../support/stacks";
 import { resourcesOf } from "../support/template";
 

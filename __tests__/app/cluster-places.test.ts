@@ -2,7 +2,9 @@ import { AutoscalingGroup } from "@cdktf/provider-aws/lib/autoscaling-group";
 import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 
-import { MesosStack, readGroups, readSettings, StateLocation } from "../../lib/app";
+import { MesosStack, StateLocation } from "../../lib/app/index";
+import { readGroups } from "../../lib/legacy/app";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";
 

@@ -1,6 +1,8 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 
-import { MesosStack, readGroups, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readGroups } from "../../lib/legacy/app";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { definitionsOf } from "../support/connecting";
 import { testApp } from "../support/stacks";
 import { type Block, configurationOf, resourcesOf } from "../support/template";

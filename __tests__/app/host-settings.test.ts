@@ -1,15 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import {
-  HostsStack,
-  readHosts,
-  readSettings,
-  settingsWithHosts,
-  SockShopStack,
-  StateLocation,
-} from "../../lib/app";
-import type { HostSettings } from "../../lib/app/settings/host-settings";
+import { HostsStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readHosts, settingsWithHosts } from "../../lib/app/settings/host-settings";
+import { readSettings } from "../../lib/app/settings/read-settings";
+import type { HostSettings } from "../../lib/app/settings/context-objects";
 import { testApp } from "../support/stacks";
 import { configurationOf } from "../support/template";
 

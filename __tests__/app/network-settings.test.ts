@@ -3,7 +3,9 @@ import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 import { Vpc } from "@cdktf/provider-aws/lib/vpc";
 import { VpcSecurityGroupIngressRule } from "@cdktf/provider-aws/lib/vpc-security-group-ingress-rule";
 
-import { MesosStack, readNetwork, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readNetwork } from "../../lib/app/settings/network-settings";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "../support/stacks";
 import { configurationOf, resourcesOf } from "../support/template";
 

@@ -10,7 +10,8 @@ import {
   SECOND_RELEASE,
 } from "../../development/package/extract-commit";
 import { MesosStack, SockShopStack, StateLocation } from "../../lib/app";
-import { readSettings, type Settings } from "../../lib/app/settings/settings";
+import { readSettings } from "../../lib/app/settings/read-settings";
+import type { Settings } from "../../lib/app/settings/settings";
 import { testApp } from "../support/stacks";
 import { configurationOf } from "../support/template";
 

@@ -4,7 +4,8 @@ import { join } from "node:path";
 
 import { App } from "cdktf";
 
-import { MesosStack, readSettings, StateLocation } from "../../lib/app";
+import { MesosStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 
 describe("warnings of the stack mesos", () => {
   let folder: string;

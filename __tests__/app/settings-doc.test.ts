@@ -2,8 +2,14 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { guidePolicy } from "../../development/real-provider/guide-policy";
-import { type ContextName, envName, SCHEMA } from "../../lib/app/settings/schema";
-import { SETTING_VARIABLES, settingEnvName, type SettingName } from "../../lib/app/settings/settings";
+import {
+  type ContextName,
+  envName,
+  SCHEMA,
+  SETTING_VARIABLES,
+  settingEnvName,
+  type SettingName,
+} from "../../lib/app/settings/schema";
 import { ARTIFACTS } from "../../lib/machine/artifacts";
 import { appStacks } from "../support/app";
 import { GUIDE_FILE, POLICY_BLOCK } from "../support/documented-permissions";

@@ -1,6 +1,6 @@
 import { readContext } from "../../lib/app/settings/read-context";
 import { readSettings } from "../../lib/app/settings/read-settings";
-import { SETTING_VARIABLES, settingEnvName } from "../../lib/app/settings/settings";
+import { SETTING_VARIABLES, settingEnvName } from "../../lib/app/settings/schema";
 
 const DEFAULTS = {
   clusterName: "sock-shop",

@@ -9,7 +9,8 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformStack } from "cdktf";
 
 import { type IMesosCluster, MesosTask, TaskSecret } from "../../lib";
-import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { networksIn } from "../../lib/app/variables/cidr-conditions";
 import { appStacks } from "../support/app";
 import { ROUTED_SHOP } from "../../development/package/declare-services";

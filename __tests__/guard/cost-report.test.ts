@@ -7,7 +7,8 @@ import { Lb } from "@cdktf/provider-aws/lib/lb";
 import { App, type TerraformStack, TerraformVariable, Testing } from "cdktf";
 
 import { CostReport, type CostReportProps, NatGateways } from "../../lib";
-import { MesosStack, readBudget, StateLocation } from "../../lib/app";
+import { MesosStack, StateLocation } from "../../lib/app/index";
+import { readBudget } from "../../lib/legacy/app";
 import { readHosts } from "../../lib/app/settings/host-settings";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { appStacks } from "../support/app";

@@ -1,7 +1,8 @@
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { Testing } from "cdktf";
 import type { AgentGroupProps } from "../../lib/mesos/agent-group";
-import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
+import { MesosTask } from "../../lib/mesos/mesos-task";
+import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
 import { SockShop } from "../../lib/sock-shop/sock-shop";
 import { userDataFiles } from "../../tools/stacks/user-data";
 import { definitionsOf } from "../support/connecting";

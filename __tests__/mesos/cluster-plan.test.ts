@@ -1,8 +1,9 @@
 import { type TerraformStack, TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../lib/mesos/mesos-cluster";
+import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
-import { type INetwork, Network } from "../../lib/network/network";
+import type { INetwork } from "../../lib/network/i-network";
+import { Network } from "../../lib/network/network";
 import { importedCluster, testCluster, testNetwork, testStack } from "../support/stacks";
 
 function refusal(props: Partial<MesosClusterProps>, stack = testStack()): unknown {

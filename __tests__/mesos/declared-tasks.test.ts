@@ -1,6 +1,7 @@
 import { Testing } from "cdktf";
 
-import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
+import { MesosTask } from "../../lib/mesos/mesos-task";
+import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
 import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
 import { importedCluster, testCluster, testStack } from "../support/stacks";

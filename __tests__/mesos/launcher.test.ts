@@ -10,6 +10,7 @@ import { connectingById, connectionTo } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
+import { Launcher } from "../../lib/mesos/launcher";
 
 const FILES = directoryHash(launcherFolder());
 const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";
@@ -133,7 +134,7 @@ describe("Launcher", () => {
       new MesosTask(stack, "Api", { cluster, taskName: "api", image: "nginx", links });
       for (const taskName of ["db", ...others])
         new MesosTask(stack, taskName, { cluster, taskName, image: "nginx", ports: [1] });
-      cluster._launcher.amendments.set("api", { command: { value: "${x}" } });
+      Launcher.of(cluster).amendments.set("api", { command: { value: "${x}" } });
       return Object.values(connectingById(stack)).find(({ triggers }) => "amendments" in triggers) as Block;
     };
 

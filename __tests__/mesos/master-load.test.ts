@@ -1,7 +1,7 @@
 import { Testing } from "cdktf";
 
 import { type IMesosCluster, MesosJob, MesosTask } from "../../lib";
-import { masterLoadWarning, mostTasksOf } from "../../lib/mesos/capacity/master-load";
+import { masterLoadWarning, mostTasksOf } from "../../lib/mesos/placement/master-load";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 describe("the tasks that a master can hold", () => {

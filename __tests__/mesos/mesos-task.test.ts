@@ -2,7 +2,8 @@ import { TerraformVariable, Token } from "cdktf";
 
 import type { IMesosCluster } from "../../lib";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { MesosTask, type MesosTaskProps } from "../../lib/mesos/mesos-task";
+import { MesosTask } from "../../lib/mesos/mesos-task";
+import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
 import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
 import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
 import { sha256 } from "../../lib/private/hash";

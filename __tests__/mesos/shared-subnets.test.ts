@@ -5,7 +5,8 @@ import { RouteTableAssociation } from "@cdktf/provider-aws/lib/route-table-assoc
 import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 import type { TerraformStack } from "cdktf";
 
-import { type INetwork, Network } from "../../lib/network/network";
+import type { INetwork } from "../../lib/network/i-network";
+import { Network } from "../../lib/network/network";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
 import { testCluster, testStack } from "../support/stacks";
 import { resourcesOf } from "../support/template";

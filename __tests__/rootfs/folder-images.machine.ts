@@ -5,7 +5,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { join } from "node:path";
 
 import { builtFolder } from "../../launcher/bundle";
-import { spreadNeeded } from "../../lib/mesos/task-definitions/spread";
+import { spreadNeeded } from "../../lib/mesos/task-definitions/task-info";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";

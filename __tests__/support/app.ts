@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
 
-import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { testApp } from "./stacks";
 
 /** The two stacks of the app, as `main.ts` makes them of an environment and of `context.state`. */

@@ -6,8 +6,11 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack, Testing } from "cdktf";
 
-import { type IMesosCluster, MesosCluster, type MesosClusterProps } from "../../lib/mesos/mesos-cluster";
-import { type INetwork, Network, type NetworkProps } from "../../lib/network/network";
+import type { IMesosCluster } from "../../lib/mesos/i-mesos-cluster";
+import { MesosCluster } from "../../lib/mesos/mesos-cluster";
+import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
+import type { INetwork } from "../../lib/network/i-network";
+import { Network, type NetworkProps } from "../../lib/network/network";
 
 const outdir = mkdtempSync(join(tmpdir(), "cdktf-mesos-test-"));
 

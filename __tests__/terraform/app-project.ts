@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import type { TerraformProject } from "../support/terraform";
 
 /** Synthesizes the two stacks of the app, as `main.ts` does, with their states in the project's folder. */

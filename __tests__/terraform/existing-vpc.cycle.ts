@@ -3,7 +3,9 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { TerraformOutput, TerraformStack } from "cdktf";
 
 import { Network } from "../../lib";
-import { MesosStack, readNetwork, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readNetwork } from "../../lib/app/settings/network-settings";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import type { NetworkAttributes } from "../../lib/network/imported-network";
 import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
 import { describeTerraform, type Json, type TerraformRun } from "../support/terraform";

@@ -3,7 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { type IMesosCluster, MesosTask } from "../../lib";
-import { MesosStack, readSettings, SockShopStack, StateLocation } from "../../lib/app";
+import { MesosStack, SockShopStack, StateLocation } from "../../lib/app/index";
+import { readSettings } from "../../lib/app/settings/read-settings";
 import { SimulatedS3 } from "../support/simulated-s3";
 import {
   describeTerraform,

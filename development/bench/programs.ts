@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { settingEnvName } from "../../lib/app/settings/settings";
+import { settingEnvName } from "../../lib/app/settings/schema";
 import type { Program } from "./measurement";
 
 const REPOSITORY = join(__dirname, "../..");

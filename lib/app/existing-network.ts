@@ -1,13 +1,8 @@
 import type { TerraformStack } from "cdktf";
 import { ValidationError } from "../errors";
 import type { NetworkAttributes } from "../network/imported-network";
-import { type INetwork, Network } from "../network/network";
-
-// programs of earlier releases import them from here
-export { keepNetwork, type PlacedCluster, recordWithNetwork } from "./live-cluster-rules/kept-network";
-export type { Bastion } from "./settings/context-objects";
-export { type NetworkSettings, readNetwork } from "./settings/network-settings";
-export { bastionOutput, sshLineThrough } from "./shell-outputs";
+import type { INetwork } from "../network/i-network";
+import { Network } from "../network/network";
 
 /**
  * Uses the existing VPC in a stack.

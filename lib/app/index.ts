@@ -4,11 +4,5 @@ export { readContext } from "./settings/read-context";
 export { SockShopStack } from "./sock-shop-stack";
 export { StateLocation } from "./state/state-location";
 
-// The parts of readContext, and what MesosStack reads from the state: programs of earlier releases call them.
-export { readDeployedSettings } from "./live-cluster-rules/deployed-settings";
-export { readArtifacts } from "./settings/artifact-settings";
-export { readBudget } from "./settings/budget-setting";
-export { readGroups } from "./settings/group-settings";
-export { readHosts, settingsWithHosts } from "./settings/host-settings";
-export { readNetwork } from "./settings/network-settings";
-export { readSettings } from "./settings/read-settings";
+// eslint-disable-next-line @typescript-eslint/no-restricted-imports -- the main.ts of earlier releases imports these from here
+export * from "../legacy/app";

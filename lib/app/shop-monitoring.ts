@@ -1,6 +1,7 @@
 import type { HostCluster } from "../mesos/hosts/host-cluster";
 import { Volume } from "../mesos/imported-volume";
-import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
+import { MesosCluster } from "../mesos/mesos-cluster";
 import { TaskSecret } from "../mesos/task-properties/task-secret";
 import { type AlertOptions, channelVariable, URL_CHANNELS } from "../monitoring/alert-options";
 import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_VOLUME } from "../monitoring/history";

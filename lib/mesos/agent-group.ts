@@ -3,11 +3,9 @@ import { ValidationError } from "../errors";
 import type { MachineSize } from "../machine/instance-type";
 import { validateIdentifier } from "../private/identifier";
 import { validateWholeNumber } from "../private/whole-number";
-import { validateGroupName } from "./task-properties/group-name";
+import { validateGroupName } from "./placement/groups";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "./cluster/agent-size";
 import { takenGroupNames } from "./cluster/group-scope";
-
-export { GROUP_NEEDED, GROUP_OFFERED, groupResource, validateGroupName } from "./task-properties/group-name";
 
 /** Properties for `MesosCluster.addAgentGroup`. */
 export interface AgentGroupProps {

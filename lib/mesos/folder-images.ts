@@ -7,8 +7,7 @@ import { type ImagePlan, imagePlan } from "./images/image-plan";
 import { ImageRepository } from "./images/image-repository";
 import { ImageStore } from "./images/image-store";
 import type { ImageFolder } from "./images/task-image";
-import { launcherTriggers, withLaunchers } from "./installation";
-import type { Launcher } from "./launcher";
+import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
 import { checkHostKeys } from "./ssh/host-keys";
 
 /** Stands for the masters in the name of an image. No registry has this name, and the scripts of masters and agents know it. */
@@ -37,13 +36,20 @@ interface Store {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
+/** The part of a `Launcher` that images need. */
+interface ImageLauncher extends Construct, LauncherAccess {
+  readonly clusterName: string;
+  readonly hasAgentRoles: boolean;
+  upload(): NullResource[];
+}
+
 /** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
 export class FolderImages extends Construct {
   private readonly plans = new Map<ImageFolder, ImagePlan>();
   private readonly byName = new Map<string, DeployedImage>();
 
   constructor(
-    private readonly launcher: Launcher,
+    private readonly launcher: ImageLauncher,
     id: string,
   ) {
     super(launcher, id);

@@ -8,7 +8,7 @@ import type { MachineSize } from "../machine/instance-type";
 import { validateWholeNumber } from "../private/whole-number";
 import { validateAgentResources, validateInstanceType } from "./cluster/agent-size";
 import { Launcher, type LauncherOptions } from "./launcher";
-import type { IMesosCluster } from "./mesos-cluster";
+import type { IMesosCluster } from "./i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "./ssh/host-logins";
 import { type MesosHost, nameOf } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";

@@ -4,7 +4,7 @@ import { ValidationError } from "../errors";
 import { isOwnerName } from "../private/owner-name";
 import { validateKind } from "../private/property-kinds";
 import { ImportedCluster } from "./imported-cluster";
-import type { IMesosCluster } from "./mesos-cluster";
+import type { IMesosCluster } from "./i-mesos-cluster";
 import { type IVolume, PlacedVolume } from "./volumes/volume";
 
 /** Refers to volumes of other stacks. To create a volume, call `addVolume` of a cluster. */

@@ -1,16 +1,15 @@
 import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { terraformLiteral } from "../private/terraform-literal";
 import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "./ssh/connection";
-import { checkHostKeys, sshEnvironment } from "./ssh/host-keys";
-import { sharingScript } from "./ssh/local-scripts";
+import { checkHostKeys } from "./ssh/host-keys";
 import type { MesosHost } from "./ssh/mesos-host";
 import { SecretRights } from "./task-definitions/secret-rights";
 import { definitionHash, definitionText } from "./task-definitions/task-definition";
 import type { TaskSecret } from "./task-properties/task-secret";
-import type { CompleteTask } from "./task-properties/task-spec";
+import type { CompleteTask } from "./task-properties/task-rules";
+import { withLaunchers } from "./launcher-access";
 
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
@@ -25,15 +24,6 @@ export function definitionTriggers(definitions: string, tokens: string[]): Recor
   return {
     definition: definitionHash(definitions),
     ...Object.fromEntries(tokens.map((token, index) => [`value_${index + 1}`, token])),
-  };
-}
-
-/** Values whose change makes a deploy install the same definition again. */
-export function launcherTriggers({ hosts, repair }: Launcher): Record<string, string> {
-  const instances = hosts.flatMap(({ instanceId }) => instanceId ?? []);
-  return {
-    ...Object.fromEntries(instances.map((instanceId, index) => [`master_${index + 1}`, instanceId])),
-    repair: terraformLiteral(repair),
   };
 }
 
@@ -111,20 +101,6 @@ export function uploadToLaunchers(
   const upload = (machine: MesosHost): FileProvisioner[] =>
     files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
   return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
-}
-
-/** Runs one of our scripts that log in to the launchers, where Terraform runs. */
-export function withLaunchers(
-  scope: Construct,
-  { ssh, hosts, root }: Launcher,
-  script: string,
-  args: string,
-): LocalExecProvisioner {
-  return {
-    type: "local-exec",
-    command: `${sharingScript(scope, script)} ${args}`,
-    environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
-  };
 }
 
 /** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */

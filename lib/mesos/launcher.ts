@@ -5,10 +5,10 @@ import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";
 import { terraformLiteral } from "../private/terraform-literal";
 import { Amendments } from "./task-definitions/amendments";
-import type { AgentPool } from "./capacity/capacity";
+import type { AgentPool } from "./placement/agent-pool";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster/cluster-output";
 import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster/cluster-summary";
-import { DeclaredTasks } from "./capacity/declared-tasks";
+import { DeclaredTasks } from "./declared-tasks";
 import { FolderImages } from "./folder-images";
 import { ImageFolder } from "./images/task-image";
 import { launcherFolder } from "./launcher-folder";
@@ -21,14 +21,11 @@ import type { ResolvedSshAccess } from "./ssh/ssh-access";
 import { instanceIdOf, type MesosHost } from "./ssh/mesos-host";
 import { ImageRights, mayBeInEcr } from "./task-definitions/image-rights";
 import { StartOrder } from "./task-definitions/start-order";
-import type { TaskSpec } from "./task-definitions/task-info";
+import type { TaskSpec } from "./task-properties/task-rules";
 import { DefaultsVersion, validateDefaultsVersion } from "./task-properties/defaults-version";
 import { validatePlainText } from "./task-properties/text-checks";
 import { Teardown } from "./cluster/teardown";
-
-// programs of the first release import it from here
-export type { MesosHost } from "./ssh/mesos-host";
-export { UPLOADS } from "./ssh/connection";
+import type { ClusterLauncher, IMesosCluster } from "./i-mesos-cluster";
 
 /** Options for launching tasks, on new clusters and existing hosts. */
 export interface LauncherOptions {
@@ -89,7 +86,12 @@ export interface LauncherProps {
 }
 
 /** The process on each master that starts tasks with `mesos-execute`, its commands, and the resource that stops their services. */
-export class Launcher extends Construct {
+export class Launcher extends Construct implements ClusterLauncher {
+  /** The launcher of a cluster. `IMesosCluster` cannot name this class, whose tasks refer to their cluster. */
+  public static of(cluster: IMesosCluster): Launcher {
+    return cluster._launcher as Launcher;
+  }
+
   public readonly ssh: ResolvedSshAccess;
   public readonly hosts: MesosHost[];
   /** Directory of the launcher's own files on the masters. */

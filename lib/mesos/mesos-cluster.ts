@@ -1,8 +1,8 @@
 import type { ITerraformDependable } from "cdktf";
-import { Construct, type IConstruct } from "constructs";
+import { Construct } from "constructs";
 import type { MachineSize } from "../machine/instance-type";
 import { validateCidrs } from "../network/cidr-checks";
-import type { INetwork } from "../network/network";
+import type { INetwork } from "../network/i-network";
 import { refuseErroredState } from "../private/errored-state";
 import { validateIdentifier } from "../private/identifier";
 import { ownDependencies } from "../private/own-dependencies";
@@ -14,8 +14,9 @@ import {
   refuseLateGroup,
   type ScalingGroupProps,
 } from "./agent-group";
-import { AGENT_PORTS, mesosResources } from "./capacity/agent-offers";
-import type { AgentKind } from "./capacity/capacity";
+import { AGENT_PORTS } from "./placement/host-ports";
+import { mesosResources } from "./placement/agent-offers";
+import type { AgentKind } from "./placement/agent-pool";
 import { type ClusterPlan, planCluster } from "./cluster/cluster-plan";
 import type { MesosClusterProps } from "./cluster/cluster-props";
 import { Firewall, validateDescription, validateOpenPort, validateRuleId } from "./cluster/firewall";
@@ -40,40 +41,10 @@ import { otherKeyFiles } from "./ssh/host-logins";
 import type { MesosHost } from "./ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "./ssh/private-key";
 import { DefaultsVersion } from "./task-properties/defaults-version";
-import { groupResource } from "./task-properties/group-name";
+import { groupResource } from "./placement/groups";
 import { CloudVolumes } from "./volumes/cloud-volumes";
 import type { IVolume, VolumeProps } from "./volumes/volume";
-
-// programs of the first release import it from here
-export type { MesosClusterProps } from "./cluster/cluster-props";
-
-/** A Mesos cluster: a new one (`MesosCluster`) or existing hosts (`MesosCluster.fromAttributes`). */
-export interface IMesosCluster extends IConstruct {
-  /** Name of the cluster. */
-  readonly clusterName: string;
-  /** Address by which `mesos-execute --master` finds the leading master, like `zk://10.0.0.4:2181/mesos`. */
-  readonly masterUrl: string;
-  /** The masters, which launch tasks. */
-  readonly masters: MesosHost[];
-  /**
-   * Number of agents.
-   *
-   * @default - unknown, as on existing hosts without `agentCount`: `SockShop` runs one edge router, not one on each agent
-   */
-  readonly agentCount?: number;
-  /**
-   * Version of the defaults for tasks on this cluster. Give it to `MesosCluster.fromAttributes` in other stacks.
-   *
-   * @default - that of release 0.1.0
-   */
-  readonly defaultsVersion?: DefaultsVersion;
-  /**
-   * The launcher through which `MesosTask` runs tasks.
-   *
-   * @internal
-   */
-  readonly _launcher: Launcher;
-}
+import type { IMesosCluster } from "./i-mesos-cluster";
 
 /** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
 export class MesosCluster extends Construct implements IMesosCluster {

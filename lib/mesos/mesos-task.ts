@@ -5,20 +5,20 @@ import {
   generationTrigger,
   installOnLaunchers,
   KEEP_GENERATION,
-  launcherTriggers,
   needsOf,
   renderDefinitions,
   secretsText,
 } from "./installation";
+import { launcherTriggers } from "./launcher-access";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
 import { copyNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { awaitedBy } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
-import { type CompleteTask, taskSpec } from "./task-properties/task-spec";
-
-export type { MesosTaskProps } from "./task-properties/mesos-task-props";
+import type { CompleteTask } from "./task-properties/task-rules";
+import { taskSpec } from "./task-properties/task-spec";
+import { Launcher } from "./launcher";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
@@ -35,7 +35,7 @@ export class MesosTask extends Construct {
     super(scope, id);
     const spec = taskSpec(this, props);
     warnOfLittleMemory(this, spec);
-    const launcher = props.cluster._launcher;
+    const launcher = Launcher.of(props.cluster);
     const infos = copyNames(spec).map((copy) => taskInfo(spec, copy));
     const definitions = renderDefinitions(this, infos);
     const upload = routeUpload(spec);

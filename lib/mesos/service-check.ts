@@ -2,7 +2,8 @@ import { Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { CheckBlock } from "../private/check-block";
-import type { IMesosCluster } from "./mesos-cluster";
+import type { IMesosCluster } from "./i-mesos-cluster";
+import { Launcher } from "./launcher";
 
 /** Properties for `ServiceCheck`. */
 export interface ServiceCheckProps {
@@ -37,7 +38,7 @@ export class ServiceCheck extends Construct {
         `'address' must be a URL that begins with http:// or https://, got ${JSON.stringify(address)}`,
       );
     }
-    new CheckBlock(this, "Block", (name) => checkOf(name, cluster._launcher.services, address));
+    new CheckBlock(this, "Block", (name) => checkOf(name, Launcher.of(cluster).services, address));
   }
 }
 

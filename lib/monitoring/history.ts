@@ -6,6 +6,7 @@ import { localScript } from "../mesos/ssh/local-scripts";
 import type { IVolume } from "../mesos/volumes/volume";
 import { TerraformData } from "../private/terraform-data";
 import { PAGE_TASK } from "./names";
+import { Launcher } from "../mesos/launcher";
 
 /** Name of the volume with the data of Prometheus. */
 export const HISTORY_VOLUME = "monitoring-history";
@@ -41,7 +42,7 @@ export function copyHistory(
   cluster: MesosCluster | HostCluster,
   volume: IVolume,
 ): TerraformData {
-  const { ssh, root, agents } = cluster._launcher;
+  const { ssh, root, agents } = Launcher.of(cluster);
   const { folder, offered, agent } = volume._place;
   const machines = [...cluster.masters, ...cluster.agents];
   return new TerraformData(scope, "History", {

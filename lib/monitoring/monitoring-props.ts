@@ -1,4 +1,4 @@
-import type { IMesosCluster } from "../mesos/mesos-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import type { TaskRoute } from "../mesos/task-properties/task-route";
 import type { IVolume } from "../mesos/volumes/volume";
 import type { AlertOptions } from "./alert-options";

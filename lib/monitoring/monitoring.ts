@@ -24,9 +24,7 @@ import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { watchedTasks } from "./watched-tasks";
-
-// programs of earlier releases import it from here
-export type { MonitoringProps } from "./monitoring-props";
+import { Launcher } from "../mesos/launcher";
 
 /**
  * Prometheus as a task of the cluster, with a page that shows what is wrong and what to do, and optionally alerts by mail or chat.
@@ -47,7 +45,7 @@ export class Monitoring extends Construct {
     validateWholeNumber(this, "historyGiB", historyGiB, [1, 16384]);
     if (alerts !== undefined) validateAlerts(this, alerts);
     if (route !== undefined) validatePageRoute(this, route);
-    const { specs } = cluster._launcher;
+    const { specs } = Launcher.of(cluster);
     const own = watchedOwnTasks(props);
     const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
@@ -84,7 +82,7 @@ export class Monitoring extends Construct {
   private run(id: string, task: OwnTask): MesosTask {
     const { cluster, registry, startTimeoutSec } = this.props;
     // They write their settings into folders of root.
-    cluster._launcher.amendments.setUser(task.taskName, "root");
+    Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
     return new MesosTask(this, id, { ...task, cluster, image, startTimeoutSec });
   }

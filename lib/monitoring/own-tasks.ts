@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { machineText } from "../machine/machine-text";
-import type { MesosTaskProps } from "../mesos/mesos-task";
+import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 import { METRICS_PORT } from "../mesos/node/ports";
 import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
 import { HealthCheck } from "../mesos/task-properties/health-check";

@@ -4,7 +4,7 @@ import { ValidationError } from "../errors";
 import { validateIdentifier } from "../private/identifier";
 import { addressAt, Cidr, cidrContains, parseCidr } from "./cidr";
 import { CidrAllocator } from "./cidr-allocator";
-import type { INetwork } from "./network";
+import type { INetwork } from "./i-network";
 
 /** Attributes of an existing VPC, for `Network.fromAttributes`. */
 export interface NetworkAttributes {

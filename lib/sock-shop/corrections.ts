@@ -1,4 +1,4 @@
-import type { SockShopService } from "./services";
+import type { SockShopService } from "./sock-shop-service";
 
 /** Fields of a service's TaskInfo that replace those of the first release; `undefined` if it has been the same since. */
 export function corrections({ shellCommand, healthCheck, released }: SockShopService): object | undefined {

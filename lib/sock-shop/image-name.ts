@@ -1,5 +1,4 @@
-import type { SockShopService } from "./services";
-import type { SockShopProps } from "./sock-shop";
+import type { SockShopService } from "./sock-shop-service";
 
 /**
  * Name of a service's image. Docker Hub's official images are below `library/`, which is left out if no registry is given,
@@ -9,7 +8,7 @@ import type { SockShopProps } from "./sock-shop";
  */
 export function imageName(
   { repository, tag, digest }: SockShopService,
-  { registry, pinDigests }: Pick<SockShopProps, "registry" | "pinDigests">,
+  { registry, pinDigests }: { readonly registry?: string; readonly pinDigests?: boolean },
 ): string {
   const name = registry === undefined ? repository.replace(/^library\//, "") : `${registry}/${repository}`;
   return pinDigests === true && digest !== undefined ? `${name}@sha256:${digest}` : `${name}:${tag}`;

@@ -3,8 +3,6 @@ import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
 import { UpdateStrategy } from "../mesos/task-properties/update-strategy";
 import type { SockShopService } from "./sock-shop-service";
 
-export type { SockShopService } from "./sock-shop-service";
-
 /**
  * Seconds in which failed health checks of a Java service do not count, and those of the first release. Its start needs 51 seconds of a
  * CPU, which take more than 4 minutes on a busy agent.

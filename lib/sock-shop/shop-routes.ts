@@ -1,10 +1,11 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/mesos-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import type { TaskRoute } from "../mesos/task-properties/task-route";
 import { validateKind } from "../private/property-kinds";
 import type { SockShopServiceOptions } from "./service-options";
+import { Launcher } from "../mesos/launcher";
 
 /** The first version of the defaults in which the shop has routes instead of its edge router. */
 export const SHOP_ROUTES_VERSION = DefaultsVersion.V4;
@@ -23,7 +24,7 @@ export const CATCH_ALL: readonly TaskRoute[] = [{}];
  */
 export function shopRoutes(
   scope: Construct,
-  { _launcher: launcher }: IMesosCluster,
+  cluster: IMesosCluster,
   services: Readonly<Record<string, SockShopServiceOptions>>,
   given?: TaskRoute[],
 ): TaskRoute[] | undefined {
@@ -38,6 +39,7 @@ export function shopRoutes(
   }
   // A cluster that we have not set up can have no routers, and a shop without an entrance must not get one by a new version.
   const hasChosen = typeof services[EDGE_ROUTER]?.enabled === "boolean";
+  const launcher = Launcher.of(cluster);
   if (launcher.defaultsVersion < SHOP_ROUTES_VERSION || hasChosen) return undefined;
   if (!hasFrontEnd) return [];
   if (!launcher.lacksRouter) return [...CATCH_ALL];

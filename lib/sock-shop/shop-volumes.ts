@@ -1,7 +1,8 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/hosts/host-cluster";
-import { type IMesosCluster, MesosCluster } from "../mesos/mesos-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
+import { MesosCluster } from "../mesos/mesos-cluster";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import type { IVolume } from "../mesos/volumes/volume";
 import { SOCK_SHOP_SERVICES } from "./services";

@@ -1,6 +1,6 @@
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/mesos-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
 import { ROUTER_PORTS } from "../mesos/node/ports";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
@@ -14,11 +14,11 @@ import { SOCK_SHOP_CHARTS } from "./charts";
 import { corrections } from "./corrections";
 import { imageName } from "./image-name";
 import { type SockShopServiceOptions, validateServices } from "./service-options";
-import { SOCK_SHOP_SERVICES, type SockShopService } from "./services";
+import { SOCK_SHOP_SERVICES } from "./services";
+import type { SockShopService } from "./sock-shop-service";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
-
-export type { SockShopServiceOptions } from "./service-options";
+import { Launcher } from "../mesos/launcher";
 
 /** Properties for `SockShop`. */
 export interface SockShopProps {
@@ -150,7 +150,7 @@ export class SockShop extends Construct {
     const { name, onEveryAgent, hostPorts = [], dataPath } = service;
     const volume = shop.volumes?.[name];
     const routes = name === FRONT_END ? shop.routes : undefined;
-    const { amendments, servedPorts } = shop.cluster._launcher;
+    const { amendments, servedPorts } = Launcher.of(shop.cluster);
     const corrected = corrections(service);
     if (corrected !== undefined) amendments.set(name, corrected);
     // The edge router edits its settings, which belong to root.

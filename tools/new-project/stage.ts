@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
 /** Documents that are published with the code of both packages. */
 const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
@@ -22,7 +23,7 @@ export function stageLibrary(repository: string, stage: string): void {
   // Earlier releases have no bundle.
   if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
-  writeFileSync(join(stage, "package.json"), publishedManifest(manifest));
+  writeFileSync(join(stage, "package.json"), publishedManifest(manifest, stageReleasedPaths(stage)));
   symlinkSync(join(repository, "node_modules"), join(stage, "node_modules"));
 }
 
@@ -40,9 +41,14 @@ export function stageTools(repository: string, stage: string): void {
   cpSync(join(repository, "tools"), stage, { recursive: true, dereference: true, filter });
 }
 
-/** Returns the published package.json: that of the repository, without the keys that are only for the repository. */
-export function publishedManifest(text: string): string {
-  const manifest = JSON.parse(text) as Record<string, unknown>;
+/**
+ * Returns the published package.json: that of the repository, without the keys that are only for the repository.
+ *
+ * @param released routes for the import paths of earlier releases
+ */
+export function publishedManifest(text: string, released?: ImportRoutes): string {
+  const own = JSON.parse(text) as Partial<ImportRoutes>;
+  const manifest = released ? { ...own, ...released, exports: { ...own.exports, ...released.exports } } : own;
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
 }

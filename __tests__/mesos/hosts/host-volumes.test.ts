@@ -2,7 +2,7 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing, Token } from "cdktf";
 
 import { HostCluster, type IVolume, MesosTask, type MesosTaskProps, UpdateStrategy } from "../../../lib";
-import type { TaskInfo } from "../../../lib/mesos/task-definitions/task-info";
+import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
 import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 

@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { routeSecrets, routeUpload } from "../../../lib/mesos/task-definitions/route-upload";
 import type { TaskRoute } from "../../../lib/mesos/task-properties/task-route";
-import type { TaskSpec } from "../../../lib/mesos/task-properties/task-spec";
+import type { TaskSpec } from "../../../lib/mesos/task-properties/task-rules";
 import { type Run, type Running, Sandbox, shipped } from "../sandbox";
 import type { PrivateNetwork } from "./private-network";
 

@@ -1,4 +1,4 @@
-import type { HostSettings } from "../../../lib/app/settings/host-settings";
+import type { HostSettings } from "../../../lib/app/settings/context-objects";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";

@@ -1,4 +1,4 @@
-import { settingEnvName, type SettingName } from "../../../lib/app/settings/settings";
+import { settingEnvName, type SettingName } from "../../../lib/app/settings/schema";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";

@@ -1,4 +1,4 @@
-import { readArtifacts } from "../../../lib/app/settings/artifact-settings";
+import { readArtifacts } from "../../../lib/legacy/app";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { StandInArtifacts } from "../../../tools/simulation/lab/stand-in-artifacts";
 import { planMachines } from "../refusals/planned-machines";

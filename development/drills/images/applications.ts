@@ -1,4 +1,4 @@
-import { settingEnvName } from "../../../lib/app/settings/settings";
+import { settingEnvName } from "../../../lib/app/settings/schema";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { APP_IMAGES, taskNameOf } from "./app-images";

@@ -1,4 +1,4 @@
-import { readArtifacts } from "../../../lib/app";
+import { readArtifacts } from "../../../lib/legacy/app";
 import type { NodeArtifacts } from "../../../lib/mesos/node/node-artifacts";
 import type { NodeRole } from "../../../lib/mesos/node/node-files";
 import type { BootVerdict, NodeCheck } from "../../../tools/simulation/lab/boot-verdict";

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { settingEnvName } from "../../../lib/app/settings/settings";
+import { settingEnvName } from "../../../lib/app/settings/schema";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";

@@ -2,7 +2,13 @@ import { commandsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
 import { runInstalled, systemctl } from "./programs";
-import { clearFailedUnits, delayFirstChecks, endOldLauncher, hasOldLauncher, notePaused } from "./takeover";
+import {
+  clearFailedUnits,
+  delayFirstChecks,
+  endOldLauncher,
+  hasOldLauncher,
+  notePaused,
+} from "../../legacy/takeover";
 import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
 
 const LOCK_SEC = 300;

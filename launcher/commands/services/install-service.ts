@@ -8,7 +8,7 @@ import { noteVersion } from "../images/versions";
 import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
-import { askForRuns, ranAsRoot, type Runs } from "./root-tasks";
+import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
 import { isJob } from "./service-files";
 import { logStopped } from "./stop-task";
 import { installWanted, startTasks, taskFinder, type Wish } from "./wanted";

@@ -1,5 +1,5 @@
 import { Lazy, type TerraformStack } from "cdktf";
-import type { IMesosCluster } from "../../mesos/mesos-cluster";
+import type { IMesosCluster } from "../../mesos/i-mesos-cluster";
 import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/task-properties/defaults-version";
 import type { TerraformData } from "../../private/terraform-data";
 import { SHOP_ROUTES_VERSION } from "../../sock-shop/shop-routes";
@@ -8,6 +8,7 @@ import type { Settings } from "../settings/settings";
 import type { StateLocation } from "../state/state-location";
 import { type DeployedCluster, readDeployedCluster, SETTINGS_RECORD } from "./deployed-settings";
 import { keepLine } from "./settings-check";
+import { Launcher } from "../../mesos/launcher";
 
 /** Expression for the version that the stack `mesos` records, for its output about the cluster. An older state has none. */
 export const RECORDED_DEFAULTS = `\${try(terraform_data.${SETTINGS_RECORD}.input.defaultsVersion, ${DefaultsVersion.V1})}`;
@@ -131,7 +132,7 @@ function fitsRouters(
  * @param live expression for the version of the live cluster
  */
 function sameDefaults(cluster: IMesosCluster, settings: Settings, live: string) {
-  const { _launcher: launcher, defaultsVersion: version } = cluster;
+  const [launcher, version] = [Launcher.of(cluster), cluster.defaultsVersion];
   const hadVolumes = `(${settings.shopVolumes === true} || ${live} >= ${SHOP_VOLUMES_VERSION})`;
   const hadRoutes = `(${settings.shopRoutes === true} || ${live} >= ${SHOP_ROUTES_VERSION})`;
   const sameShop =

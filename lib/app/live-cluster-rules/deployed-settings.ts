@@ -1,7 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
 import { CLUSTER_OUTPUT } from "../state/cluster-output";
-import type { SettingValues } from "../settings/settings";
+import type { SettingValues } from "../settings/schema";
 
 /** Settings of a deployed stack, as far as they are known. */
 export type DeployedSettings = Partial<SettingValues>;
@@ -21,21 +20,6 @@ interface StateResource {
 
 /** Construct id of the resource that records the settings in the state. */
 export const SETTINGS_RECORD = "Settings";
-
-/**
- * Derives the settings of the stack `mesos` from a local state of an older version, which did not record them. Returns
- * nothing for a state with a record, because Terraform compares the record itself.
- *
- * @param directory directory of the local states
- */
-export function readDeployedSettings(directory: string): DeployedSettings {
-  return readUnrecordedSettings(join(directory, "terraform.mesos.tfstate"));
-}
-
-/** Does the same for a state file. */
-export function readUnrecordedSettings(stateFile: string): DeployedSettings {
-  return readDeployedCluster(stateFile).unrecorded;
-}
 
 /** A deployed cluster, as far as a local state shows it. */
 export interface DeployedCluster {
@@ -59,16 +43,6 @@ export function readDeployedCluster(stateFile: string | undefined): DeployedClus
     region: regionIn(state),
     isEmpty: state.resources?.every(({ mode }) => mode !== "managed") ?? hasNoText,
   };
-}
-
-/** Settings that the last deploy recorded in a local state; none if the state has no record. */
-export function readRecordedSettings(stateFile: string | undefined): DeployedSettings {
-  return readDeployedCluster(stateFile).recorded;
-}
-
-/** Region of the masters in a local state; `undefined` if it has none. */
-export function readDeployedRegion(stateFile: string | undefined): string | undefined {
-  return readDeployedCluster(stateFile).region;
 }
 
 /** Whether a stack has resources in AWS, as far as a local state shows it. */

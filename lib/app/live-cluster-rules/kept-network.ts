@@ -7,7 +7,8 @@ import type { NetworkAttributes } from "../../network/imported-network";
 import { keepAttribute } from "../../private/kept-value";
 import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
-import type { SettingName, Settings } from "../settings/settings";
+import type { SettingName } from "../settings/schema";
+import type { Settings } from "../settings/settings";
 import type { DeployedSettings } from "./deployed-settings";
 import { recordSettings } from "./settings-check";
 

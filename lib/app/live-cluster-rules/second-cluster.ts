@@ -5,7 +5,8 @@ import { waitFor } from "../../mesos/ssh/private-key";
 import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
 import { SETTINGS_RECORD } from "./deployed-settings";
-import { type Settings, settingEnvName } from "../settings/settings";
+import type { Settings } from "../settings/settings";
+import { settingEnvName } from "../settings/schema";
 
 /**
  * Stops the first deploy of a cluster if one of the same name already runs in the region: its state is probably missing, for

@@ -2,7 +2,8 @@ import { Annotations, type TerraformResourceLifecycle, type TerraformStack } fro
 import { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { type DeployedSettings, SETTINGS_RECORD } from "./deployed-settings";
-import { defaultSettings, type SettingName, type Settings, SETTING_VARIABLES } from "../settings/settings";
+import { defaultSettings, type Settings } from "../settings/settings";
+import { type SettingName, SETTING_VARIABLES } from "../settings/schema";
 
 type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 

@@ -2,7 +2,7 @@ import { ArtifactSource } from "../../machine/artifact-source";
 import type { NodeArtifacts } from "../../mesos/node/node-artifacts";
 import type { NodeOptions } from "../../mesos/node/node-options";
 import { isObject, refusal } from "./context-json";
-import { type Keys, listOf, objectOf, optional, TEXT } from "./kinds";
+import { type Keys, listOf, objectOf, optional } from "./kinds";
 
 /** Sources from which machines install their components, as set in cdktf.json. */
 export type ArtifactSettings = Pick<NodeOptions, "artifacts" | "artifactMirror">;
@@ -87,16 +87,3 @@ export const SOURCES = objectOf(
   COMPONENTS,
   `an object with lists of sources by the names ${Object.keys(COMPONENTS).join(", ")}`,
 );
-
-/**
- * Reads `context.artifacts` and `context.artifactMirror` of cdktf.json. Only their form is checked here; `MesosCluster`
- * checks the values.
- *
- * @throws Error naming the place, the rule and what was found there
- */
-export function readArtifacts(artifacts: unknown, mirror: unknown): ArtifactSettings {
-  return {
-    artifacts: artifacts === undefined ? undefined : SOURCES.read(artifacts, "artifacts"),
-    artifactMirror: mirror === undefined ? undefined : TEXT.read(mirror, "artifactMirror"),
-  };
-}

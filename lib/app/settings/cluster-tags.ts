@@ -2,7 +2,7 @@ import { AutoscalingGroup as AwsAutoscalingGroup } from "@cdktf/provider-aws/lib
 import { LaunchTemplate as AwsLaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import type { TerraformStack } from "cdktf";
 import { CLUSTER_TAG } from "../../private/tags";
-import { settingEnvName } from "./settings";
+import { settingEnvName } from "./schema";
 
 /**
  * A tag as `KEY=VALUE`, with the characters that all services of AWS accept.

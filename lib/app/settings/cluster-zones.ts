@@ -1,5 +1,5 @@
 import type { TerraformVariableValidationConfig } from "cdktf";
-import { settingEnvName } from "./settings";
+import { settingEnvName } from "./schema";
 
 /**
  * Reads the setting `clusterZones`, such as `eu-west-1b,eu-west-1c`.

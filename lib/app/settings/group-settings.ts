@@ -1,17 +1,5 @@
 import type { MesosCluster } from "../../mesos/mesos-cluster";
 import type { GroupSettings } from "./context-objects";
-import { readKey } from "./read-settings";
-
-export type { GroupSettings } from "./context-objects";
-
-/**
- * Reads `context.agentGroups` of cdktf.json. Only its form is checked here; `MesosCluster` checks the values.
- *
- * @throws Error naming the place, the rule and what was found there
- */
-export function readGroups(groups: unknown): GroupSettings {
-  return readKey("agentGroups", groups) ?? {};
-}
 
 /**
  * Adds the groups to a cluster.

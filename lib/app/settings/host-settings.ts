@@ -5,8 +5,6 @@ import { OTHER_KEYS, readKey } from "./read-settings";
 import { type ContextName, envName, SCHEMA } from "./schema";
 import type { Settings } from "./settings";
 
-export type { HostSettings } from "./context-objects";
-
 /**
  * Reads `context.hosts` of cdktf.json. Only its form is checked here; `HostCluster` checks the values.
  *

@@ -1,7 +1,7 @@
 import type { OutboundRule } from "../../mesos/cluster/outbound-rule";
 import type { ArtifactSettings } from "./artifact-settings";
-import type { GroupSettings } from "./group-settings";
-import { type HostSettings, readHosts, settingsWithHosts } from "./host-settings";
+import type { GroupSettings, HostSettings } from "./context-objects";
+import { readHosts, settingsWithHosts } from "./host-settings";
 import { type NetworkSettings, readNetwork } from "./network-settings";
 import { keyReader, readSettings } from "./read-settings";
 import type { Settings } from "./settings";

@@ -45,14 +45,3 @@ export function defaultSettings(settings: Settings): SettingName[] {
     (name) => settings.given?.includes(name) !== true && settings[name] === SETTING_VARIABLES[name].default,
   );
 }
-
-export {
-  SETTING_NAMES,
-  SETTING_VARIABLES,
-  settingEnvName,
-  type SettingName,
-  type SettingValues,
-} from "./schema";
-
-// programs of the first release import it from here
-export { readSettings } from "./read-settings";

@@ -1,7 +1,5 @@
 import { S3_STATE, type S3State } from "../settings/s3-state";
 
-export type { S3State } from "../settings/s3-state";
-
 /**
  * Checks `context.state` of cdktf.json.
  *

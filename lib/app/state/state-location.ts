@@ -15,22 +15,10 @@ import { refuseErroredState } from "../../private/errored-state";
 import { terraformLiteral } from "../../private/terraform-literal";
 import { type Environment, mayFindCredentials, NO_CREDENTIALS } from "./aws-credentials";
 import { type Backend, keepRecordedBackend, recordedBackendType } from "./recorded-backend";
-import { readS3State, type S3State } from "./s3-state";
+import { readS3State } from "./s3-state";
+import type { S3State } from "../settings/s3-state";
 import { hasTerraform, NO_TERRAFORM } from "./terraform-program";
 import { selectedWorkspace, workspaceInS3, workspaceOfLocal, WORKSPACES } from "./workspace";
-
-/** `context.state` of cdktf.json, as programs of the first release declare it. All its options are in `S3State`. */
-export interface S3StateContext {
-  readonly backend: "s3";
-  readonly bucket: string;
-  readonly region: string;
-  /**
-   * Folder in the bucket.
-   *
-   * @default - the top of the bucket
-   */
-  readonly prefix?: string;
-}
 
 /** Location of the Terraform state of each stack. It never depends on the working directory. */
 export class StateLocation {

@@ -2,14 +2,8 @@ import { Fn, Op, ref, TerraformStack, TerraformVariable, type TerraformVariableC
 import type { SshAccess } from "../../mesos/ssh/ssh-access";
 import { regionConditions } from "../settings/cluster-zones";
 import { monitoringVariables } from "../settings/monitoring-settings";
-import {
-  completeSettings,
-  SETTING_NAMES,
-  SETTING_VARIABLES,
-  settingEnvName,
-  type SettingName,
-  type Settings,
-} from "../settings/settings";
+import { completeSettings, type Settings } from "../settings/settings";
+import { SETTING_NAMES, SETTING_VARIABLES, settingEnvName, type SettingName } from "../settings/schema";
 import { AWS_KEYS } from "./aws-keys";
 import { cidrConditions, networksIn, sshConditions } from "./cidr-conditions";
 import { keyFileConditions } from "./key-file-conditions";

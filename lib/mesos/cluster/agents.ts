@@ -4,10 +4,10 @@ import type { CloudConfig } from "../../machine/cloud-config";
 import { Machine } from "../../machine/machine";
 import { userDataBase64 } from "../../machine/user-data-base64";
 import { sha256 } from "../../private/hash";
-import type { AgentMember } from "../capacity/capacity";
+import type { AgentMember } from "../placement/agent-pool";
 import { keepSubnets } from "../live-cluster-rules/kept-subnets";
 import type { MesosHost } from "../ssh/mesos-host";
-import type { NodeGroupProps } from "./masters";
+import { agentSubnets, type NodeGroupProps } from "./node-group";
 
 /** Properties for `Agents`. */
 export interface AgentsProps extends NodeGroupProps {
@@ -75,12 +75,4 @@ export class Agents extends Construct {
       address: privateIp,
     }));
   }
-}
-
-/** Subnets of a network in which agents are. */
-export function agentSubnets({
-  network,
-  publicAddresses,
-}: Pick<NodeGroupProps, "network" | "publicAddresses">): string[] {
-  return publicAddresses ? network.publicSubnetIds : network.privateSubnetIds;
 }

@@ -2,7 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateCidrs } from "../../network/cidr-checks";
-import type { INetwork } from "../../network/network";
+import type { INetwork } from "../../network/i-network";
 import { validateIdentifier } from "../../private/identifier";
 import { validateOwnerName } from "../../private/owner-name";
 import { validateKinds } from "../../private/property-kinds";

@@ -4,7 +4,7 @@ import type { MachineFile } from "../../machine/cloud-config";
 import type { MachineSize } from "../../machine/instance-type";
 import { MachineImage } from "../../machine/machine-image";
 import { ImportedNetwork } from "../../network/imported-network";
-import type { INetwork } from "../../network/network";
+import type { INetwork } from "../../network/i-network";
 import { WeaveNetwork } from "../../weave/weave-network";
 import { artifactsFile } from "../node/node-artifacts";
 import { type ResolvedSshAccess, resolveSshAccess } from "../ssh/ssh-access";
@@ -14,10 +14,6 @@ import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses";
 import { validateOutbound } from "./outbound-checks";
 import { defaultRebootHours, planRebootHours } from "./reboot-hours";
-
-// programs of earlier releases import them from here
-export { taskResourcesOf, validateAgentResources, validateInstanceType } from "./agent-size";
-export { validateSecret } from "../../private/secret-check";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
 export interface ClusterPlan {

@@ -1,6 +1,6 @@
 import type { MachineSize } from "../../machine/instance-type";
 import type { MachineImage } from "../../machine/machine-image";
-import type { INetwork } from "../../network/network";
+import type { INetwork } from "../../network/i-network";
 import type { WeaveNetwork } from "../../weave/weave-network";
 import type { LauncherOptions } from "../launcher";
 import type { NodeOptions } from "../node/node-options";

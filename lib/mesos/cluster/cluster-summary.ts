@@ -1,7 +1,7 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
-import type { AgentPool } from "../capacity/capacity";
-import type { TaskSpec } from "../task-definitions/task-info";
+import type { AgentPool } from "../placement/agent-pool";
+import type { TaskSpec } from "../task-properties/task-rules";
 import { titleOf } from "../task-properties/task-route";
 
 /** Summary of a cluster and its tasks. */

@@ -13,9 +13,6 @@ import { validateWholeNumber } from "../../private/whole-number";
 import { PORT_RULES, type PortRule, type Role, usedFor } from "../node/ports";
 import { countForEach, warnOfManyRules } from "./inbound-rules";
 
-// programs of earlier releases import it from here
-export { validateCidrs } from "../../network/cidr-checks";
-
 /** Properties for `Firewall`. */
 export interface FirewallProps {
   readonly owner: string;

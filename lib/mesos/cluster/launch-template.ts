@@ -10,7 +10,7 @@ import { isEbsOptimized } from "../../machine/instance-type";
 import { userDataBase64 } from "../../machine/user-data-base64";
 import { sha256 } from "../../private/hash";
 import { tags } from "../../private/tags";
-import type { ScalingGroupConfig } from "./scaling-group";
+import type { ScalingGroupConfig } from "./scaling-group-config";
 
 /** Tag of a machine with a hash of its declaration when AWS started it. Those of earlier releases have none. */
 const DECLARATION_TAG = "cdktf-mesos:declaration";

@@ -5,39 +5,16 @@ import { Construct } from "constructs";
 import type { CloudConfig } from "../../machine/cloud-config";
 import { Machine } from "../../machine/machine";
 import { userDataBase64 } from "../../machine/user-data-base64";
-import { type INetwork, Network } from "../../network/network";
+import { Network } from "../../network/network";
 import { ZoneSubnet } from "../../network/zone-subnet";
 import { sha256 } from "../../private/hash";
 import { ownDependencies } from "../../private/own-dependencies";
 import { tags } from "../../private/tags";
-import { agentSubnets } from "./agents";
+import { agentSubnets, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
 import { type MasterPlace } from "./master-addresses";
 import type { MesosHost } from "../ssh/mesos-host";
-
-/** Settings that all machines of a role share. */
-export interface NodeGroupProps {
-  readonly owner: string;
-  readonly network: INetwork;
-  /** Whether the machines are in public subnets and have public addresses. */
-  readonly publicAddresses: boolean;
-  readonly securityGroupId: string;
-  readonly imageId: string;
-  readonly instanceType: string;
-  readonly keyName: string;
-  readonly volumeGiB: number;
-  readonly volumeKeyArn?: string;
-  readonly dependsOn: ITerraformDependable[];
-  /**
-   * Makes the error that stops a plan if the live machines have another type than `instanceType`.
-   *
-   * It takes the Terraform address of the first machine.
-   *
-   * @default - the machines are stopped and resized
-   */
-  readonly typeRefusal?: (address: string) => string;
-}
 
 /** Properties for `Masters`. */
 export interface MastersProps extends NodeGroupProps {

@@ -3,21 +3,23 @@ import type { Construct } from "constructs";
 import type { MachineSize } from "../../machine/instance-type";
 import type { Machine } from "../../machine/machine";
 import { terraformLiteral } from "../../private/terraform-literal";
-import { mesosResources } from "../capacity/agent-offers";
-import type { AgentMember } from "../capacity/capacity";
+import { mesosResources } from "../placement/agent-offers";
+import type { AgentMember } from "../placement/agent-pool";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
 import { nodeUserData, type NodeSettings } from "../node/node-user-data";
 import type { Role } from "../node/ports";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { CloudAgent } from "../volumes/cloud-volume-plan";
-import { Agents, type AgentsProps, agentSubnets } from "./agents";
+import { Agents, type AgentsProps } from "./agents";
+import { agentSubnets, type NodeGroupProps } from "./node-group";
 import type { ClusterPlan } from "./cluster-plan";
 import type { MesosClusterProps } from "./cluster-props";
 import { groupScope } from "./group-scope";
 import { NodeInstanceProfile } from "./instance-profile";
 import { quorum } from "./master-addresses";
-import { Masters, type NodeGroupProps } from "./masters";
-import { ScalingGroup, type ScalingGroupConfig } from "./scaling-group";
+import { Masters } from "./masters";
+import { ScalingGroup } from "./scaling-group";
+import type { ScalingGroupConfig } from "./scaling-group-config";
 import { TaskLogs } from "./task-logs";
 
 /** Properties for `Nodes`. */

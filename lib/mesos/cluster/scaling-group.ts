@@ -5,56 +5,12 @@ import { SecretsmanagerSecret as AwsSecret } from "@cdktf/provider-aws/lib/secre
 import { SecretsmanagerSecretVersion as AwsSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
 import { Fn, type ITerraformDependable, TerraformLocal, type TerraformResourceLifecycle, Token } from "cdktf";
 import { Construct } from "constructs";
-import type { CloudConfig } from "../../machine/cloud-config";
 import { sha256 } from "../../private/hash";
 import { tags } from "../../private/tags";
-import type { NodeGroupProps } from "./masters";
 import { NodeInstanceProfile } from "./instance-profile";
 import { createTemplate, outdatedInGroup } from "./launch-template";
-import type { TaskLogs } from "./task-logs";
 import { explainKeyGrant } from "./volume-key-grant";
-
-/** Properties for `ScalingGroup`. */
-export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> {
-  /** Name of the group in AWS. */
-  readonly groupName: string;
-  /** Last part of the machines' names. */
-  readonly part: string;
-  readonly minCount: number;
-  readonly maxCount: number;
-  readonly spot: boolean;
-  readonly subnetIds: string[];
-  /** Gives the user-data once all tasks are declared, and something of the same size before. */
-  readonly userData: () => CloudConfig;
-  /** Name in AWS of the secret with the machines' passwords and files. */
-  readonly secretName: string;
-  /** Terraform expression for the passwords, as lines `NAME="value"`. */
-  readonly passwords: string;
-  /**
-   * The logins among the passwords, before they are encoded. Unlike the others, they are known in the first plan.
-   *
-   * @default - none
-   */
-  readonly registryAuth?: string;
-  /**
-   * Version of the secrets, which Terraform does not compare.
-   *
-   * @default - none
-   */
-  readonly secretsVersion?: string;
-  /** Archive of the files that machines get besides those in their user-data, in base64. */
-  readonly files: string;
-  /** Resources that must exist before a machine can join. */
-  readonly reach: ITerraformDependable[];
-  /**
-   * Log group for the output of tasks.
-   *
-   * @default - the output stays on the agents
-   */
-  readonly taskLogs?: TaskLogs;
-  /** ARN of the masters' role, which gets the right to see which machines exist. */
-  readonly masterRoleArn: string;
-}
+import type { ScalingGroupConfig } from "./scaling-group-config";
 
 /**
  * Agents whose number AWS changes, so no Terraform gives them their secrets. They read them with a role that has no other right,

@@ -1,7 +1,7 @@
 import { dependable, type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
 import type { TerraformData } from "../../private/terraform-data";
-import type { AgentMember } from "../capacity/capacity";
+import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../ssh/mesos-host";
 import { onDestroy } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";

@@ -1,23 +1,20 @@
 import { type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { MachineFile } from "../../machine/cloud-config";
-import type { MachineSize } from "../../machine/instance-type";
 import { refuseErroredState } from "../../private/errored-state";
 import { TerraformData } from "../../private/terraform-data";
-import type { WeaveNetwork } from "../../weave/weave-network";
-import { AGENT_PORTS } from "../capacity/agent-offers";
+import { AGENT_PORTS } from "../placement/host-ports";
 import { validateCidrs } from "../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../cluster/firewall";
 import { Join } from "../cluster/join";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
-import { Launcher, type LauncherOptions } from "../launcher";
+import { Launcher } from "../launcher";
 import { zooKeeperUrl } from "../cluster/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
-import type { IMesosCluster } from "../mesos-cluster";
+import type { IMesosCluster } from "../i-mesos-cluster";
 import { artifactsFile } from "../node/node-artifacts";
 import { archiveOf, nodeFiles, type NodeRole } from "../node/node-files";
-import type { NodeOptions } from "../node/node-options";
-import { type Role, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
+import { type OpenPort, type Role, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
 import { usableRegistryAuth } from "../cluster/registry-auth";
 import { Routers } from "../routes/routers";
 import { otherKeyFiles } from "../ssh/host-logins";
@@ -25,56 +22,17 @@ import type { MesosHost } from "../ssh/mesos-host";
 import { checkPrivateKey, waitFor } from "../ssh/private-key";
 import type { DefaultsVersion } from "../task-properties/defaults-version";
 import { keepWeaveRange } from "../live-cluster-rules/weave-range";
-import type { SshAccess } from "../ssh/ssh-access";
 import { HostVolumes } from "../volumes/host-volumes";
 import type { HostVolumeProps, IVolume } from "../volumes/volume";
-import type { ClusterHost, PlannedHost } from "./cluster-host";
-import { nftablesRules, type OpenPort, portsToOpen } from "./host-firewall";
+import type { PlannedHost } from "./cluster-host";
+import { nftablesRules, portsToOpen } from "./host-firewall";
 import { HostPeers } from "./host-peers";
 import { type HostPlan, planHosts } from "./host-plan";
 import { removeAgents, removeMaster } from "./host-removal";
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
 import { hostTraffic } from "./host-traffic";
-
-/** Properties for `HostCluster`. */
-export interface HostClusterProps extends LauncherOptions, NodeOptions {
-  /** Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter. */
-  readonly clusterName: string;
-  /** Hosts that become masters: 1, 3 or 5. Their number and order cannot change on a live cluster. */
-  readonly masters: ClusterHost[];
-  /** Hosts that become agents, which run the tasks. They may change at any time. */
-  readonly agents: ClusterHost[];
-  /** SSH access from the machine that runs Terraform to the hosts. The user may use sudo without a password. */
-  readonly ssh: SshAccess;
-  /**
-   * CPUs and memory each agent offers to tasks. With them, synth refuses tasks that do not fit.
-   *
-   * @default - what each host has: all its CPUs, and its memory minus an eighth and 1 GiB
-   */
-  readonly agentResources?: MachineSize;
-  /**
-   * Hosts that do not come back: the `name` that each had in `masters` or `agents`, or else its `host`.
-   *
-   * A deploy without such a host succeeds, although nothing can be removed from it.
-   *
-   * @default - none
-   */
-  readonly gone?: string[];
-  /**
-   * The Weave network, which connects the tasks and the nodes. Its range must hold no host.
-   *
-   * @default - a `WeaveNetwork` for packets of 1500 bytes
-   */
-  readonly weave?: WeaveNetwork;
-  /**
-   * Whether the hosts are closed to other networks, except for SSH and the ports that you open. If not, open the ports in
-   * `portsToOpen` in your own firewall.
-   *
-   * @default true
-   */
-  readonly firewall?: boolean;
-}
+import type { HostClusterProps } from "./host-cluster-props";
 
 /**
  * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.

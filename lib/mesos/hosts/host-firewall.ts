@@ -1,5 +1,5 @@
 import { Fn, Token } from "cdktf";
-import { AGENT_PORTS } from "../capacity/agent-offers";
+import { AGENT_PORTS } from "../placement/host-ports";
 import {
   METRICS_PORT,
   type OpenPort,
@@ -9,8 +9,6 @@ import {
   ROUTER_PORTS,
 } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
-
-export type { OpenPort };
 
 /** Number of the protocol by which agents share an address. */
 export const VRRP = 112;

@@ -24,7 +24,7 @@ import { nameOf } from "../ssh/mesos-host";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../ssh/ssh-access";
 import { validatePlainText } from "../task-properties/text-checks";
 import type { ClusterHost, PlannedHost } from "./cluster-host";
-import type { HostClusterProps } from "./host-cluster";
+import type { HostClusterProps } from "./host-cluster-props";
 
 /** Largest packet of Weave that fits into the 1500 bytes of Ethernet and most lines to the internet. */
 export const HOST_MTU = 1376;

@@ -1,6 +1,6 @@
 import type { MachineFile } from "../../machine/cloud-config";
 import type { MachineSize } from "../../machine/instance-type";
-import { mesosResources } from "../capacity/agent-offers";
+import { mesosResources } from "../placement/agent-offers";
 import { quorum } from "../cluster/master-addresses";
 import type { NodeRole } from "../node/node-files";
 import { settingsFile } from "../node/node-user-data";

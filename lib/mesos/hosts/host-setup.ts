@@ -10,8 +10,7 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
-import { UPLOADS } from "../launcher";
-import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory } from "../ssh/connection";
+import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory, UPLOADS } from "../ssh/connection";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
 import { ROOT } from "./host-removal";

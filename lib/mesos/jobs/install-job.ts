@@ -6,17 +6,17 @@ import {
   generationTrigger,
   installOnLaunchers,
   KEEP_GENERATION,
-  launcherTriggers,
   needsOf,
   renderDefinitions,
   secretsText,
-  withLaunchers,
 } from "../installation";
+import { launcherTriggers, withLaunchers } from "../launcher-access";
 import { checkHostKeys } from "../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
-import type { TaskInfo } from "../task-definitions/task-info";
+import type { TaskInfo } from "../task-definitions/definition-format";
 import { awaitedBy } from "../task-properties/task-link";
 import type { JobSpec } from "./job-spec";
+import { Launcher } from "../launcher";
 
 /**
  * Creates the resources of a job. `Version` is replaced only when the definition changes, and `Run` with it. So a new master or a repair
@@ -31,10 +31,8 @@ export function installJob(
   needs: readonly ITerraformDependable[] = [],
 ): void {
   const { task, runOnDeploy } = job;
-  const {
-    taskName: name,
-    cluster: { _launcher: launcher },
-  } = task;
+  const name = task.taskName;
+  const launcher = Launcher.of(task.cluster);
   const definition = renderDefinitions(scope, [info]);
   const version = new NullResource(scope, "Version", {
     triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },

@@ -1,11 +1,12 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
-import { LABELS } from "../task-definitions/definition-format";
-import { type TaskInfo, taskInfo } from "../task-definitions/task-info";
+import { LABELS, type TaskInfo } from "../task-definitions/definition-format";
+import { taskInfo } from "../task-definitions/task-info";
 import type { ContainerOptions } from "../task-properties/container-options";
 import { wholeNumber } from "../task-properties/number-checks";
-import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC, taskSpec } from "../task-properties/task-spec";
+import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../task-properties/task-rules";
+import { taskSpec } from "../task-properties/task-spec";
 import { validateTaskName } from "../task-properties/text-checks";
 import type { MesosJobProps } from "./mesos-job-props";
 import { validateSchedule } from "./schedule-checks";

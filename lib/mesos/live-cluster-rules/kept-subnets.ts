@@ -2,7 +2,8 @@ import { DataAwsSubnets } from "@cdktf/provider-aws/lib/data-aws-subnets";
 import { TerraformLocal, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import type { Machine } from "../../machine/machine";
-import { type INetwork, Network } from "../../network/network";
+import type { INetwork } from "../../network/i-network";
+import { Network } from "../../network/network";
 import { TerraformData } from "../../private/terraform-data";
 
 /**

@@ -3,9 +3,6 @@ import { NODE_ENV_PATH, nodeEnv } from "./node-env";
 import { sha256 } from "../../private/hash";
 import { isBootFile, lean, nodeFiles, type NodeRole } from "./node-files";
 
-// programs of the first release import it from here
-export type { NodeRole } from "./node-files";
-
 /** Settings of a node, by the names that its scripts use. */
 export type NodeSettings = Readonly<Record<string, string>>;
 

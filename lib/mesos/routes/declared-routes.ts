@@ -4,7 +4,7 @@ import { ValidationError } from "../../errors";
 import { ROUTER_PORTS } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
-import type { TaskSpec } from "../task-properties/task-spec";
+import type { TaskSpec } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
 import type { Routers } from "./routers";
 

@@ -5,9 +5,6 @@ import { validateWholeNumber } from "../../private/whole-number";
 import { SSH_PORT } from "../node/ports";
 import type { MesosHost } from "./mesos-host";
 
-// programs of the first release import these from here
-export { onNode, REMOVE_OLD_SCRIPTS, sshConnection } from "./connection";
-
 /** SSH access from the machine that runs Terraform to the nodes. */
 export interface SshAccess {
   /**

@@ -1,5 +1,5 @@
 import { sha256 } from "../../private/hash";
-import type { TaskSpec } from "../task-properties/task-spec";
+import type { TaskSpec } from "../task-properties/task-rules";
 import { definitionText } from "./task-definition";
 
 /**

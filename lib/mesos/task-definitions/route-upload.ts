@@ -1,6 +1,6 @@
 import { hasPublicName, hostOf, pathOf } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
-import type { TaskSpec } from "../task-properties/task-spec";
+import type { TaskSpec } from "../task-properties/task-rules";
 
 /** The routes of a task as `accept-routes` on the masters reads them, without their secrets; undefined if it has none. */
 export function routeUpload({ routes, replicas }: TaskSpec): object | undefined {

@@ -1,5 +1,5 @@
 import { WEAVE_NETWORK_NAME } from "../../weave/weave-network";
-import { GROUP_NEEDED, groupResource } from "../task-properties/group-name";
+import { GROUP_NEEDED, groupResource } from "../placement/groups";
 import {
   type CommandInfo,
   LABELS,
@@ -9,15 +9,13 @@ import {
   type TaskInfo,
   USER_VARIABLE,
 } from "./definition-format";
-import { spreadNeeded } from "./spread";
+import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { routedPorts } from "../task-properties/task-route";
-import type { TaskSpec } from "../task-properties/task-spec";
+import type { TaskSpec } from "../task-properties/task-rules";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
-
-// programs of the first release import them from here
-export type { TaskInfo, TaskSpec };
+import { definitionHash, definitionText } from "./task-definition";
 
 /** Label with the version of the secrets. */
 export const SECRETS_LABEL = LABELS.secrets;
@@ -37,6 +35,11 @@ export function taskInfo(spec: TaskSpec, copy: string): TaskInfo {
   const info = infoAnywhere(spec);
   const resources = spec.spread ? [...info.resources, spreadNeeded(info)] : info.resources;
   return { ...info, task_id: { value: copy }, resources };
+}
+
+/** The resource that keeps the replicas of a definition on different agents. */
+export function spreadNeeded(definition: object): Ranges {
+  return spreadResource(definitionHash(definitionText(definition)));
 }
 
 /** The TaskInfo that all copies share, still without an id. */

@@ -1,4 +1,4 @@
-import type { IMesosCluster } from "../mesos-cluster";
+import type { IMesosCluster } from "../i-mesos-cluster";
 import type { DefaultsVersion } from "./defaults-version";
 import type { TaskLink } from "./task-link";
 import type { TaskSecret } from "./task-secret";

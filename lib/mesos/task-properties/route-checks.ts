@@ -7,7 +7,6 @@ import { validateSecret } from "../../private/secret-check";
 import { validateWholeNumber } from "../../private/whole-number";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
-import type { CompleteTask } from "./task-rules";
 import { hostOf, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
 
 const MOST_ROUTES = 100;
@@ -184,12 +183,20 @@ function validateCertificate(scope: Construct, { certificate, host }: TaskRoute)
   );
 }
 
+/** The properties of a task that its routes depend on or change. */
+interface RoutedTask {
+  readonly routes: TaskRoute[];
+  readonly ports: number[];
+  readonly hostPorts: number[];
+  readonly healthCheck?: HealthCheck;
+}
+
 /**
  * Gives each route its port, and the task the ports and the health check that follow from its routes.
  *
  * @throws ValidationError when the routes do not fit the other properties
  */
-export function withRoutes(scope: Construct, task: CompleteTask): CompleteTask {
+export function withRoutes<Task extends RoutedTask>(scope: Construct, task: Task): Task {
   if (task.routes.length === 0) return task;
   if (task.hostPorts.length > 0) {
     throw new ValidationError(

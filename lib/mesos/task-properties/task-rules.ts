@@ -6,7 +6,7 @@ import {
   type TaskDefaults,
   validateDefaultsVersion,
 } from "./defaults-version";
-import { validateGroupName } from "./group-name";
+import { validateGroupName } from "../placement/groups";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
 import { validateRoutes } from "./route-checks";

@@ -6,10 +6,8 @@ import type { MesosTaskProps } from "./mesos-task-props";
 import { validateCpus } from "./number-checks";
 import { withRoutes } from "./route-checks";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
-import { validateVolumeUse } from "./task-volume";
-
-export { type CompleteTask, DEFAULT_START_TIMEOUT_SEC, type TaskSpec } from "./task-rules";
-export { validateTaskName } from "./text-checks";
+import { UpdateStrategy } from "./update-strategy";
+import { validateVolumeAgent } from "../placement/volume-agents";
 
 const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskProps, TaskRule<unknown>][];
 
@@ -84,4 +82,26 @@ function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }:
       `'secrets' must have other names than 'environment', got ${JSON.stringify(twice)} in both`,
     );
   }
+}
+
+/**
+ * Refuses settings with which two copies could write to a volume, and volumes of another cluster or on several agents.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function validateVolumeUse(scope: Construct, task: CompleteTask): void {
+  const { volumes, replicas, updateStrategy } = task;
+  if (volumes.length === 0) return;
+  const refuse = (message: string) => new ValidationError(scope, message);
+  if (replicas !== 1) {
+    throw refuse(
+      `'replicas' must be 1 with 'volumes', got ${replicas}; declare a task and a volume for each copy`,
+    );
+  }
+  if (updateStrategy === UpdateStrategy.START_FIRST) {
+    throw refuse(
+      "'updateStrategy' must be STOP_FIRST with 'volumes', got START_FIRST; only one copy may use a volume",
+    );
+  }
+  validateVolumeAgent(scope, task);
 }

@@ -4,8 +4,6 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKind } from "../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
-import type { CompleteTask } from "./task-rules";
-import { UpdateStrategy } from "./update-strategy";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
@@ -66,42 +64,4 @@ function validatePath(scope: Construct, property: string, path: string, taken: r
   const other = taken.find((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
   if (other !== undefined)
     throw refuse(`not contain ${JSON.stringify(other)} or be in it, as that is mounted too`);
-}
-
-/**
- * Refuses settings with which two copies could write to a volume, and volumes of another cluster or on several agents.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
-export function validateVolumeUse(scope: Construct, task: CompleteTask): void {
-  const { volumes, replicas, updateStrategy, cluster, agentGroup } = task;
-  if (volumes.length === 0) return;
-  const refuse = (message: string) => new ValidationError(scope, message);
-  if (replicas !== 1) {
-    throw refuse(
-      `'replicas' must be 1 with 'volumes', got ${replicas}; declare a task and a volume for each copy`,
-    );
-  }
-  if (updateStrategy === UpdateStrategy.START_FIRST) {
-    throw refuse(
-      "'updateStrategy' must be STOP_FIRST with 'volumes', got START_FIRST; only one copy may use a volume",
-    );
-  }
-  const foreign = volumes.find(({ volume }) => volume._place.cluster !== cluster);
-  if (foreign !== undefined) {
-    throw refuse(
-      `'volumes' must belong to 'cluster', got ${foreign.volume.node.path}; use the cluster that has added it, or Volume.fromId for an imported one`,
-    );
-  }
-  const hosts = [...new Set(volumes.map(({ volume }) => volume._place.host))];
-  if (hosts.length > 1) {
-    throw refuse(`'volumes' must be on one agent, got ${hosts.join(" and ")}; give them the same one`);
-  }
-  const { offered, host, agentGroup: group } = (volumes[0] as TaskVolume).volume._place;
-  if (offered !== undefined && agentGroup !== undefined && agentGroup !== group) {
-    throw refuse(
-      `'agentGroup' must be that of ${host}, which holds 'volumes', got ${JSON.stringify(agentGroup)}; ` +
-        "give the volumes the same 'agentGroup'",
-    );
-  }
 }

@@ -12,7 +12,6 @@ import { scriptDirectory } from "../../machine/script-directory";
 import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
-import type { IVolume } from "./volume";
 
 /** Properties for `VolumeHost`. */
 export interface VolumeHostProps {
@@ -32,6 +31,11 @@ export interface BackupAgent {
   readonly resource: string;
   /** Number of the cluster's agents whose first backup was declared earlier. */
   readonly rank: number;
+}
+
+/** The part of an `IVolume` that its agent needs. */
+interface HeldVolume {
+  readonly _place: Readonly<Record<"host" | "folder" | "resource", string>>;
 }
 
 /** Where the files arrive, below the home directory of the SSH user. */
@@ -85,12 +89,12 @@ export class VolumeHost extends Construct {
    *
    * @param disk id, device and size of its disk, with colons between them
    */
-  public add({ _place: { resource, folder } }: IVolume, disk?: string): void {
+  public add({ _place: { resource, folder } }: HeldVolume, disk?: string): void {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
   /** Has the agent of a volume run the jobs of scheduled backups, once `offered` exists. */
-  public allowBackups({ _place: { host } }: IVolume): BackupAgent {
+  public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
     if (this.backups !== undefined) return this.backups;
     const { machine, ssh } = this.props;
     const scope = this.node.scope as Construct;

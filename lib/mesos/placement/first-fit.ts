@@ -1,5 +1,18 @@
-import { type AgentPool, kindsOf } from "./agent-pool";
+import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand, thousandths } from "./demand";
+import { capacityProblems } from "./capacity";
+
+/** A warning if the tasks fit on the agents in total, but not when they are placed one by one. */
+export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): string | undefined {
+  if (capacityProblems("", agents, demands).length > 0) return undefined;
+  const unplaced = firstUnplaced(agents, demands);
+  if (unplaced === undefined) return undefined;
+  return (
+    `in total, the tasks fit on ${kindsOf(agents).map(kindText).join(" and ")}, but no way was ` +
+    `found to place them all: no agent has room left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
+    "offer forever; use smaller tasks, or more or larger agents"
+  );
+}
 
 /**
  * The first task with a copy that fits on no agent any more, when all copies are placed one by one.
@@ -79,4 +92,8 @@ function freeAgents(agents: AgentPool): FreeAgent[] | undefined {
       taken: new Set(),
     })),
   );
+}
+
+function kindText({ count, resources }: AgentKind): string {
+  return `${count} agents of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
 }

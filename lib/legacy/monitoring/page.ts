@@ -1,3 +1,4 @@
+// Needed by release 5f41f44, whose programs may import it.
 import { join } from "node:path";
 import { machineText } from "../../machine/machine-text";
 import { ALERT_TITLES } from "./alert-rules";
@@ -7,11 +8,11 @@ import {
   clusterQueries,
   type MeasuredCluster,
 } from "./cluster-metrics";
-import type { MonitoringChart } from "../monitoring-chart";
+import type { MonitoringChart } from "../../monitoring/monitoring-chart";
 import { TABLE_QUERIES, TASK_CHARTS, TASK_PLACEHOLDER } from "./page-queries";
 
 /**
- * The page of an earlier release. The library no longer uses this folder: it is here because programs of that release may import it.
+ * The monitoring page, from the two HTML files in this folder.
  *
  * @param cluster the measured cluster, if the page also shows masters, Mesos and Weave
  */

@@ -1,22 +1,22 @@
 /**
- * The first releases gave tasks no user, so these run as root. They go on as root until their definition changes, so that they can
- * still read their files.
+ * Needed by releases 0.1.0 and 5f41f44, which gave tasks no user. Such tasks keep running as root until their definition changes, so
+ * that they can still read their files.
  *
  * A master that was replaced gets such a definition again, and so does one that returns to it after a bad update. Only Mesos still
  * knows how it ran.
  */
-import type { Service } from "../../model/declared";
-import { labelIn } from "../../model/definition";
+import type { Service } from "../model/declared";
+import { labelIn } from "../model/definition";
 import {
   type AgentState,
   endpointOf,
   type FrameworkJson,
   type MasterState,
   type TaskJson,
-} from "../../model/mesos-json";
-import { groupBy } from "../../model/view";
-import type { Host } from "../../system/ports";
-import { sha256 } from "../upload";
+} from "../model/mesos-json";
+import { groupBy } from "../model/view";
+import type { Host } from "../system/ports";
+import { sha256 } from "../commands/upload";
 
 /** The runs that Mesos knows, by the hashes of their definitions. */
 export type Runs = ReadonlyMap<string, readonly TaskJson[]>;

@@ -1,6 +1,7 @@
+// Needed by release 5f41f44, whose programs may import it.
 import { alert } from "./alert";
 import { clusterAlerts, MASTERS_JOB, type MeasuredCluster } from "./cluster-metrics";
-import type { MonitoredTask } from "../monitored-task";
+import type { MonitoredTask } from "../../monitoring/monitored-task";
 
 /** Names of the alerts, with what each reports of a task. */
 export const ALERT_TITLES = {

@@ -1,3 +1,5 @@
+// Needed by release 5f41f44, whose programs may import it.
+
 /** Requests that customers or other services made. Health checks and Prometheus make the others. */
 const REAL = 'route!~"/?(health|metrics)"';
 

@@ -53,3 +53,10 @@ export type PortRange = readonly [first: number, last: number];
 export function kindsOf(agents: AgentPool): readonly AgentKind[] {
   return [agents, ...(agents.groups ?? [])];
 }
+
+/** How many agents there are, and of which group if it is a single one: `3 agents of the group "Big"`. */
+export function agentsOf(kinds: readonly AgentKind[]): string {
+  const [{ group } = {}, ...others] = kinds;
+  const total = kinds.reduce((sum, { count = 0 }) => sum + count, 0);
+  return `${total} agents${group === undefined || others.length > 0 ? "" : ` of the group ${JSON.stringify(group)}`}`;
+}

@@ -1,6 +1,7 @@
+// Needed by release 5f41f44, whose programs may import it.
 import { METRICS_PORT } from "../../mesos/node/ports";
 import { alert } from "./alert";
-import type { MonitoringChart } from "../monitoring-chart";
+import type { MonitoringChart } from "../../monitoring/monitoring-chart";
 
 /** Job of Prometheus that measures the masters. */
 export const MASTERS_JOB = "masters";

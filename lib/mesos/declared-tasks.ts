@@ -1,18 +1,15 @@
 import { Annotations, Aspects } from "cdktf";
 import type { IConstruct } from "constructs";
-import { ValidationError } from "../../errors";
-import {
-  type AgentKind,
-  type AgentPool,
-  capacityProblems,
-  type Demand,
-  firstUnplaced,
-  tooLarge,
-} from "./capacity";
-import { masterLoadWarning } from "./master-load";
-import { linkProblems } from "../task-properties/task-link";
-import type { TaskSpec } from "../task-properties/task-spec";
-import { UpdateStrategy } from "../task-properties/update-strategy";
+import { ValidationError } from "../errors";
+import type { AgentPool } from "./placement/agent-pool";
+import { capacityProblems, tooLarge } from "./placement/capacity";
+import type { Demand } from "./placement/demand";
+import { masterLoadWarning } from "./placement/master-load";
+import { linkProblems } from "./task-properties/task-link";
+import type { TaskSpec } from "./task-properties/task-rules";
+import { UpdateStrategy } from "./task-properties/update-strategy";
+import { unplacedWarning } from "./placement/first-fit";
+import { requireGroup } from "./placement/groups";
 
 /** The tasks of a cluster, and the checks that can be made only when all of them are known. */
 export class DeclaredTasks {
@@ -54,7 +51,7 @@ export class DeclaredTasks {
         `'${property}' must be unique on the cluster, got ${JSON.stringify(spec.taskName)} again`,
       );
     }
-    this.requireGroup(scope, spec);
+    requireGroup(scope, this.agents, spec.agentGroup);
     this.takeVolumes(scope, spec);
     this.names.add(spec.taskName);
   }
@@ -78,19 +75,6 @@ export class DeclaredTasks {
     }
   }
 
-  /** Existing clusters may have any group. */
-  private requireGroup(scope: IConstruct, { agentGroup }: TaskSpec): void {
-    const { groups } = this.agents;
-    if (agentGroup === undefined || groups === undefined) return;
-    const names = groups.map(({ group }) => JSON.stringify(group));
-    if (names.includes(JSON.stringify(agentGroup))) return;
-    throw new ValidationError(
-      scope,
-      `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${JSON.stringify(agentGroup)}; ` +
-        "add it with addAgentGroup",
-    );
-  }
-
   private problems(): string[] {
     const linked = [...this.tasks, ...this.jobs].map(({ spec, ...rest }) => ({
       ...spec,
@@ -106,26 +90,13 @@ export class DeclaredTasks {
   }
 
   private warn(): void {
-    this.warnOfMasters();
-    this.warnOfAgents();
-  }
-
-  private warnOfMasters(): void {
     const tasks = this.specs.reduce((sum, { replicas }) => sum + replicas, this.jobs.length);
-    const warning = masterLoadWarning(tasks, this.masterType);
-    if (warning !== undefined) Annotations.of(this.cluster).addWarning(warning);
-  }
-
-  private warnOfAgents(): void {
-    const { groups = [] } = this.agents;
-    if (capacityProblems("", this.agents, this.demands()).length > 0) return;
-    const unplaced = firstUnplaced(this.agents, this.demands());
-    if (unplaced === undefined) return;
-    Annotations.of(this.cluster).addWarning(
-      `in total, the tasks fit on ${[this.agents, ...groups].map(kindText).join(" and ")}, but no way was ` +
-        `found to place them all: no agent has room left for ${JSON.stringify(unplaced.taskName)}, which may wait for an ` +
-        "offer forever; use smaller tasks, or more or larger agents",
-    );
+    const warnings = [
+      masterLoadWarning(tasks, this.masterType),
+      unplacedWarning(this.agents, this.demands()),
+    ];
+    for (const warning of warnings)
+      if (warning !== undefined) Annotations.of(this.cluster).addWarning(warning);
   }
 
   private demands(tasks = this.tasks): Demand[] {
@@ -137,8 +108,4 @@ export class DeclaredTasks {
       agent: spec.volumes[0]?.volume._place.host,
     }));
   }
-}
-
-function kindText({ count, resources }: AgentKind): string {
-  return `${count} agents of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
 }

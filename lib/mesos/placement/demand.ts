@@ -1,11 +1,13 @@
 import type { MachineSize } from "../../machine/instance-type";
-import type { TaskSpec } from "../task-properties/task-spec";
 
 /** Resources that a task needs on the agents: CPUs and memory for each copy, and ports. */
-export interface Demand extends Pick<
-  TaskSpec,
-  "taskName" | "cpus" | "memoryMiB" | "hostPorts" | "spread" | "agentGroup"
-> {
+export interface Demand {
+  readonly taskName: string;
+  readonly cpus: number;
+  readonly memoryMiB: number;
+  readonly hostPorts: readonly number[];
+  readonly spread: boolean;
+  readonly agentGroup?: string;
   /** Path of its construct. */
   readonly path: string;
   /** Number of copies that run. */
@@ -27,3 +29,8 @@ export const EXECUTOR: MachineSize = { cpus: 0.1, memoryMiB: 32 };
 export function thousandths(amount: number): number {
   return Math.round(amount * 1000);
 }
+
+export const DIMENSIONS = [
+  { property: "cpus", unit: "cpus" },
+  { property: "memoryMiB", unit: "MiB" },
+] as const;

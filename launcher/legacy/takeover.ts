@@ -1,13 +1,15 @@
 /**
- * Replaces the launcher of an earlier release, which had a unit for each task, one for jobs and one for routes. Every `mesos-execute`
+ * Needed by releases up to 0.2.0 and 300c2799.
+ *
+ * Replaces their launcher, which had a unit for each task, one for jobs and one for routes. Every `mesos-execute`
  * stays alive, and with it its task; the new process takes their frameworks over. Each step can be repeated after an interruption.
  */
-import { readServices } from "../../model/declared";
-import { parseTaskId } from "../../model/ids";
-import { publishingFile } from "../../routes/service-routes";
-import type { Host } from "../../system/ports";
-import { systemctl } from "./programs";
-import { JOBS_UNIT, runsScript, TASK_TEMPLATE } from "./units";
+import { readServices } from "../model/declared";
+import { parseTaskId } from "../model/ids";
+import { publishingFile } from "../routes/service-routes";
+import type { Host } from "../system/ports";
+import { systemctl } from "../commands/install/programs";
+import { JOBS_UNIT, runsScript, TASK_TEMPLATE } from "../commands/install/units";
 
 const ROUTES_UNIT = "mesos-routes.service";
 /** Longer than one `mesos-execute` may look for a master and then for an offer. */

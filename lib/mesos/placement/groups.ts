@@ -1,5 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
+import { type Demand } from "./demand";
 
 /** Pattern of a group's name. It is part of construct ids, names in AWS and the name of a resource in Mesos. */
 const NAME = /^[A-Za-z][A-Za-z0-9]{0,19}$/;
@@ -22,5 +24,23 @@ export function validateGroupName(scope: Construct, property: string, name: stri
   throw new ValidationError(
     scope,
     `'${property}' must be at most 20 letters and digits that begin with a letter, like "Big", got ${JSON.stringify(name)}`,
+  );
+}
+
+/** The agents that may run a task. */
+export function suitable(agents: AgentPool, { agentGroup }: Demand): readonly AgentKind[] {
+  const kinds = kindsOf(agents);
+  return agentGroup === undefined ? kinds : kinds.filter(({ group }) => group === agentGroup);
+}
+
+/** @throws ValidationError when the cluster lacks the group of a task. An imported cluster may have any group. */
+export function requireGroup(scope: Construct, { groups }: AgentPool, agentGroup?: string): void {
+  if (agentGroup === undefined || groups === undefined) return;
+  const names = groups.map(({ group }) => JSON.stringify(group));
+  if (names.includes(JSON.stringify(agentGroup))) return;
+  throw new ValidationError(
+    scope,
+    `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${JSON.stringify(agentGroup)}; ` +
+      "add it with addAgentGroup",
   );
 }

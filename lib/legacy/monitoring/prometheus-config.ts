@@ -1,6 +1,7 @@
+// Needed by release 5f41f44, whose programs may import it.
 import { TASK_DOMAIN } from "../../mesos/task-definitions/task-domain";
 import { mastersJob } from "./cluster-metrics";
-import type { MonitoredTask } from "../monitored-task";
+import type { MonitoredTask } from "../../monitoring/monitored-task";
 
 /** File with the alerts, beside the configuration. */
 export const RULES_FILE = "rules.yml";

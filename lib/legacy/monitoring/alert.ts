@@ -1,3 +1,5 @@
+// Needed by release 5f41f44, whose programs may import it.
+
 /**
  * A rule of Prometheus that raises an alert about a task or a machine, which the label `task` names.
  *

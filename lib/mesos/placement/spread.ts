@@ -1,0 +1,41 @@
+import { type AgentPool, agentsOf } from "./agent-pool";
+import { type Demand } from "./demand";
+import { suitable } from "./groups";
+
+/** Greatest number of the resource: so many that two tasks hardly ever need the same one. */
+const LAST = 999_999;
+
+/**
+ * Resource that each agent offers, in the format of `--resources`. Copies of a task that need the same number of it never run on
+ * the same agent.
+ *
+ * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to keep copies apart.
+ */
+export const SPREAD_OFFERED = `spread:[0-${LAST}]`;
+
+/**
+ * The part of that resource that a copy needs.
+ *
+ * The number depends on the whole definition, so that an update can start a new copy beside an old one.
+ *
+ * @param hash hash of the TaskInfo that all replicas share
+ */
+export function spreadResource(hash: string) {
+  const number = parseInt(hash.slice(0, 12), 16) % (LAST + 1);
+  return {
+    name: "spread",
+    type: "RANGES",
+    ranges: { range: [{ begin: number, end: number }] },
+  } as const;
+}
+
+/** Error messages for a spread task with more replicas than there are agents. */
+export function spreadTooFar(agents: AgentPool, demand: Demand): string[] {
+  const kinds = suitable(agents, demand);
+  const count = kinds.reduce((sum, kind) => sum + (kind.count ?? Infinity), 0);
+  if (!demand.spread || demand.copies <= count) return [];
+  return [
+    `${demand.path}: 'replicas' must be at most ${count}, as there are ${agentsOf(kinds)} and 'spread' gives each copy ` +
+      `its own, got ${demand.copies}; use fewer copies, or more agents`,
+  ];
+}
