@@ -1,4 +1,5 @@
 import tseslint from "typescript-eslint";
+import noImportCycle from "./development/lint/no-import-cycle.js";
 
 /** Files jsii compiles in place, and what tools leave behind, are not source. */
 const generated = [
@@ -27,9 +28,20 @@ const deepProviderImports = {
  * when a program runs.
  */
 const LAYERS = {
-  lib: ["private", "network", "machine", "weave", "mesos", "guard", "monitoring", "sock-shop", "app"],
+  lib: [
+    "private",
+    "network",
+    "machine",
+    "weave",
+    "mesos",
+    "guard",
+    "monitoring",
+    "sock-shop",
+    "app",
+    "legacy",
+  ],
   "lib/mesos": [
-    ...["node", "ssh", "volumes", "task-properties", "task-definitions", "images", "capacity"],
+    ...["node", "ssh", "volumes", "placement", "task-properties", "task-definitions", "images"],
     ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
   ],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
@@ -56,6 +68,9 @@ const LAYERS = {
 
 /** Folders that use all of these layers, so no layer may import them. */
 const USERS = { lib: ["tools", "development"], tools: ["development"], development: [] };
+
+/** Pattern of a path into those folders, whether for `import`, `require` or reading a file. A selector cannot contain a slash. */
+const TOOLS_PATH = String.raw`/(^|\.\.\x2f)(cdktf-mesos-)?(tools|development)(\x2f|$)/`;
 
 /** For each folder, a rule that refuses imports from the folders after it. */
 const layers = (root) =>
@@ -156,6 +171,23 @@ export default tseslint.config(
   },
   ...Object.keys(LAYERS).flatMap(layers),
   ...launcher,
+  {
+    files: ["{lib,launcher,tools,development}/**/*.{ts,js,mjs}"],
+    plugins: { local: { rules: { "no-import-cycle": noImportCycle } } },
+    rules: { "local/no-import-cycle": "error" },
+  },
+  {
+    files: ["lib/**/*.{ts,mjs}"],
+    rules: {
+      "no-restricted-syntax": [
+        "error",
+        {
+          selector: `Literal[value=${TOOLS_PATH}], TemplateElement[value.raw=${TOOLS_PATH}]`,
+          message: "the library is published without tools and development, so it must not name their files",
+        },
+      ],
+    },
+  },
   {
     files: ["lib/**/*.ts"],
     rules: {
