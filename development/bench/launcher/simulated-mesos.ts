@@ -6,7 +6,6 @@ import { createInterface } from "node:readline";
 import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
 import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
 import { fileText } from "../../../tools/simulation/mesos/file-text";
-import { BAD_HABITS } from "../../../tools/simulation/mesos/habits";
 import { readRequest, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
 import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
 import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
@@ -31,7 +30,7 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
 
   constructor(tasks: number) {
     const periods = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC };
-    super({ habits: BAD_HABITS, masters: [MASTER], quorum: 1, ...periods });
+    super({ masters: [MASTER], quorum: 1, ...periods });
     this.happen({ kind: "masterUp", address: MASTER, id: randomUUID() });
     const total = parseResources("cpus:4;mem:6144;disk:20000;ports:[31000-32000]");
     for (let agent = 1; agent <= Math.ceil(tasks / TASKS_PER_AGENT); agent++)

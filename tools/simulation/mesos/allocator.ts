@@ -1,5 +1,5 @@
-import { Agent, ClusterRules, ClusterState, Framework, freeOf, isActive, Offer, sum } from "./cluster-state";
-import { amount, NOTHING, part, plus, Resources } from "./resources";
+import { Agent, ClusterState, Framework, freeOf, isActive, Offer, sum } from "./cluster-state";
+import { amount, NOTHING, plus, Resources } from "./resources";
 
 /** Smallest offer: this many cpus, or this many MiB of memory. */
 const LEAST = { cpus: 0.01, mem: 32 };
@@ -15,15 +15,11 @@ const TOO_LITTLE: Resources = { scalars: { cpus: 10 }, ranges: {} };
  *
  * @see https://github.com/apache/mesos/blob/master/src/master/allocator/mesos/hierarchical.cpp
  */
-export function allocate(
-  state: ClusterState,
-  at: number,
-  rules: ClusterRules,
-): { state: ClusterState; offers: readonly Offer[] } {
+export function allocate(state: ClusterState, at: number): { state: ClusterState; offers: readonly Offer[] } {
   const { leader } = state;
   if (leader === undefined || at < state.silentUntil) return { state, offers: [] };
   const { items, seed } = shuffled(state.agents.filter(isActive), state.seed);
-  const after = items.reduce((current, agent) => offerAgent(current, agent, at, rules), { ...state, seed });
+  const after = items.reduce((current, agent) => offerAgent(current, agent, at), { ...state, seed });
   return { state: after, offers: after.offers.slice(state.offers.length) };
 }
 
@@ -32,18 +28,15 @@ export function isHungry(framework: Framework): boolean {
   return framework.process !== undefined && framework.active && !framework.suppressed;
 }
 
-function offerAgent(state: ClusterState, agent: Agent, at: number, { habits }: ClusterRules): ClusterState {
-  const hungry = state.frameworks
+/** Offers all free resources of an agent to one framework. The others get none of them meanwhile. */
+function offerAgent(state: ClusterState, agent: Agent, at: number): ClusterState {
+  const [framework] = state.frameworks
     .filter(({ info, refused }) => info.offered !== "nothing" && (refused[agent.id] ?? 0) <= at)
     .filter(isHungry)
     .sort((a, b) => share(state, a) - share(state, b));
-  const served = habits.offersWholeAgents ? hungry.slice(0, 1) : hungry;
-  const whole = freeOf(state, agent);
-  const piece = served.length > 1 ? part(whole, served.length) : whole;
-  return served.reduce((current, framework) => {
-    const resources = framework.info.offered === "too-little" ? TOO_LITTLE : piece;
-    return isWorthOffering(piece) ? addOffer(current, framework.id, agent.id, resources) : current;
-  }, state);
+  const free = freeOf(state, agent);
+  if (framework === undefined || !isWorthOffering(free)) return state;
+  return addOffer(state, framework.id, agent.id, framework.info.offered === "too-little" ? TOO_LITTLE : free);
 }
 
 function addOffer(state: ClusterState, framework: string, agent: string, resources: Resources): ClusterState {

@@ -53,7 +53,6 @@ export type ClusterEvent =
       readonly kind: "decline";
       readonly framework: string;
       readonly offer: string;
-      readonly suppress: boolean;
     }
   | { readonly kind: "kill"; readonly framework: string }
   | {

@@ -1,4 +1,3 @@
-import type { Habits } from "./habits";
 import { minus, NOTHING, plus, Resources } from "./resources";
 import type { StatusUpdate, TaskState } from "./status-update";
 import type { TaskInfo } from "./task-info";
@@ -11,7 +10,6 @@ export interface ClusterRules {
    * @default - none
    */
   readonly name?: string;
-  readonly habits: Habits;
   /** Addresses of its masters. */
   readonly masters: readonly string[];
   /** Number of masters that must be up for one of them to lead. */

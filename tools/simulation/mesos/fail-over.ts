@@ -10,7 +10,6 @@ import {
   type Task,
   tasksOn,
 } from "./cluster-state";
-import { remove } from "./framework";
 import { replaceFramework, type Step, still, tell, then } from "./step";
 import { knownToAgent, resume } from "./update-stream";
 
@@ -59,7 +58,7 @@ export function elect(
   const { failOver } = rules;
   if (failOver === undefined) {
     const up = led.recovered.filter(({ agent }) => agent.downSince === undefined);
-    return up.reduce((step, each) => then(step, (now) => answering(now, each, at, rules)), still(led));
+    return up.reduce((step, each) => then(step, (now) => answering(now, each, at)), still(led));
   }
   return { state: led, effects: comeBack(led.recovered, id, failOver) };
 }
@@ -80,10 +79,10 @@ function comeBack(
 }
 
 /** Registers an agent of an earlier leader with this one, unless it is down. */
-export function agentBack(state: ClusterState, event: Of<"agentBack">, rules: ClusterRules): Step {
+export function agentBack(state: ClusterState, event: Of<"agentBack">): Step {
   const recovered = awaited(state, event);
   if (recovered?.agent.downSince !== undefined) return still(state);
-  return recovered ? answering(state, recovered, event.at, rules) : still(state);
+  return recovered ? answering(state, recovered, event.at) : still(state);
 }
 
 /** Gives up an agent of an earlier leader. No framework is informed, because the leader does not know its tasks. */
@@ -94,16 +93,11 @@ export function agentMissing(state: ClusterState, event: Of<"agentMissing">): St
 }
 
 /** Handles the return of an agent that an earlier leader knew. The current leader, if any, learns of its tasks. */
-export function answering(
-  state: ClusterState,
-  recovered: RecoveredAgent,
-  at: number,
-  rules: ClusterRules,
-): Step {
+export function answering(state: ClusterState, recovered: RecoveredAgent, at: number): Step {
   const agent = { ...registered(recovered.agent, at), downSince: undefined };
   if (state.leader === undefined) return still(replaceRecovered(state, { ...recovered, agent }));
   const there = { ...without(state, recovered), agents: [...state.agents, agent] };
-  return takeOver(there, recovered.frameworks, agent, at, rules);
+  return takeOver(there, recovered.frameworks, agent);
 }
 
 /**
@@ -111,15 +105,9 @@ export function answering(
  *
  * @param frameworks those that it knows, with their tasks there
  */
-export function takeOver(
-  state: ClusterState,
-  frameworks: readonly Framework[],
-  agent: Agent,
-  at: number,
-  rules: ClusterRules,
-): Step {
+export function takeOver(state: ClusterState, frameworks: readonly Framework[], agent: Agent): Step {
   const known = frameworks.reduce(
-    (step, framework) => then(step, (now) => learn(now, framework, agent, at, rules)),
+    (step, framework) => then(step, (now) => learn(now, framework, agent)),
     still(state),
   );
   const resumed = then(known, (now) => resume(now, agent.id));
@@ -171,7 +159,7 @@ function recoveredFrom(state: ClusterState, agent: Agent): RecoveredAgent {
 }
 
 /** Adds a framework's tasks on an agent to those the leader knows. If it has removed the framework, they are ended. */
-function learn(state: ClusterState, from: Framework, agent: Agent, at: number, rules: ClusterRules): Step {
+function learn(state: ClusterState, from: Framework, agent: Agent): Step {
   if (state.removed.some(({ id }) => id === from.id)) {
     return { state, effects: [{ kind: "shutdown", machine: agent.machine, framework: from.id }] };
   }
@@ -185,8 +173,8 @@ function learn(state: ClusterState, from: Framework, agent: Agent, at: number, r
     const tasks = [...others(known.tasks), ...from.tasks.filter((task) => !isSettled(task))];
     return still(replaceFramework(state, { ...known, tasks, unreachable: others(known.unreachable) }));
   }
-  const learned = { ...state, frameworks: [...state.frameworks, from] };
-  return rules.habits.keepsOrphans ? still(learned) : remove(learned, from, at, rules);
+  // it stays listed with its tasks forever, even if its process is gone
+  return still({ ...state, frameworks: [...state.frameworks, from] });
 }
 
 function awaited(state: ClusterState, event: Of<"agentBack" | "agentMissing">): RecoveredAgent | undefined {

@@ -13,7 +13,7 @@ import { MESSAGES } from "./messages";
 import { contains, resourcesOf } from "./resources";
 import { StatusUpdate, taskError } from "./status-update";
 import { replaceFramework, type Step, still, tell, tellUpdate, then, withdraw } from "./step";
-import { buried, givenUp, offerGone, updated } from "./task-life";
+import { buried, givenUp, offerGone } from "./task-life";
 import { validationProblem } from "./task-validation";
 import { resume } from "./update-stream";
 
@@ -23,14 +23,14 @@ type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 const REMEMBERED = 50;
 
 /** Subscribes a process as a new framework, or as the one it was before. Without a leader it gets no answer. */
-export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: ClusterRules): Step {
+export function subscribe(state: ClusterState, event: Of<"subscribe">): Step {
   const { leader } = state;
   if (leader === undefined || event.at < state.silentUntil) return { state, effects: [] };
   const { process, framework: id, info, suppressed = false, at } = event;
   const known = state.frameworks.find((framework) => framework.id === id);
   const refuse = (text: string): Step => ({ state, effects: [tell(process, { kind: "error", text })] });
-  if (rules.habits.refusesRemovedFrameworks && state.removed.some((framework) => framework.id === id))
-    return refuse(MESSAGES.frameworkRemoved);
+  // the id of a removed framework is refused for good, so its process exits with 1
+  if (state.removed.some((framework) => framework.id === id)) return refuse(MESSAGES.frameworkRemoved);
   if (known && known.info.principal !== info.principal) return refuse(MESSAGES.otherPrincipal);
   const framework = known
     ? reconnected(updatedBy(known, info), process, at)
@@ -51,7 +51,7 @@ export function subscribe(state: ClusterState, event: Of<"subscribe">, rules: Cl
   return then({ state: after, effects: [subscribed, ...ended] }, id === undefined ? still : resume);
 }
 
-/** Launches a framework's task with an offer, or refuses to. */
+/** Launches a framework's task with an offer, or refuses to. Another framework may have a task of the same id. */
 export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterRules): Step {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (framework?.process === undefined) return { state, effects: [] };
@@ -73,8 +73,9 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
     framework.info.refusal ??
     event.refusal ??
     validationProblem(event.task) ??
-    (contains(offer.resources, resources) ? undefined : MESSAGES.tooLittle(id)) ??
-    (rules.habits.allowsTwoCopies ? undefined : copyProblem(state, id));
+    (contains(offer.resources, resources) ? undefined : MESSAGES.tooLittle(id));
+  // a refused task is in no list afterwards
+  if (problem !== undefined) return refuse(taskError(problem));
   const task: Task = {
     info: event.task,
     framework: framework.id,
@@ -85,15 +86,7 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
     state: "TASK_STAGING",
     statuses: [],
   };
-  if (problem !== undefined) {
-    const refused = refuse(taskError(problem));
-    if (rules.habits.forgetsRefusedTasks) return refused;
-    const dead = updated(task, taskError(problem), event.at);
-    return {
-      ...refused,
-      state: replaceFramework(freed, { ...framework, completed: [...framework.completed, dead] }),
-    };
-  }
+
   const launched = {
     ...framework,
     tasks: [...framework.tasks, task],
@@ -105,14 +98,14 @@ export function accept(state: ClusterState, event: Of<"accept">, rules: ClusterR
   };
 }
 
-/** Declines an offer for a framework. */
+/** Declines an offer for a framework, which then gets no more: mesos-execute suppresses them for good. */
 export function decline(state: ClusterState, event: Of<"decline">, rules: ClusterRules): Step {
   const offer = state.offers.find(({ id, framework }) => id === event.offer && framework === event.framework);
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (offer === undefined || framework === undefined) return { state, effects: [] };
   const after: Framework = {
     ...framework,
-    suppressed: framework.suppressed || event.suppress,
+    suppressed: true,
     // planned for the first offer only
     info: { ...framework.info, offered: framework.info.offered === "nothing" ? "nothing" : undefined },
     refused: { ...framework.refused, [offer.agent]: event.at + rules.refuseSec },
@@ -138,12 +131,11 @@ export function kill(state: ClusterState, event: Of<"kill">): Step {
   return { state, effects };
 }
 
-/** Handles the end of a process's connection. */
-export function disconnect(state: ClusterState, event: Of<"disconnect">, rules: ClusterRules): Step {
+/** Handles the end of a process's connection. Without a failover timeout, its framework and tasks end too. */
+export function disconnect(state: ClusterState, event: Of<"disconnect">): Step {
   const framework = state.frameworks.find(({ process }) => process === event.process);
   if (framework === undefined) return { state, effects: [] };
-  if (rules.habits.frameworkDiesWithProcess && !framework.info.failoverSec)
-    return remove(state, framework, event.at, rules);
+  if (!framework.info.failoverSec) return remove(state, framework, event.at);
   const idle = withdraw(state, (offer) => offer.framework === framework.id);
   return {
     state: replaceFramework(idle, { ...framework, process: undefined, active: false }),
@@ -152,24 +144,19 @@ export function disconnect(state: ClusterState, event: Of<"disconnect">, rules: 
 }
 
 /** Ends a framework for an operator. A mesos-execute still runs, and will try to subscribe again. */
-export function teardown(state: ClusterState, event: Of<"teardown">, rules: ClusterRules): Step {
+export function teardown(state: ClusterState, event: Of<"teardown">): Step {
   const framework = state.frameworks.find(({ id }) => id === event.framework);
   if (framework === undefined) return { state, effects: [] };
-  const removed = remove(state, framework, event.at, rules);
+  const removed = remove(state, framework, event.at);
   const closed =
     framework.process === undefined ? [] : [tell(framework.process, { kind: "closed", orderly: true })];
   return { state: removed.state, effects: [...removed.effects, ...closed] };
 }
 
 /** Removes a framework. For the master its tasks have ended before they really end on their agents. */
-export function remove(
-  state: ClusterState,
-  framework: Framework,
-  at: number,
-  { habits }: ClusterRules,
-): Step {
+export function remove(state: ClusterState, framework: Framework, at: number): Step {
   const machines = [...new Set(framework.tasks.map(({ machine }) => machine))];
-  const bury = (task: Task) => buried(task, at, habits);
+  const bury = (task: Task) => buried(task, at);
   const gone: Framework = {
     ...framework,
     process: undefined,
@@ -253,9 +240,4 @@ function newFramework(
     unreachable: [],
     completed: [],
   };
-}
-
-function copyProblem(state: ClusterState, id: string): string | undefined {
-  const isThere = state.frameworks.some(({ tasks }) => tasks.some(({ info }) => info.task_id.value === id));
-  return isThere ? MESSAGES.duplicateId(id) : undefined;
 }

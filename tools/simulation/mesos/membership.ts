@@ -42,7 +42,7 @@ export function silence(state: ClusterState, { at, forSec }: Of<"silence">): Ste
 }
 
 /** Registers an agent. One that is back keeps its id and the tasks that still run on it, and may have more resources. */
-export function agentUp(state: ClusterState, event: Of<"agentUp">, rules: ClusterRules): Step {
+export function agentUp(state: ClusterState, event: Of<"agentUp">): Step {
   const { machine, address, total, attributes, at } = event;
   const known = state.agents.find((agent) => agent.machine === machine);
   if (known) {
@@ -50,7 +50,7 @@ export function agentUp(state: ClusterState, event: Of<"agentUp">, rules: Cluste
     return resume(replaceAgent(state, back), back.id);
   }
   const recovered = state.recovered.find(({ agent }) => agent.machine === machine);
-  if (recovered) return answering(state, recovered, at, rules);
+  if (recovered) return answering(state, recovered, at);
   const agent: Agent = { id: NO_ID, machine, address, total, attributes, registeredAt: at };
   return { state: named({ ...state, agents: [...state.agents, agent] }), effects: [] };
 }
@@ -69,32 +69,30 @@ export function agentDown(state: ClusterState, event: Of<"agentDown">, rules: Cl
   const lost = later(rules.agentTimeoutSec, "agentLost");
   const unnoticedSec = silently ? rules.agentTimeoutSec - NOTICED_SEC : 0;
   if (unnoticedSec > 0) return { state: down, effects: [later(unnoticedSec, "agentNoticed"), lost] };
-  const noticed = agentNoticed(down, { kind: "agentNoticed", at: downSince, ...silent }, rules);
+  const noticed = agentNoticed(down, { kind: "agentNoticed", at: downSince, ...silent });
   return { state: noticed.state, effects: [lost, ...noticed.effects] };
 }
 
 /** Handles the end of the connection to an agent: it gets no more tasks. */
-export function agentNoticed(state: ClusterState, event: Of<"agentNoticed">, rules: ClusterRules): Step {
+export function agentNoticed(state: ClusterState, event: Of<"agentNoticed">): Step {
   const agent = silentAgent(state, event);
   if (agent === undefined) return { state, effects: [] };
   const silent = withdraw(
     replaceAgent(state, { ...agent, seemsUp: undefined }),
     (offer) => offer.agent === agent.id,
   );
-  const hasty = ({ info }: Framework) => !info.checkpoint && rules.habits.losesWithoutCheckpoint;
-  return loseTasks(silent, agent, event.at, (framework) =>
-    hasty(framework) ? agentDisconnected(agent.address) : undefined,
+  // without `--checkpoint`, a task is lost as soon as its agent is not connected
+  return loseTasks(silent, agent, event.at, ({ info }) =>
+    info.checkpoint ? undefined : agentDisconnected(agent.address),
   );
 }
 
-/** Removes an agent that has not answered for too long. */
-export function agentLost(state: ClusterState, event: Of<"agentLost">, rules: ClusterRules): Step {
+/** Removes an agent that has not answered for too long. A partition-aware framework waits forever for its task there. */
+export function agentLost(state: ClusterState, event: Of<"agentLost">): Step {
   const agent = silentAgent(state, event);
   if (agent === undefined) return { state, effects: [] };
   const without = { ...withoutAgent(state, agent), lostAgents: state.lostAgents + 1 };
-  return loseTasks(without, agent, event.at, ({ info }) =>
-    agentRemoved(info.partitionAware && rules.habits.waitsForLostAgents),
-  );
+  return loseTasks(without, agent, event.at, ({ info }) => agentRemoved(info.partitionAware));
 }
 
 /**

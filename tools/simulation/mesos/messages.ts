@@ -109,7 +109,6 @@ export const MESSAGES = {
   exitedWith: (code: number) => `Command exited with status ${code}`,
   terminatedBy: (signal: string) => `Command terminated with signal ${signal}`,
   invalidId: (id: string) => `'${id}' contains invalid characters`,
-  duplicateId: (id: string) => `Task has duplicate ID: ${id}`, // read in the source
   noResources: "Task uses no resources",
   launchFailed: (why: string) => `Failed to launch container: ${why}`,
   imageMissing: (image: string) =>

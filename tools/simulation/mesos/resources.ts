@@ -68,12 +68,6 @@ export function minus(a: Resources, b: Resources): Resources {
   };
 }
 
-/** One of n equal parts of the scalars. Ranges cannot be divided and are left out. */
-export function part({ scalars }: Resources, n: number): Resources {
-  const divided = Object.entries(scalars).map(([name, value]) => [name, Math.floor(value / n)] as const);
-  return { scalars: Object.fromEntries(divided), ranges: {} };
-}
-
 /** Whether the first resources include the second. */
 export function contains(a: Resources, b: Resources): boolean {
   return (

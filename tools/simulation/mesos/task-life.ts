@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { isTerminal, Status, Task } from "./cluster-state";
-import type { Habits } from "./habits";
 import { MESSAGES } from "./messages";
 import type { StatusUpdate } from "./status-update";
 
@@ -12,9 +11,9 @@ export function updated(task: Task, update: StatusUpdate, at: number): Task {
   return { ...task, state: update.state, statuses: [...before, status], reported };
 }
 
-/** A task after its framework was removed. With `killsTheDead` even a task that had ended gets another last status. */
-export function buried(task: Task, at: number, { killsTheDead }: Habits): Task {
-  return isTerminal(task.state) && !killsTheDead ? task : givenUp(task, removal(task.framework), at);
+/** A task after its framework was removed. It gets the last status TASK_KILLED, even if it had ended before. */
+export function buried(task: Task, at: number): Task {
+  return givenUp(task, removal(task.framework), at);
 }
 
 /** A task after an update with which the master gives it up. One that has ended keeps its state. */

@@ -43,7 +43,7 @@ const LOOKS_FOR_DRAINED: readonly Happening["kind"][] = ["agentDrain", "agentUp"
 export function transition(state: ClusterState, event: Happening, rules: ClusterRules): Step {
   const step = drained(state, event, carryOut(state, event, rules));
   if (!PROMPT.includes(event.kind)) return step;
-  const { state: after, offers } = allocate(step.state, event.at, rules);
+  const { state: after, offers } = allocate(step.state, event.at);
   return { state: after, effects: [...step.effects, ...tellOffers(after, offers)] };
 }
 
@@ -66,15 +66,15 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
     case "silence":
       return silence(state, event);
     case "agentUp":
-      return agentUp(state, event, rules);
+      return agentUp(state, event);
     case "agentDown":
       return agentDown(state, event, rules);
     case "agentNoticed":
-      return agentNoticed(state, event, rules);
+      return agentNoticed(state, event);
     case "agentLost":
-      return agentLost(state, event, rules);
+      return agentLost(state, event);
     case "agentBack":
-      return agentBack(state, event, rules);
+      return agentBack(state, event);
     case "agentMissing":
       return agentMissing(state, event);
     case "agentGone":
@@ -88,7 +88,7 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
     case "agentReactivate":
       return agentReactivate(state, event);
     case "subscribe":
-      return subscribe(state, event, rules);
+      return subscribe(state, event);
     case "accept":
       return accept(state, event, rules);
     case "decline":
@@ -102,9 +102,9 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
     case "repeat":
       return repeated(state, event);
     case "disconnect":
-      return disconnect(state, event, rules);
+      return disconnect(state, event);
     case "teardown":
-      return teardown(state, event, rules);
+      return teardown(state, event);
     case "allocate":
       return { state, effects: [] };
   }

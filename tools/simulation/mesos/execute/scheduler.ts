@@ -1,6 +1,5 @@
 import type { ClusterEvent, Message } from "../cluster-event";
 import { isTerminal } from "../cluster-state";
-import type { Habits } from "../habits";
 import { MESSAGES } from "../messages";
 import { contains, resourcesOf } from "../resources";
 import { formatUpdate } from "../status-update";
@@ -33,7 +32,7 @@ export interface Reaction {
  * @param container id for the task's container, if it is launched now
  * @see https://github.com/apache/mesos/blob/master/src/cli/execute.cpp
  */
-export function react(state: SchedulerState, message: Message, habits: Habits, container: string): Reaction {
+export function react(state: SchedulerState, message: Message, container: string): Reaction {
   const nothing: Reaction = { state, lines: [], calls: [], resubscribe: false };
   switch (message.kind) {
     case "subscribed": {
@@ -41,16 +40,15 @@ export function react(state: SchedulerState, message: Message, habits: Habits, c
       return { ...nothing, state: { ...state, framework }, lines: [MESSAGES.subscribed(framework)] };
     }
     case "offers":
-      return message.offers.reduce((soFar, offer) => consider(soFar, offer, habits, container), nothing);
+      return message.offers.reduce((soFar, offer) => consider(soFar, offer, container), nothing);
     case "update": {
       const { task, update, uuid } = message;
       const { framework = "" } = state;
       const lines = formatUpdate(update, task);
       const calls = uuid === undefined ? [] : [{ kind: "acknowledge", framework, task, uuid } as const];
       if (!isTerminal(update.state)) return { ...nothing, lines, calls };
-      // it exits before its acknowledgement of the last update is sent
-      const failed = update.state !== "TASK_FINISHED" && !habits.exitsZero;
-      return { ...nothing, lines, end: { code: failed ? 1 : 0 } };
+      // it exits with 0 however its task has ended, and before its acknowledgement of the last update is sent
+      return { ...nothing, lines, end: { code: 0 } };
     }
     case "error":
       return { ...nothing, end: { code: 1, error: MESSAGES.errorEvent(message.text) } };
@@ -61,7 +59,7 @@ export function react(state: SchedulerState, message: Message, habits: Habits, c
 
 type Offered = Extract<Message, { kind: "offers" }>["offers"][number];
 
-function consider(soFar: Reaction, offer: Offered, habits: Habits, container: string): Reaction {
+function consider(soFar: Reaction, offer: Offered, container: string): Reaction {
   const { task, framework = "", launched } = soFar.state;
   if (!launched && contains(offer.resources, resourcesOf(task))) {
     return {
@@ -71,6 +69,6 @@ function consider(soFar: Reaction, offer: Offered, habits: Habits, container: st
       calls: [...soFar.calls, { kind: "accept", framework, offer: offer.id, task, container }],
     };
   }
-  const suppress = habits.suppressesForGood || launched;
-  return { ...soFar, calls: [...soFar.calls, { kind: "decline", framework, offer: offer.id, suppress }] };
+  // it never asks for another offer, even if this one was too small
+  return { ...soFar, calls: [...soFar.calls, { kind: "decline", framework, offer: offer.id }] };
 }

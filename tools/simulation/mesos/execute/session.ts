@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { ClusterEvent, Message } from "../cluster-event";
 import type { FrameworkInfo } from "../cluster-state";
-import { BAD_HABITS } from "../habits";
 import { MESSAGES } from "../messages";
 import type { TaskInfo } from "../task-info";
 import type { Terminal } from "./command-line";
@@ -68,7 +67,7 @@ export class ExecuteSession {
   public hear(message: Message): void {
     const { channel } = this;
     if (message.kind === "closed") this.disconnected(message.orderly ? "ended" : "broken");
-    const reaction = react(this.state, message, BAD_HABITS, randomUUID());
+    const reaction = react(this.state, message, randomUUID());
     this.state = reaction.state;
     for (const line of reaction.lines) channel.print(line);
     for (const event of reaction.calls) channel.call(event);

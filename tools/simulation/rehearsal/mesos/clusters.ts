@@ -1,5 +1,4 @@
 import { runningAnywhere } from "../../mesos/cluster-state";
-import { BAD_HABITS } from "../../mesos/habits";
 import { parseResources, type Resources } from "../../mesos/resources";
 import { agentTimeoutSec, REFUSE_SEC, REREGISTER_TIMEOUT_SEC } from "../../mesos/running-cluster";
 import type { Machine } from "../machine";
@@ -145,7 +144,6 @@ function newCluster(
 ): Cluster {
   const rules = {
     name,
-    habits: BAD_HABITS,
     masters,
     quorum,
     agentTimeoutSec: agentTimeoutSec(),

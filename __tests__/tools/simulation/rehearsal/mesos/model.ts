@@ -9,7 +9,6 @@ import {
   emptyCluster,
   type FailOverTimes,
 } from "../../../../../tools/simulation/mesos/cluster-state";
-import { BAD_HABITS, Habits } from "../../../../../tools/simulation/mesos/habits";
 import { parseResources } from "../../../../../tools/simulation/mesos/resources";
 import { react, SchedulerState } from "../../../../../tools/simulation/mesos/execute/scheduler";
 import { TaskInfo, taskFromFlags } from "../../../../../tools/simulation/mesos/task-info";
@@ -40,16 +39,8 @@ export class ModelCluster {
   private readonly lags: boolean;
   private issued = 0;
 
-  constructor({
-    habits = {},
-    seed = 1,
-    masters = ["10.0.0.4"],
-    agents = 1,
-    lags = false,
-    failOver,
-  }: ModelOptions = {}) {
+  constructor({ seed = 1, masters = ["10.0.0.4"], agents = 1, lags = false, failOver }: ModelOptions = {}) {
     this.rules = {
-      habits: { ...BAD_HABITS, ...habits },
       masters,
       quorum: Math.floor(masters.length / 2) + 1,
       agentTimeoutSec: 75,
@@ -147,7 +138,7 @@ export class ModelCluster {
   private deliver(process: number, message: Message): void {
     const execution = this.executions.get(process);
     if (execution === undefined || execution.exit !== undefined) return;
-    const reaction = react(execution.state, message, this.rules.habits, `c${++this.issued}`);
+    const reaction = react(execution.state, message, `c${++this.issued}`);
     execution.state = reaction.state;
     execution.lines.push(
       ...reaction.lines,
@@ -161,9 +152,8 @@ export class ModelCluster {
   }
 }
 
-/** What a model is made with; one master and one agent, with all bad habits. */
+/** What a model is made with; one master and one agent. */
 export interface ModelOptions {
-  readonly habits?: Partial<Habits>;
   readonly seed?: number;
   readonly masters?: readonly string[];
   readonly agents?: number;

@@ -4,7 +4,6 @@ import * as path from "node:path";
 import { eventually } from "../../../../../../tools/simulation/aws/account/eventually";
 import { namespaceMode } from "../../../../../../tools/simulation/aws/account/namespace";
 import type { ClusterState } from "../../../../../../tools/simulation/mesos/cluster-state";
-import { BAD_HABITS } from "../../../../../../tools/simulation/mesos/habits";
 import { parseResources } from "../../../../../../tools/simulation/mesos/resources";
 import { Machine } from "../../../../../../tools/simulation/rehearsal/machine";
 import { MachineCommand } from "../../../../../../tools/simulation/rehearsal/machine-command";
@@ -93,7 +92,7 @@ export class StandInCluster implements Stand {
     { name, masters, agents, resources, agentTimeoutSec = 75 }: ClusterOptions,
   ) {
     const quorum = Math.floor(masters.length / 2) + 1;
-    this.cluster = new Cluster({ name, habits: BAD_HABITS, masters, quorum, agentTimeoutSec, refuseSec: 5 });
+    this.cluster = new Cluster({ name, masters, quorum, agentTimeoutSec, refuseSec: 5 });
     for (const address of masters) this.cluster.masterUp(address);
     for (const machine of standIn.machines.slice(0, agents))
       this.cluster.agentUp(machine, parseResources(resources));

@@ -1,6 +1,5 @@
 import type { ClusterEvent } from "../../../../mesos/cluster-event";
 import { isTerminal } from "../../../../mesos/cluster-state";
-import { BAD_HABITS } from "../../../../mesos/habits";
 import { finishDraining } from "../../../../mesos/membership";
 import { parseResources } from "../../../../mesos/resources";
 import {
@@ -64,7 +63,6 @@ export class Leader extends RunningCluster {
     const { name, address, id, agents, reregisterSec = REREGISTER_TIMEOUT_SEC } = options;
     const rules = {
       name,
-      habits: BAD_HABITS,
       masters: [address],
       quorum: 1,
       agentTimeoutSec: options.agentTimeoutSec ?? agentTimeoutSec(),
@@ -165,7 +163,7 @@ export class Leader extends RunningCluster {
 
   private readmit(registration: Registration, id: string): string {
     const lost = missingTasks(this.state, registration, id);
-    this.step(finishDraining(reregister(this.state, registration, id, now(), this.rules), now()));
+    this.step(finishDraining(reregister(this.state, registration, id, now()), now()));
     for (const { framework, info } of lost) {
       this.update({ agent: id, framework, task: info.task_id.value, update: unknownToAgent() });
     }

@@ -1,6 +1,5 @@
 import {
   type Agent,
-  type ClusterRules,
   type ClusterState,
   type Framework,
   isTerminal,
@@ -18,13 +17,7 @@ export function machineOf({ address, port }: Pick<Registration, "address" | "por
 }
 
 /** Registers an agent again under its former id. The leader takes over the tasks that the agent reports. A pure function. */
-export function reregister(
-  state: ClusterState,
-  registration: Registration,
-  id: string,
-  at: number,
-  rules: ClusterRules,
-): Step {
+export function reregister(state: ClusterState, registration: Registration, id: string, at: number): Step {
   const machine = machineOf(registration);
   const known = knownAgents(state).find((agent) => agent.id === id);
   const recovered = state.recovered.filter((awaited) => awaited.agent.id !== id);
@@ -41,7 +34,7 @@ export function reregister(
   };
   const others = state.agents.filter((other) => other.id !== id && other.machine !== machine);
   const frameworks = registration.tasks.map((reported) => frameworkOf(reported, agent));
-  return takeOver({ ...state, recovered, agents: [...others, agent] }, frameworks, agent, at, rules);
+  return takeOver({ ...state, recovered, agents: [...others, agent] }, frameworks, agent);
 }
 
 /** A framework as far as an agent knows it from one of its tasks. */

@@ -8,12 +8,9 @@ import type {
   ReportedTask,
 } from "../../../../../../../tools/simulation/lab/programs/mesos/messages";
 import { ClusterState, emptyCluster } from "../../../../../../../tools/simulation/mesos/cluster-state";
-import { BAD_HABITS } from "../../../../../../../tools/simulation/mesos/habits";
 import { NOTHING } from "../../../../../../../tools/simulation/mesos/resources";
 
 const INFO = { user: "root", role: "*", checkpoint: true, partitionAware: false };
-
-const RULES = { habits: BAD_HABITS, masters: [], quorum: 1, agentTimeoutSec: 75, refuseSec: 5 };
 
 function reported(framework: string, task: string): ReportedTask {
   return {
@@ -44,7 +41,7 @@ function registration(tasks: readonly ReportedTask[]): Registration {
 }
 
 const register = (state: ClusterState, tasks: readonly ReportedTask[]) =>
-  reregister(state, registration(tasks), "S0", 7, RULES);
+  reregister(state, registration(tasks), "S0", 7);
 
 describe("an agent that registers again", () => {
   it("is the agent it was, and its frameworks are known as recovered", () => {
