@@ -1,12 +1,12 @@
 import { DRILLS } from "../../../development/drills/cluster";
-import { APPLICATIONS } from "../../../development/drills/images/applications";
-import { MISSED_FILES } from "../../../development/drills/files/missed-files";
+import { APPLICATIONS } from "../../../development/drills/images/part";
+import { MISSED_FILES } from "../../../development/drills/files/part";
 import { VOLUME_DRILLS } from "../../../development/drills/hosts/volume-drills";
 import { type Outcome, outcomeLine, timed } from "../../../development/drills/outcome";
 import { chosen } from "../../../development/drills/part";
-import { REFUSED_MACHINES } from "../../../development/drills/refusals/refused-machines";
+import { REFUSED_MACHINES } from "../../../development/drills/refusals/part";
 import { resultsTable } from "../../../development/drills/results-table";
-import { KEPT_DATA } from "../../../development/drills/volumes/kept-data";
+import { KEPT_DATA } from "../../../development/drills/volumes/part";
 
 describe("drills", () => {
   it("have each a name of its own, in all parts", () => {

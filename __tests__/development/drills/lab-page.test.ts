@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHANGED_MACHINES } from "../../../development/drills/changes/changed-machines";
-import { DEPLOYED_CLUSTER } from "../../../development/drills/cluster/deployed-cluster";
+import { CHANGED_MACHINES } from "../../../development/drills/changes/part";
+import { DEPLOYED_CLUSTER } from "../../../development/drills/cluster/part";
 import { FILE_CASES, NOT_TAKEN } from "../../../development/drills/files/file-cases";
 import { PLAYED_CASES } from "../../../development/drills/files/played-cases";
-import { COUNTED_RUNS } from "../../../development/drills/jobs/counted-runs";
+import { COUNTED_RUNS } from "../../../development/drills/jobs/part";
 import { RECORDED_DRILLS } from "../../../development/drills/results-table";
-import { SERVED_ROUTES } from "../../../development/drills/routes/served-routes";
-import { KEPT_DATA } from "../../../development/drills/volumes/kept-data";
+import { SERVED_ROUTES } from "../../../development/drills/routes/part";
+import { KEPT_DATA } from "../../../development/drills/volumes/part";
 import { withResults } from "../../../development/results/results-page";
 
 const read = (path: string): string => readFileSync(join(__dirname, "../../..", path), "utf8");

@@ -10,7 +10,7 @@ import { MESSAGES } from "../../../tools/simulation/mesos/messages";
 import { resourcesOf } from "../../../tools/simulation/mesos/resources";
 import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
 import type { TaskInfo } from "../../../tools/simulation/mesos/task-info";
-import { updated } from "../../../tools/simulation/mesos/task-life";
+import { updated } from "../../../tools/simulation/mesos/task-status";
 import { largeCluster, largeStates, LEADER_ID, SIZE } from "../large-cluster";
 
 /** Time until a new framework has an offer, and how long a run takes, in milliseconds. */

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import { installPackages } from "../../../tools/simulation/lab/host";
-import { RESOLVER } from "../../../tools/simulation/lab/seed";
+import { RESOLVER } from "../../../tools/simulation/lab/cloud-init-seed";
 import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
 import { within } from "../../../tools/simulation/lab/within";
 import { isOnPath } from "../../../tools/terminal/find-program";

@@ -3,7 +3,7 @@ import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { changeContext } from "../edit-project";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";

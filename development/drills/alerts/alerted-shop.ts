@@ -10,7 +10,7 @@ import { SimulatedProject } from "../../../tools/simulation/project/simulated-pr
 import { declareOnly, declareServices } from "../../package/declare-services";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { changeContext } from "../edit-project";
 import { query } from "../hosts/monitoring-page";
 import { LabCluster, mustSucceed } from "../lab-cluster";
 import type { RunOptions } from "../part";

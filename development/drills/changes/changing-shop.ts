@@ -5,7 +5,7 @@ import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { changeContext } from "../edit-project";
 import { LabCluster } from "../lab-cluster";
 import { sockShop, trySockShop } from "../sock-shop-command";
 

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { controlGroups } from "../../../tools/simulation/lab/control-groups";
-import { groupOf } from "../../../tools/simulation/lab/group-name";
+import { groupOf } from "../../../tools/simulation/lab/control-group-name";
 import { within } from "../../../tools/simulation/lab/within";
 import { launcherScript } from "../../../tools/cluster-client/launcher-directory";
 import { CUT, UNCUT } from "../cluster/recoveries";

@@ -7,7 +7,7 @@ import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { RunOptions, SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { JobState } from "../../../tools/cluster-client/jobs";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
-import { changeContext, useProgram } from "../change-context";
+import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, type PlainHost } from "../hosts/boot-hosts";
 import { LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 import { trySockShop } from "../sock-shop-command";

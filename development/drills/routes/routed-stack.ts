@@ -4,7 +4,7 @@ import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
-import { changeContext, useProgram } from "../change-context";
+import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";

@@ -2,7 +2,7 @@ import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { updateApp } from "../../package/update-app";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { changeContext } from "../edit-project";
 import { bootHosts, type PlainHost } from "../hosts/boot-hosts";
 import { changedSince, footprints, takeAddresses } from "../hosts/footprint";
 import { LabCluster } from "../lab-cluster";

@@ -7,7 +7,7 @@ import type { SimulatedProject } from "../../../tools/simulation/project/simulat
 import { stageProject } from "../../../tools/simulation/project/staged-project";
 import type { CloudObject } from "../../../tools/simulation/aws/provider";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
-import { changeContext, useProgram } from "../change-context";
+import { changeContext, useProgram } from "../edit-project";
 import { writtenLines } from "../hosts/volume-drills";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";

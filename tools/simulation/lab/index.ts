@@ -13,14 +13,14 @@ import {
   circumstancesOf,
   EVERYWHERE,
 } from "./circumstances";
-import { groupOf as controlGroupOf } from "./group-name";
+import { groupOf as controlGroupOf } from "./control-group-name";
 import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
 import { imageHost } from "./image-host";
 import { forward, LabMachine } from "./machine";
-import { privatePlace } from "./private-place";
-import { RESOLVER } from "./seed";
+import { privatePlace } from "./network-settings";
+import { RESOLVER } from "./cloud-init-seed";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
 

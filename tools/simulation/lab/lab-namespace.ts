@@ -3,7 +3,7 @@ import type { StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import type * as net from "node:net";
 import * as path from "node:path";
-import { Holder } from "../aws/account/holder";
+import { Holder } from "../aws/account/namespace-holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { findProgram } from "../../terminal/find-program";
 import { Connector } from "./connector";

@@ -4,7 +4,7 @@ import type { SimulatedProject } from "../project/simulated-project";
 import type { Interrupt } from "../../terminal/interrupt";
 import { timedLine } from "../../terminal/timed-line";
 import { bootVerdict, isWell, NamedVerdict, verdictLines } from "./boot-verdict";
-import { howToReach } from "./how-to-reach";
+import { howToReach } from "./keep-instructions";
 import type { Lab } from "./index";
 import { keepAllLogs } from "./machine-logs";
 import { openRoutes } from "./open-routes";

@@ -1,7 +1,7 @@
 import { Footprint, leftBehind } from "../aws/account/leftovers";
 import { controlGroups } from "./control-groups";
 import * as fs from "node:fs";
-import { groupOf } from "./group-name";
+import { groupOf } from "./control-group-name";
 import { loopDevicesIn } from "./loop-disks";
 
 /** Leftovers of a lab, as the kernel reports them. Its network and mounts end with its last process. */

@@ -10,10 +10,10 @@ import { firstProcessBelow, followPauses, innerPidOf, signalProcess } from "../a
 import { findProgram } from "../../terminal/find-program";
 import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
-import { lentNode } from "./lent-node";
+import { lentNode } from "./host-node";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
-import { SeedOptions, seedFiles } from "./seed";
+import { SeedOptions, seedFiles } from "./cloud-init-seed";
 
 /** Options of a machine. */
 export interface LabMachineOptions extends SeedOptions {

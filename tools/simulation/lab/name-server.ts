@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import type { LabNamespace } from "./lab-namespace";
-import { RESOLVER } from "./seed";
+import { RESOLVER } from "./cloud-init-seed";
 
 /** The DNS resolver of a VPC. It knows the machines, and the hosts whose files the lab has; no other name exists. */
 export class NameServer {

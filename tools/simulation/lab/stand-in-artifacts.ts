@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cacheDirectory } from "./cache";
-import { lentNode } from "./lent-node";
+import { lentNode } from "./host-node";
 import { blobOf } from "./programs/package/image-registry";
 import { buildStandIns, StandInRoutes } from "./programs/package/stand-ins";
 import type { ProvidedPrograms } from "./real-programs/provide-programs";

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { endProcessesOf } from "../aws/account/stale-processes";
 import { controlGroups, removeGroups } from "./control-groups";
-import { groupOf } from "./group-name";
+import { groupOf } from "./control-group-name";
 
 /** Folder of the machines' disks in a lab's folder. */
 export const MACHINES = "machines";

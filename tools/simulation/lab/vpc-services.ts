@@ -12,7 +12,7 @@ import { instanceMetadata } from "./instance-facts";
 import type { LabNamespace } from "./lab-namespace";
 import { METADATA_ADDRESS, MetadataService } from "./metadata-service";
 import { NameServer } from "./name-server";
-import { RESOLVER } from "./seed";
+import { RESOLVER } from "./cloud-init-seed";
 
 /** Address of the web server, from a range reserved for network tests. */
 export const WEB_ADDRESS = "198.18.0.1";

@@ -13,7 +13,7 @@ import { MESSAGES } from "./messages";
 import { contains, resourcesOf } from "./resources";
 import { StatusUpdate, taskError } from "./status-update";
 import { replaceFramework, type Step, still, tell, tellUpdate, then, withdraw } from "./step";
-import { buried, givenUp, offerGone } from "./task-life";
+import { buried, givenUp, offerGone } from "./task-status";
 import { validationProblem } from "./task-validation";
 import { resume } from "./update-stream";
 

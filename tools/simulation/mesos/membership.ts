@@ -4,7 +4,7 @@ import { answering, elect, killsOn, loseLeader, named, NO_ID, silenced } from ".
 import { loseAgent } from "./framework";
 import type { StatusUpdate } from "./status-update";
 import { replaceFramework, type Step, withdraw } from "./step";
-import { agentDisconnected, agentGivenUp, agentRemoved, agentUnregistered } from "./task-life";
+import { agentDisconnected, agentGivenUp, agentRemoved, agentUnregistered } from "./task-status";
 import { resume } from "./update-stream";
 
 /**

@@ -7,7 +7,7 @@
 import type { ClusterEffect, Happening } from "./cluster-event";
 import { type ClusterState, type Framework, isTerminal, type Status, type Task } from "./cluster-state";
 import { replaceFramework, type Step, still, tellUpdate, then } from "./step";
-import { updated, uuidOf } from "./task-life";
+import { updated, uuidOf } from "./task-status";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
 

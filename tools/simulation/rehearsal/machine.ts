@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as net from "node:net";
 import * as path from "node:path";
-import { Holder, processGone } from "../aws/account/holder";
+import { Holder, processGone } from "../aws/account/namespace-holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { createMachineRoot, emptyVolatile, USERS } from "../aws/account/machine-root";
 import { NamespaceMode } from "../aws/account/namespace";

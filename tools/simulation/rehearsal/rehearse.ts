@@ -5,7 +5,7 @@ import { requireLinux } from "../aws/account/namespace";
 import { onInterrupt } from "../../terminal/interrupt";
 import { timedLine } from "../../terminal/timed-line";
 import { requirePrograms } from "./needed-programs";
-import { Play, type PlayOptions } from "./play";
+import { Play, type PlayOptions } from "./steps";
 import { hostOf, type RehearsalReport, versionsOf } from "./rehearsal-report";
 import { startRehearsedProject } from "./rehearsed-project";
 import { makeRehearsalDirectory } from "./run-directory";

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as net from "node:net";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { Holder } from "../aws/account/holder";
+import { Holder } from "../aws/account/namespace-holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { type NamespaceMode, namespaceMode } from "../aws/account/namespace";
 import { OWN_PROGRAMS } from "../../terminal/find-program";

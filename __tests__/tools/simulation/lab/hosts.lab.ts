@@ -1,5 +1,5 @@
 import * as path from "node:path";
-import { HOST_DRILLS, OWN_HOSTS } from "../../../../development/drills/hosts/own-hosts";
+import { HOST_DRILLS, OWN_HOSTS } from "../../../../development/drills/hosts/part";
 
 const SOURCE = path.join(__dirname, "../../../..");
 

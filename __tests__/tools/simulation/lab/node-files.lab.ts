@@ -7,7 +7,7 @@ import {
   NOT_TAKEN,
 } from "../../../../development/drills/files/file-cases";
 import { nodeFiles } from "../../../../development/drills/files/file-list";
-import { FileOutcome, missEachFile } from "../../../../development/drills/files/miss-files";
+import { FileOutcome, missEachFile } from "../../../../development/drills/files/break-files";
 import { prepareProbes, ProbedNodes } from "../../../../development/drills/files/probes";
 import { type Lab, startLab } from "../../../../tools/simulation/lab";
 import { prepareCache } from "../../../../tools/simulation/lab/cache";

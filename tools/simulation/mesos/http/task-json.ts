@@ -1,7 +1,7 @@
 import type { Message } from "../cluster-event";
 import type { Status, Task } from "../cluster-state";
 import type { HealthCheck, TaskInfo } from "../task-info";
-import { uuidOf } from "../task-life";
+import { uuidOf } from "../task-status";
 import type { Json, JsonObject } from "./json";
 import { amountsJson, resourceListJson } from "./resources-json";
 

@@ -1,7 +1,7 @@
 import type { Task } from "../../mesos/cluster-state";
 import type { AgentTasks } from "../../mesos/http/agent-api";
 import type { StatusUpdate } from "../../mesos/status-update";
-import { updated } from "../../mesos/task-life";
+import { updated } from "../../mesos/task-status";
 
 /** How many tasks that have ended an agent remembers: `MAX_COMPLETED_FRAMEWORKS` of Mesos. */
 const REMEMBERED = 50;

@@ -4,7 +4,7 @@ import type { JsonObject } from "../../mesos/http/json";
 import type { Resources } from "../../mesos/resources";
 import { type AgentOrder, RunningCluster } from "../../mesos/running-cluster";
 import { networksOf } from "../../mesos/task-info";
-import { unknownToAgent } from "../../mesos/task-life";
+import { unknownToAgent } from "../../mesos/task-status";
 import type { Machine } from "../machine";
 import type { Router } from "../router/router";
 import { TaskNetwork } from "../task-network/task-network";

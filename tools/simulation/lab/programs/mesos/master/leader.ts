@@ -9,7 +9,7 @@ import {
   REREGISTER_TIMEOUT_SEC,
   RunningCluster,
 } from "../../../../mesos/running-cluster";
-import { unknownToAgent } from "../../../../mesos/task-life";
+import { unknownToAgent } from "../../../../mesos/task-status";
 import { AgentUpdate, Registration, ToAgent } from "../messages";
 import { log, now } from "../program";
 import { machineOf, missingTasks, reregister } from "./registration";

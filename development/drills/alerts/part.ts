@@ -1,7 +1,7 @@
 import { installPackages } from "../../../tools/simulation/lab/host";
 import { isOnPath } from "../../../tools/terminal/find-program";
 import type { Part } from "../part";
-import { inOwnLabs } from "../upgrades/upgrades";
+import { inOwnLabs } from "../upgrades/part";
 import { alertedShop } from "./alerted-shop";
 import { keptHistory } from "./kept-history";
 

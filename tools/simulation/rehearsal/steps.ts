@@ -3,7 +3,7 @@ import { namespaceHoldersOf } from "../aws/account/leftovers";
 import { type NarratedRun, printFailure, runNarrated, SKIP_SYNTH } from "../project/narrated-run";
 import type { Interrupt } from "../../terminal/interrupt";
 import { textTable } from "../../terminal/text-table";
-import { howToReach } from "./how-to-reach";
+import { howToReach } from "./keep-instructions";
 import type { MachineSummary } from "./index";
 import type { NamedFault } from "./rehearsal-faults";
 import type { RehearsalStep, RehearsedService } from "./rehearsal-report";

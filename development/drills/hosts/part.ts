@@ -1,11 +1,11 @@
 import type { Lab } from "../../../tools/simulation/lab";
-import { howToReach } from "../../../tools/simulation/lab/how-to-reach";
+import { howToReach } from "../../../tools/simulation/lab/keep-instructions";
 import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { DRILLS } from "../cluster";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
-import { changeContext } from "../change-context";
+import { changeContext } from "../edit-project";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
 import { LabCluster, runScript } from "../lab-cluster";

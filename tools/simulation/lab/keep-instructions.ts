@@ -1,4 +1,4 @@
-import { howToDeploy, sshCommand } from "../project/how-to-deploy";
+import { howToDeploy, sshCommand } from "../project/keep-instructions";
 import type { SimulatedProject } from "../project/simulated-project";
 import type { Lab } from "./index";
 

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { seedFiles } from "../../../../tools/simulation/lab/seed";
+import { seedFiles } from "../../../../tools/simulation/lab/cloud-init-seed";
 
 const userData = gzipSync("#cloud-config\n{}\n");
 

@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { bootCluster } from "./booted-cluster";
-import { missEachFile } from "./miss-files";
+import { missEachFile } from "./break-files";
 import { PLAYED_CASES } from "./played-cases";
 import { prepareProbes } from "./probes";
 import { timed } from "../outcome";

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Removes or changes a file of a node, and waits until a check reports exactly that. Then restores the file, and waits until a
-# script succeeds, such as the same check: miss-file.sh FILE CHANGE READ CHECK WORDS RECOVERY
+# script succeeds, such as the same check: break-file.sh FILE CHANGE READ CHECK WORDS RECOVERY
 #
 # CHANGE, READ, CHECK and RECOVERY are scripts, WORDS is the regular expression that the check's output must match. Prints the
 # matching line; or, with exit code 1, that the check noticed nothing or RECOVERY did not succeed.

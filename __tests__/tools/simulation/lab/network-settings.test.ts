@@ -1,4 +1,4 @@
-import { privatePlace } from "../../../../tools/simulation/lab/private-place";
+import { privatePlace } from "../../../../tools/simulation/lab/network-settings";
 
 describe("privatePlace", () => {
   it.each([

@@ -1,4 +1,4 @@
-import { howToReach } from "../../../../tools/simulation/lab/how-to-reach";
+import { howToReach } from "../../../../tools/simulation/lab/keep-instructions";
 
 describe("howToReach", () => {
   it("tells how to go on deploying, and how to look into each machine", () => {

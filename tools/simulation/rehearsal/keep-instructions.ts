@@ -1,4 +1,4 @@
-import { howToDeploy, type KeptProject, sshCommand } from "../project/how-to-deploy";
+import { howToDeploy, type KeptProject, sshCommand } from "../project/keep-instructions";
 import { textTable } from "../../terminal/text-table";
 import type { RehearsedProject } from "./rehearsed-project";
 

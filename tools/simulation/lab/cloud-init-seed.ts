@@ -1,4 +1,4 @@
-import type { PrivatePlace } from "./private-place";
+import type { PrivatePlace } from "./network-settings";
 
 /** Facts about a machine for cloud-init. */
 export interface SeedOptions {

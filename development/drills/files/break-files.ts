@@ -23,7 +23,7 @@ export interface FileWatcher {
   readonly stopped: () => boolean;
 }
 
-const SCRIPT = fs.readFileSync(path.join(__dirname, "miss-file.sh"), "utf8");
+const SCRIPT = fs.readFileSync(path.join(__dirname, "break-file.sh"), "utf8");
 
 /** A case that was played, with its node and its result. */
 interface Played {
