@@ -83,7 +83,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
     event: "unhealthy",
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
-      await cluster.replaced("web", () => cluster.sicken("web"));
+      await cluster.replaced("web", () => cluster.makeUnhealthy("web"));
     },
   },
   {
@@ -259,7 +259,7 @@ export const SERVICE_EVENTS: readonly Row[] = [
 
       await Promise.all([
         cluster.replaced("crashed", (task) => cluster.end(task, 1)),
-        cluster.replaced("sick", () => cluster.sicken("sick")),
+        cluster.replaced("sick", () => cluster.makeUnhealthy("sick")),
         ...changed.map((each) =>
           cluster.replaced(each.name, () => cluster.mustDeploy({ ...each, version: "2" })),
         ),

@@ -364,8 +364,8 @@ export class StayUpCluster {
   }
 
   /** The task of a service gets sick. */
-  public async sicken(name: string): Promise<void> {
-    this.nodes.cluster.sicken((await this.task(name)).info.task_id.value);
+  public async makeUnhealthy(name: string): Promise<void> {
+    this.nodes.cluster.makeUnhealthy((await this.task(name)).info.task_id.value);
   }
 
   /** Somebody ends a framework by hand. */

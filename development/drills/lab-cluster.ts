@@ -110,10 +110,10 @@ export class LabCluster {
    *
    * @throws Error with the problems that remain, when the time is up
    */
-  public async untilWell(): Promise<void> {
+  public async untilHealthy(): Promise<void> {
     const running = this.all.filter((machine) => machine.running);
-    await Promise.all(running.map(nodeWell));
-    if (running.length === this.all.length) await this.clusterWell();
+    await Promise.all(running.map(untilNodeHealthy));
+    if (running.length === this.all.length) await this.untilClusterHealthy();
     await this.untilServing();
     await Promise.all(this.masters.filter((master) => master.running).map(noneFailed));
   }
@@ -150,7 +150,7 @@ export class LabCluster {
     return before.filter(({ framework }) => !after.has(framework));
   }
 
-  private async clusterWell(): Promise<void> {
+  private async untilClusterHealthy(): Promise<void> {
     const counts = [this.agents.length, this.masters.length].map(String);
     const [first] = this.masters;
     if (first !== undefined)
@@ -217,7 +217,7 @@ async function enter(machine: LabMachine, ...args: string[]): Promise<LabCommand
   }
 }
 
-async function nodeWell(machine: LabMachine): Promise<void> {
+async function untilNodeHealthy(machine: LabMachine): Promise<void> {
   // a machine that was just switched on cannot run commands yet
   await within(RECOVERY_SEC, `machine ${machine.address}`, async () => {
     await mustSucceed(machine, STATUS, "--wait", "30");

@@ -57,7 +57,7 @@ Parts, each in a lab of its own:
   drills    deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
   refusals  boots machines under faults that must stop them from joining, and checks that they report the cause
   files     deletes or changes each of our files on a machine, and checks that this is reported
-  changes   adds, removes, replaces and reboots machines, while customers use a service with two copies
+  changes   adds, removes, replaces and reboots machines, while customers use a service with two replicas
   hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
   access    reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task

@@ -2,14 +2,14 @@ import { existingNetwork } from "../../tools/simulation/aws/moto/existing-networ
 import type { Moto } from "../../tools/simulation/aws/moto/moto";
 import type { Template } from "../../tools/stacks/template";
 
-/** What the stacks of `synthesize.ts` name, because it is not theirs: the domain and its certificate. */
+/** The domain and its certificate, which the stacks of `synthesize.ts` refer to but do not create. */
 const ZONE = "Z0123456789ABC";
 const CERTIFICATE = "arn:aws:acm:eu-west-1:123456789012:certificate/00000000-0000-4000-8000-000000000000";
 
 /**
  * Creates in moto what stacks expect to exist.
  *
- * @returns the ids that moto gives to some of it, by those in the stacks
+ * @returns moto's ids of the zone and the certificate, by their ids in the stacks
  */
 export async function createExpected(
   moto: Moto,

@@ -38,7 +38,7 @@ export interface AskedAws {
   plan(type: string, prior: Fields | null, proposed: Fields, config: Fields): Promise<ObjectPlan>;
 }
 
-/** What happens with a configuration or a change of it. */
+/** A provider's verdict on a configuration, or on a change of it. */
 export type Verdict = "refused" | "accepted" | "unchanged" | "updated" | "replaced";
 
 /** Validates a configuration with Terraform and this provider, without asking AWS. */
@@ -72,7 +72,7 @@ export async function verdictOnChange(
 export interface Effect {
   readonly isRefused: boolean;
   readonly changed: readonly string[];
-  /** Those of the changed ones that replace the object. */
+  /** The changed ones that force a replacement. */
   readonly replacing: readonly string[];
 }
 

@@ -46,7 +46,7 @@ export class AskedType {
     return planOf(this.aws, this.type, null, config);
   }
 
-  /** What happens when an object gets another configuration. */
+  /** The effect of another configuration on an object. */
   async change(before: Fields, after: Fields): Promise<Effect> {
     return effectOf(this.aws, this.type, await createdObject(this.aws, this.type, before), after);
   }

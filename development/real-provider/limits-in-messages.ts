@@ -2,7 +2,7 @@ import type { Limits, Range } from "../../tools/simulation/aws/provider/limits";
 
 const number = (text: string | undefined): number | null => (text === undefined ? null : Number(text));
 
-/** What a message of the provider says about the values that it accepts. The first pattern that fits counts. */
+/** Patterns of the provider's messages, and the accepted values that each reveals. The first pattern that fits counts. */
 const PATTERNS: readonly (readonly [RegExp, (...parts: (string | undefined)[]) => Limits])[] = [
   [/to be one of '', 'true', or 'false'/, () => ({ oneOf: ["", "true", "false"] })],
   [/(?:to|must) be one of:? \[(.*?)\], got/s, (list) => ({ oneOf: choices(list) })],

@@ -5,7 +5,7 @@ import type { Block, Template } from "../../tools/stacks/template";
 
 /**
  * Writes a Terraform project with a module for each stack. A run of all of them takes little longer than a run of one, because the
- * real provider needs seconds to tell Terraform its schemas. Nothing in it logs in to a machine.
+ * real provider needs seconds to send Terraform its schemas. Nothing in it logs in to a machine.
  *
  * @param stacks folders of synthesized stacks, by the name of the module
  * @param variables values for the variables that have no default in a stack

@@ -17,7 +17,7 @@ export interface StateServer {
 }
 
 /**
- * Starts it on loopback. Terraform sends the state every 20 seconds and at the end of a run. A file it would write again after each
+ * Starts it on loopback. Terraform sends the state every 20 seconds and at the end of a run. It would rewrite a file after each
  * resource, which takes most of the processor time when there are hundreds.
  *
  * @see https://developer.hashicorp.com/terraform/language/backend/http

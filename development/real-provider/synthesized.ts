@@ -43,7 +43,7 @@ export function synthesizedResources(
   return [...found.values()];
 }
 
-/** Names of all arguments that are set, which tells resources apart that differ in more than a name or an address. */
+/** Names of all arguments that are set, to distinguish resources that differ in more than a name or an address. */
 function shapeOf(value: unknown): string {
   if (Array.isArray(value)) return `[${[...new Set(value.map(shapeOf))].join()}]`;
   if (typeof value !== "object" || value === null) return "";

@@ -22,13 +22,13 @@ describe("served", () => {
     ["that ended after its launcher was gone", false, task("web", { state: "TASK_FAILED" }), 0],
     ["that nobody has looked at yet", true, task("web", checked), 0],
     [
-      "that is well",
+      "that is healthy",
       true,
       task("web", { ...checked, statuses: [{ state: "TASK_RUNNING", healthy: true }] }),
       1,
     ],
     [
-      "that was well",
+      "that was healthy",
       true,
       task("web", {
         ...checked,
@@ -43,7 +43,7 @@ describe("served", () => {
     expect(served(state([connected, one])).web ?? 0).toBe(count);
   });
 
-  it("counts the copies of a service together", () => {
+  it("counts the replicas of a service together", () => {
     expect(served(state([true, task("web")], [true, task("web")], [true, task("db")]))).toEqual({
       web: 2,
       db: 1,

@@ -49,11 +49,11 @@ describe("timed", () => {
 });
 
 describe("an outcome", () => {
-  const well = { title: "all reboot", seconds: 31.6, failure: undefined };
+  const good = { title: "all reboot", seconds: 31.6, failure: undefined };
   const bad = { title: "all reboot", seconds: 150, failure: "2 masters lead" };
 
   it("is a line for people", () => {
-    expect(outcomeLine(well)).toBe("   32 s  all reboot");
+    expect(outcomeLine(good)).toBe("   32 s  all reboot");
     expect(outcomeLine(bad)).toBe("  150 s  FAILED: all reboot: 2 masters lead");
   });
 });

@@ -12,11 +12,11 @@ export interface Span {
   readonly end: number;
 }
 
-/** What happened in a deploy of both stacks, in a lab. */
+/** Times of a deploy of both stacks in a lab. */
 export interface BootRun {
   /** Duration of the deploy in seconds. All services are healthy at its end. */
   readonly seconds: number;
-  /** What Terraform created, in both stacks. */
+  /** The resources that Terraform created in both stacks. */
   readonly resources: readonly Span[];
   /** Parts of each machine's boot, by the name of the machine. */
   readonly machines: ReadonlyMap<string, readonly Span[]>;

@@ -69,11 +69,11 @@ async function awaitIndex(): Promise<void> {
   }
 }
 
-/** Returns the published copies, once they have all changes. */
+/** Returns the published replicas, once they have all changes. */
 async function awaitChanges(master: RoutedMachine): Promise<string> {
   for (let tries = 30; tries > 0; tries--, await sleep(1000)) {
-    const copies = await master.run("router_fetch copies 127.0.0.1");
-    if (copies.match(/ 10\.33\./g)?.length === CHANGES) return copies;
+    const replicas = await master.run("router_fetch copies 127.0.0.1");
+    if (replicas.match(/ 10\.33\./g)?.length === CHANGES) return replicas;
   }
   throw new Error(`the master has not published all ${CHANGES} changes; this machine may be too busy`);
 }
@@ -122,7 +122,7 @@ async function measureMasters(): Promise<[MasterFigures, string]> {
   });
   const requestsPerSec = agents.requests / (CHANGES * CHANGE_SEC);
   agents.stop();
-  const copies = await awaitChanges(alone.machine);
+  const replicas = await awaitChanges(alone.machine);
   for (const one of [...groups.slice(0, 3).flat(), unasked]) one.kill();
 
   const figures = {
@@ -131,7 +131,7 @@ async function measureMasters(): Promise<[MasterFigures, string]> {
     stateBytes: routed[0]?.length ?? 0,
     stateSec: await stateSec(alone.machine, server),
   };
-  return [figures, copies];
+  return [figures, replicas];
 }
 
 /** Gives all names the same certificate, which HAProxy loads once for each of them. */
@@ -142,10 +142,10 @@ async function giveCertificates(agent: RoutedMachine): Promise<void> {
   agent.write("var/lib/cdktf-mesos/router/certificates", lines.join(""));
 }
 
-async function measureAgent(copies: string): Promise<AgentFigures> {
+async function measureAgent(replicas: string): Promise<AgentFigures> {
   const agent = new RoutedMachine(join(folder, "agent"), [LEADER]);
   agent.write("run/mesos-router/private/routes", routeLines());
-  agent.write("run/mesos-router/copies", copies);
+  agent.write("run/mesos-router/copies", replicas);
   agent.write("run/mesos-router/state", "1 first\n");
   await giveCertificates(agent);
   const firstSec = await agent.cost("configuration_write none");
@@ -162,8 +162,8 @@ async function measureAgent(copies: string): Promise<AgentFigures> {
 }
 
 async function measure(): Promise<RouteFigures> {
-  const [master, copies] = await measureMasters();
-  return { master, agent: await measureAgent(copies) };
+  const [master, replicas] = await measureMasters();
+  return { master, agent: await measureAgent(replicas) };
 }
 
 printFigures(measure());

@@ -33,18 +33,18 @@ export class PollingAgents {
     for (let next = Date.now() + phase * this.periodSec * 1000; ; next += this.periodSec * 1000) {
       await sleep(Math.max(0, next - Date.now()));
       if (this.isStopped) return;
-      const [copies, hasThem] = await this.index();
-      if (copies !== known && !hasThem) await this.get("copies");
-      known = copies;
+      const [replicas, hasThem] = await this.index();
+      if (replicas !== known && !hasThem) await this.get("copies");
+      known = replicas;
     }
   }
 
-  /** Returns the id of the copies, and whether they came with it. */
+  /** Returns the id of the replicas, and whether they came with it. */
   private async index(): Promise<[string, boolean]> {
     const [line = "", news = ""] = String(await this.get("index")).split("\n");
-    const [, period, copies = ""] = line.split(" ");
+    const [, period, replicas = ""] = line.split(" ");
     this.periodSec = Number(period);
-    return [copies, news !== ""];
+    return [replicas, news !== ""];
   }
 
   private get(name: string): Promise<Buffer> {

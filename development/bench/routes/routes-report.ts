@@ -27,7 +27,7 @@ export interface AgentFigures {
   readonly firstSec: number;
   readonly laterSec: number;
   readonly statusSec: number;
-  /** HAProxy's share of one processor without requests, while it checks each copy every second. */
+  /** HAProxy's share of one processor without requests, while it checks each replica every second. */
   readonly idle: number;
   readonly memoryMiB: number;
 }
@@ -64,7 +64,7 @@ export function routesReport({ master, agent }: RouteFigures): Findings {
         ["first configuration", seconds(agent.firstSec)],
         ["each later one", seconds(agent.laterSec)],
         ["metrics of all routes", seconds(agent.statusSec)],
-        ["HAProxy while no copy answers", percent(agent.idle)],
+        ["HAProxy while no replica answers", percent(agent.idle)],
         ["memory of HAProxy", `${agent.memoryMiB.toFixed(0)} MiB`],
       ],
     ),

@@ -8,7 +8,7 @@ const SETTINGS = "/run/systemd/network/10-netplan-eth0.network";
 /**
  * Gives a machine exactly these addresses in its network, until its next boot.
  *
- * @param nameServer one more that it asks
+ * @param nameServer another name server to add
  */
 export async function setAddresses(
   machine: LabMachine,

@@ -86,7 +86,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
   },
 ];
 
-/** Has Terraform reach the hosts only at two ports of one address, and writes that into cdktf.json. */
+/** Makes the hosts reachable only at two ports of one address, and declares these in cdktf.json. */
 export function shareAddress(office: Office, firstPort: number): void {
   const { master, agent, project } = office;
   const ports = new Map([master, agent].map((host, index) => [host, firstPort + index]));
@@ -124,7 +124,7 @@ async function asSameNode(
     await within(150, "Weave", () =>
       mustSucceed(agent.machine, "ping", "-c", "1", "-W", "2", master.machine.address),
     );
-    await cluster.untilWell();
+    await cluster.untilHealthy();
   });
   const after = await facts();
   if (after !== before) throw new Error(`its Weave name and the volume must stay as ${before}, got ${after}`);

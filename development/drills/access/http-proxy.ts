@@ -45,12 +45,12 @@ export class HttpProxy {
     await runScript(machine, script, `http://lab:${this.password}@${ADDRESS}:${PORT}`);
   }
 
-  /** Drops all that an address sends to the lab's web itself. */
+  /** Drops the packets that an address sends to the lab's web server without the proxy. */
   public closeWebTo(address: string): Promise<void> {
     return this.lab.network.isolate(address, WEB_ADDRESS, true);
   }
 
-  /** The hosts for which it has got requests, sorted. */
+  /** The hosts that were requested through the proxy, sorted. */
   public destinations(): string[] {
     const requests = fs
       .readFileSync(this.log, "utf8")

@@ -13,7 +13,7 @@ export interface OwnLogin {
 }
 
 /**
- * Has a machine accept only this user, at this port, with a new key.
+ * Restricts SSH on a machine to this user, this port and a new key.
  *
  * @param directory folder of the lab
  */
@@ -32,7 +32,7 @@ export async function giveLogin(
   return { port, user, privateKeyFile };
 }
 
-/** Lets a user use sudo, and does so once, as sudo notes that in a file. */
+/** Allows sudo for a user, and runs it once: its first use writes a file, which must not count as a change. */
 export async function allowSudo(machine: LabMachine, { user }: OwnLogin): Promise<void> {
   const script =
     'echo "$1 ALL=(ALL) NOPASSWD:ALL" >"/etc/sudoers.d/$1" && su --login "$1" --command "sudo true"';

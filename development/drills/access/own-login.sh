@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Has the SSH server of a machine let in only a new user with one key, at another port: own-login.sh USER PORT PUBLIC_KEY
+# Moves a machine's SSH server to another port, and allows only a new user with one key: own-login.sh USER PORT PUBLIC_KEY
 set -euo pipefail
 
 useradd --create-home --shell /bin/bash --password '*' "$1"

@@ -6,7 +6,7 @@ import { AUTHORITY, AUTHORITY_PORT, NAMES } from "../routes/declared";
 /** An image with BusyBox alone, which agents pull from the lab's registry. */
 export const NOTES_IMAGE = { registry: "artifacts.lab.internal", name: "lab/notes", tag: "1" } as const;
 
-/** Has the routers of the app order their certificates in the lab. Call it before the stacks are made. */
+/** Points the app's routers to the lab's certificate authority. Call it before the stacks are made. */
 export function useLabAuthority(): void {
   Object.assign(SHOP_ROUTER, { acmeServer: `https://${AUTHORITY}:${AUTHORITY_PORT}/dir` });
 }

@@ -7,6 +7,7 @@ import { WEB_ADDRESS } from "../../../tools/simulation/lab/vpc-services";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { plural } from "../../../tools/terminal/plural";
 import { declareOnly, declareServices } from "../../package/declare-services";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
@@ -78,7 +79,7 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
         () => shop.command("stop", DATABASE),
         () => shop.command("start", DATABASE),
       ),
-    "so is a lost agent with a copy of Alertmanager": async () => {
+    "so is a lost agent with a replica of Alertmanager": async () => {
       const prometheus = await shop.agentsOf(PAGE_TASK);
       await loseAgent(
         (await shop.agentsOf(ALERTS_TASK)).find((one) => !prometheus.includes(one)) as LabMachine,
@@ -87,7 +88,7 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
     "so is the lost agent of Prometheus and of the database": async () =>
       loseAgent((await shop.agentsOf(PAGE_TASK))[0] as LabMachine),
     "so is the only master": () => lose(cluster.masters[0] as LabMachine, "The only master is down"),
-    "a deploy that updates the service, its database and Prometheus, and adds a copy, sends none": () =>
+    "a deploy that updates the service, its database and Prometheus, and adds a replica, sends none": () =>
       shop.unnoticed(async () => {
         const changed = (name: string) =>
           [SERVICE, DATABASE].includes(name) ? { environment: { VERSION: "2" } } : { enabled: false };
@@ -138,11 +139,11 @@ class AlertedShop {
 
   public async deploy(): Promise<void> {
     await this.cdktf("deploy", ...BOTH_STACKS);
-    await within(MESSAGE_SEC, "all copies", () => this.command("status"));
+    await within(MESSAGE_SEC, "all replicas", () => this.command("status"));
     await this.cluster.remember();
   }
 
-  /** The agents that run the copies of a task. */
+  /** The agents that run the replicas of a task. */
   public async agentsOf(task: string): Promise<LabMachine[]> {
     return (await this.cluster.tasks()).filter(({ name }) => name === task).map(({ machine }) => machine);
   }
@@ -155,7 +156,7 @@ class AlertedShop {
     });
   }
 
-  /** @throws Error with the messages, if an action leads to any */
+  /** @throws Error with the messages, if an action causes any */
   public async unnoticed(act: () => Promise<unknown>): Promise<void> {
     await act();
     await this.untilCalm();
@@ -185,7 +186,7 @@ class AlertedShop {
     await repair();
     await within(RESOLVED_SEC, "the message that it is over", () => this.expect([false, true], summary));
     this.print(`its end arrived ${secondsSince(repaired)} s after the repair began`);
-    await this.cluster.untilWell();
+    await this.cluster.untilHealthy();
     await this.untilCalm();
     this.expect([false, true], summary);
     // The next step counts any message that comes later.
@@ -216,7 +217,7 @@ class AlertedShop {
         text.includes(summary) && text.includes("resolved") === resolved[index];
       if (texts.length === resolved.length && texts.every(isRight)) continue;
       throw new Error(
-        `${channel} must have ${resolved.length} messages with "${summary}", got ${JSON.stringify(texts)}`,
+        `${channel} must have ${plural(resolved.length, "message")} with "${summary}", got ${JSON.stringify(texts)}`,
       );
     }
   }

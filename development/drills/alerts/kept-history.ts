@@ -31,7 +31,8 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
         cluster.agents[0] as LabMachine,
         `task:copies:running{task="carts"} @ ${then}`,
       );
-      if (found[0] !== 1) throw new Error(`carts must have had one copy at ${then}, got [${found.join()}]`);
+      if (found[0] !== 1)
+        throw new Error(`carts must have had one replica at ${then}, got [${found.join()}]`);
     });
   return {
     [`${SECOND_RELEASE} makes a cluster with monitoring on AWS`]: async () => {
@@ -47,7 +48,7 @@ export async function keptHistory(place: LabPlace): Promise<Steps> {
     "a deploy of this version restarts only the tasks of the monitoring, and keeps its history": async () => {
       updateApp(project.project);
       declareOnly(project.project, SERVICES);
-      const ended = await cluster.endedBy(() => deploy().then(() => cluster.untilWell()));
+      const ended = await cluster.endedBy(() => deploy().then(() => cluster.untilHealthy()));
       const restarted = new Set(ended.map(({ name }) => name));
       if ([...restarted].sort().join() !== [AGENT_TASK, PAGE_TASK].join())
         throw new Error(`only ${AGENT_TASK} and ${PAGE_TASK} must restart, got ${[...restarted].join(", ")}`);

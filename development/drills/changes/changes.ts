@@ -74,7 +74,7 @@ export const CHANGES: readonly Change[] = [
     play: async (shop) => {
       const before = shop.cluster.all.map(({ id }) => id);
       await shop.renew({ agentType: "m7i.large", machineImage: "ami-0123456789abcdef0" });
-      await shop.cluster.untilWell();
+      await shop.cluster.untilHealthy();
       const kept = shop.cluster.all.filter(({ id }) => before.includes(id));
       if (kept.length > 0) throw new Error(`${kept.map(({ address }) => address).join(", ")} must be new`);
     },
@@ -87,7 +87,7 @@ export const CHANGES: readonly Change[] = [
       const machines = [masters[0], agents[0]] as [LabMachine, LabMachine];
       for (const machine of machines) await mustSucceed(machine, "touch", "/run/reboot-required");
       await shop.renew();
-      await shop.cluster.untilWell();
+      await shop.cluster.untilHealthy();
       for (const machine of machines) await mustSucceed(machine, "test", "!", "-e", "/run/reboot-required");
     },
   },

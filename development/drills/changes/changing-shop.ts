@@ -12,7 +12,7 @@ import { sockShop, trySockShop } from "../sock-shop-command";
 /** Values of settings, as in the environment. */
 export type SettingTexts = Partial<Record<SettingName, string>>;
 
-/** How long the copies of all services may take to start after a deploy, in seconds. */
+/** How long the replicas of all services may take to start after a deploy, in seconds. */
 const STARTING_SEC = 150;
 
 /** The app in a lab, whose settings change while people use it. */
@@ -37,10 +37,10 @@ export class ChangingShop {
     this.settings = { ...this.settings, ...changed };
     changeContext(this.project, { agentGroups: groups });
     await this.cdktf("deploy", ...BOTH_STACKS);
-    // the copy for a new agent starts by itself
-    await within(STARTING_SEC, "all copies", () => sockShop(this.project, ["status"], { env: this.env() }));
+    // the replica for a new agent starts by itself
+    await within(STARTING_SEC, "all replicas", () => sockShop(this.project, ["status"], { env: this.env() }));
     await this.cluster.remember();
-    await this.cluster.untilWell();
+    await this.cluster.untilHealthy();
   }
 
   /** The lines of `sock-shop status`, whatever its exit code. */
@@ -54,7 +54,7 @@ export class ChangingShop {
   }
 
   /**
-   * Changes settings, and has `sock-shop renew` bring every machine to its declared state.
+   * Changes settings, and runs `sock-shop renew`, which updates every machine to its declared state.
    *
    * @throws Error with the end of the output, if that fails
    */

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { plural } from "../../../tools/terminal/plural";
 import { isServing, type MesosState } from "../cluster-state";
 import { bash, type LabCluster } from "../lab-cluster";
 import { bootOf } from "../cluster/recoveries";
 
-/** A service with several copies, and a page that every copy must serve. */
+/** A service with several replicas, and a page that every replica must serve. */
 export interface Visited {
   readonly service: string;
   readonly port: number;
@@ -14,7 +15,7 @@ export interface Visited {
 /** Pause between two requests, in milliseconds. */
 const PAUSE_MS = 250;
 
-/** How old the known addresses of the copies may be, in milliseconds. Mesos-DNS lets clients keep them for 5 s. */
+/** How old the known addresses of the replicas may be, in milliseconds. Mesos-DNS lets clients keep them for 5 s. */
 const FRESH_MS = 2000;
 
 /**
@@ -43,7 +44,9 @@ export async function unnoticed(
   const customers = new Customers(cluster, visited);
   await change().finally(() => customers.leave());
   const { answers, failures } = customers;
-  print(`        customers got ${answers} answers, and ${failures.length} requests failed`);
+  print(
+    `        customers got ${plural(answers, "answer")}, and ${plural(failures.length, "request")} failed`,
+  );
   if (answers === 0) throw new Error("customers must get answers");
   if (failures.length > 0) throw new Error(`no request may fail, got: ${failures.slice(0, 5).join("; ")}`);
 }
@@ -84,7 +87,7 @@ class Customers {
     }
   }
 
-  /** Asks for the addresses of the copies as Mesos-DNS does. Without an answer, the old ones stay in use. */
+  /** Asks for the addresses of the replicas as Mesos-DNS does. Without an answer, the old ones stay in use. */
   private async refresh(): Promise<void> {
     if (Date.now() - this.askedAt < FRESH_MS) return;
     this.askedAt = Date.now();

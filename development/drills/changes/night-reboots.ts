@@ -15,7 +15,7 @@ const TURN_SEC = 400;
 /** Three steps of the first master, in milliseconds. */
 const STEPS_MS = 45_000;
 
-/** Lets all machines need a reboot within the hours for it. The first agent stays off for a while. */
+/** Marks all machines as needing a reboot, during their reboot hours. The first agent stays off for a while. */
 export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   const { cluster } = shop;
   const [first] = cluster.masters as [LabMachine];
@@ -23,12 +23,12 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   const boots = new Map(cluster.all.map((machine) => [machine, bootOf(machine)]));
   const kept = () => [...boots].filter(([machine, boot]) => bootOf(machine) === boot).map(([one]) => one);
   for (const machine of cluster.all) await mustSucceed(machine, "touch", FLAG);
-  await statusSays(shop, /was postponed: a deploy/);
+  await untilStatusShows(shop, /was postponed: a deploy/);
   await backdate(first, 60, `${PLAN} /run/cdktf-mesos/*.service.lock`);
 
   const lost = await cutPowerInReboot(cluster.agents, boots);
   await backdate(first, 30, TURN);
-  await statusSays(shop, new RegExp(`^${lost.address} has not come back`));
+  await untilStatusShows(shop, new RegExp(`^${lost.address} has not come back`));
   await sleep(STEPS_MS);
   if (kept().length !== boots.size - 1) throw new Error(`all machines must wait for ${lost.address}`);
 
@@ -40,7 +40,7 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
     });
     if (kept().length !== left - 1) throw new Error("one machine must reboot at a time");
   }
-  await cluster.untilWell();
+  await cluster.untilHealthy();
   await within(TURN_SEC, "the last turn", () => mustSucceed(first, "test", "!", "-e", TURN));
   await shop.deploy({}, { rebootHours: "off" });
   await mustSucceed(first, "test", "!", "-e", PLAN);
@@ -51,7 +51,7 @@ function hoursAroundNow(): string {
   return `${time(-1)}-${time(2)} UTC`;
 }
 
-/** Saves the minutes that the first master waits after the time of some files. */
+/** Makes files older, to skip the minutes that the first master waits after their change. */
 async function backdate(master: LabMachine, minutes: number, patterns: string): Promise<void> {
   await bash(master, `touch --no-create --date='${minutes} minutes ago' ${patterns}`);
 }
@@ -70,7 +70,7 @@ async function cutPowerInReboot(
   return agent;
 }
 
-async function statusSays(shop: ChangingShop, remark: RegExp): Promise<void> {
+async function untilStatusShows(shop: ChangingShop, remark: RegExp): Promise<void> {
   await within(TURN_SEC, "sock-shop status", async () => {
     await sleep(STEPS_MS / 3);
     const lines = await shop.status();

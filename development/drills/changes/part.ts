@@ -11,7 +11,7 @@ import { playDrills } from "../cluster/play";
 /** It runs twice, and its page needs no other service. */
 const VISITED = { service: "payment", port: 80, path: "/health" };
 
-/** Changes of machines, while customers request a page of a service with two copies. */
+/** Changes of machines, while customers request a page of a service with two replicas. */
 export const CHANGED_MACHINES: Part = { drills: CHANGES, play: playChanges };
 
 /** Other things that a run may do. */
@@ -56,7 +56,7 @@ export function playChanges(
     if (!made) return;
     lab.setForAll({ image, hostsGone: PACKAGE_HOSTS });
     const title =
-      "Sock Shop with two copies of each service that keeps no data, on machines of that image that can install nothing";
+      "Sock Shop with two replicas of each service that keeps no data, on machines of that image that can install nothing";
     if (!(await step(title, () => shop.deploy()))) return;
     lab.setForAll({ image });
     await playDrills(before, shop.cluster, place);

@@ -12,7 +12,7 @@ const UNIT = "mesos-cloudwatch";
 const SENDING_SEC = 60;
 
 /**
- * Has a task on each agent that runs any write lines, before and after the unit that sends them starts again.
+ * Writes lines as one task of each agent that has tasks, before and after a restart of the unit that sends them.
  *
  * @throws Error unless each line is in the task's stream exactly once
  */

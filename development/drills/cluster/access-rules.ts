@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import { plural } from "../../../tools/terminal/plural";
 import { bash, type LabCluster } from "../lab-cluster";
 
 const SCRIPT = readFileSync(path.join(__dirname, "access-rules.sh"), "utf8");
@@ -32,7 +33,7 @@ export async function refusesOthers(cluster: LabCluster): Promise<void> {
     throw new Error("the master must refuse an agent without a password, and has logged nothing");
   const { slaves } = (await cluster.leading()).state;
   if (slaves.length !== state.slaves.length)
-    throw new Error(`${state.slaves.length} agents must be known, got ${slaves.length}`);
+    throw new Error(`${plural(state.slaves.length, "agent")} must be known, got ${slaves.length}`);
 }
 
 /** Starts an agent without a password, and returns whether the master has logged that: it does not answer such an agent. */

@@ -36,7 +36,7 @@ export function recovery(
 ): Drill {
   const recover = async (cluster: LabCluster) => {
     await fault(cluster);
-    await cluster.untilWell();
+    await cluster.untilHealthy();
   };
   const play = tasksGoOn ? (cluster: LabCluster) => cluster.whileTasksGoOn(() => recover(cluster)) : recover;
   return { name, title, masters, short, play };

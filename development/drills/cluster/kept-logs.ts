@@ -35,10 +35,10 @@ async function play(cluster: LabCluster): Promise<void> {
   await mustSucceed(machine, "systemctl", "restart", "mesos-logs");
   await killTask(cluster);
   await found();
-  await cluster.untilWell();
+  await cluster.untilHealthy();
 }
 
-/** Has a task write a line to its standard output. */
+/** Writes a line to a task's standard output. */
 export function writeLine(machine: LabMachine, task: string, text: string): Promise<void> {
   return print(machine, task, PRINT, text);
 }

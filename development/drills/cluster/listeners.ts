@@ -35,16 +35,16 @@ const MAY = ["tcp/2888", "tcp/3888", "tcp/80", "tcp/443", "udp/6783"];
  */
 export async function listensAsDocumented({ masters, agents }: LabCluster): Promise<void> {
   for (const [role, machines] of [["masters", masters] as const, ["agents", agents] as const]) {
-    const told = toldOf(role);
+    const expected = expectedPorts(role);
     for (const machine of machines) {
       const open = (await listeners(machine)).filter(({ address }) => !/^(127\.|\[::1\])/.test(address));
-      const besides = open.filter((one) => !told.has(nameOf(one)));
+      const besides = open.filter((one) => !expected.has(nameOf(one)));
       const there = new Set(open.map(nameOf));
-      const missing = [...told].filter((name) => !there.has(name) && !MAY.includes(name));
+      const missing = [...expected].filter((name) => !there.has(name) && !MAY.includes(name));
       if (besides.length > 0 || missing.length > 0) {
         const named = besides.map((one) => `${one.address}:${nameOf(one)} of ${one.process}`);
         throw new Error(
-          `${machine.address} must listen on ${[...told].join(" ")} only, got also: ` +
+          `${machine.address} must listen on ${[...expected].join(" ")} only, got also: ` +
             `${named.join(", ") || "none"}; missing: ${missing.join(" ") || "none"}`,
         );
       }
@@ -53,7 +53,7 @@ export async function listensAsDocumented({ masters, agents }: LabCluster): Prom
 }
 
 /** Ports on which machines of a role are expected to listen. */
-function toldOf(role: Role): ReadonlySet<string> {
+function expectedPorts(role: Role): ReadonlySet<string> {
   const rules = PORT_RULES.filter(({ to, ports }) => to === role && ports !== undefined);
   const between = rules.flatMap(({ protocol, ports: [first, last] = [0, 0] }) =>
     Array.from({ length: last - first + 1 }, (_, index) => `${protocol}/${first + index}`),

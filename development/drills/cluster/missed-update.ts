@@ -8,7 +8,7 @@ const SERVICE = "payment";
 /** How long the new version may take to start, and the old one to stop, in seconds. */
 const UPDATE_SEC = 120;
 
-/** Prints a launcher's definition of each copy of the service, changed as if another version were deployed. */
+/** Prints a launcher's definition of each replica of the service, changed as if another version were deployed. */
 const OTHER_VERSION = `
 set -euo pipefail
 cd "$1/tasks"
@@ -46,13 +46,13 @@ export const MISSED_UPDATE: Drill = recovery(
       await mustSucceed(other, `${LAUNCHER}/bin/wait-service`, SERVICE, String(UPDATE_SEC));
     }
     await master.switchOn();
-    await cluster.untilWell();
+    await cluster.untilHealthy();
     await givesUp(master);
-    const copies = version
+    const replicas = version
       .trim()
       .split("\n")
       .map((_, index) => `${SERVICE}-${index + 1}-${generation}`);
-    await runAlone(cluster, copies);
+    await runAlone(cluster, replicas);
     // as the next deploy does
     await update(master);
   },
@@ -66,8 +66,8 @@ async function givesUp(master: LabMachine): Promise<void> {
   });
 }
 
-async function runAlone(cluster: LabCluster, copies: readonly string[]): Promise<void> {
+async function runAlone(cluster: LabCluster, replicas: readonly string[]): Promise<void> {
   const running = (await cluster.tasks()).filter(({ name }) => name === SERVICE).map(({ id }) => id);
-  if (running.sort().join() !== copies.join())
-    throw new Error(`only ${copies.join(", ")} must run, got ${running.join(", ")}`);
+  if (running.sort().join() !== replicas.join())
+    throw new Error(`only ${replicas.join(", ")} must run, got ${running.join(", ")}`);
 }

@@ -11,7 +11,7 @@ cd /opt/cdktf-mesos/launcher
 ls tasks | sed -n 's/-1[.]wanted$//p' | xargs --no-run-if-empty --max-args=1 --max-procs=20 "bin/$1"`;
 
 /**
- * Stops Mesos and deletes ZooKeeper's data, as in docs/operations.md: the data opens only to the old password, and none of it
+ * Stops Mesos and deletes ZooKeeper's data, as in docs/operations.md: only the old password can read the data, and none of it
  * must be kept.
  */
 const STOP = "systemctl stop mesos-master zookeeper && rm -r /var/lib/zookeeper/version-2";

@@ -1,4 +1,5 @@
 import { runLab } from "../../../tools/simulation/lab/run-lab";
+import { plural } from "../../../tools/terminal/plural";
 import { DRILLS } from ".";
 import { LabCluster } from "../lab-cluster";
 import { allPassed, type Outcome, recorder } from "../outcome";
@@ -24,7 +25,7 @@ async function play(options: RunOptions): Promise<Run> {
     stacks: STACKS,
     keep: false,
     whileUp: async (lab, seconds, interrupt) => {
-      const title = `${masters} masters, ${agents} agents and all of Sock Shop, from nothing`;
+      const title = `${plural(masters, "master")}, ${plural(agents, "agent")} and all of Sock Shop, from nothing`;
       outcomes.push({ title, seconds, failure: undefined });
 
       const cluster = new LabCluster(lab);

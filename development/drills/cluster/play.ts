@@ -19,12 +19,12 @@ export async function playDrills(
   for (const drill of drills.filter(({ masters }) => masters <= cluster.masters.length)) {
     if (interrupt.happened) break;
     const succeeded = await step(drill.title, () => drill.play(cluster));
-    if (!succeeded && !(await isWellAgain(cluster))) break;
+    if (!succeeded && !(await isHealthyAgain(cluster))) break;
   }
 }
 
-async function isWellAgain(cluster: LabCluster): Promise<boolean> {
+async function isHealthyAgain(cluster: LabCluster): Promise<boolean> {
   await Promise.all(cluster.all.map((machine) => machine.switchOn()));
-  const { failure } = await timed("", () => cluster.untilWell());
+  const { failure } = await timed("", () => cluster.untilHealthy());
   return failure === undefined;
 }

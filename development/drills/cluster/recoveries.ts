@@ -97,10 +97,10 @@ const OF_SEVERAL: readonly Drill[] = [
       const { master } = await cluster.leading();
       await killProcess(master, "mesos-master");
       await otherLeads(cluster, master);
-      await cluster.untilWell();
+      await cluster.untilHealthy();
       await cluster.whileTasksGoOn(async () => {
         await reboot([master]);
-        await cluster.untilWell();
+        await cluster.untilHealthy();
       });
     },
     { masters: 3, short: false },

@@ -7,7 +7,7 @@
 set -euo pipefail
 
 # A check takes most of a second of processor time, and a service that starts needs that time too.
-readonly KEPT=/run/kept-file RED_SEC=40 WELL_SEC=150 PAUSE_SEC=1
+readonly KEPT=/run/kept-file RED_SEC=40 HEALTHY_SEC=150 PAUSE_SEC=1
 export PATH=/opt/cdktf-mesos/bin:$PATH FILE=$1
 
 said=
@@ -54,7 +54,7 @@ main() {
   put_back
   trap - EXIT
   bash -c "$reading" >/dev/null 2>&1 || true
-  if ! within "$WELL_SEC" ask "$recovery"; then seen="still unhealthy after the repair: $(complaints)"; fi
+  if ! within "$HEALTHY_SEC" ask "$recovery"; then seen="still unhealthy after the repair: $(complaints)"; fi
   echo "$seen"
   [[ $seen != "no check reports it:"* && $seen != "still unhealthy after the repair:"* ]]
 }

@@ -18,7 +18,7 @@ export interface FileOutcome {
 
 /** Callbacks of a run through all files. */
 export interface FileWatcher {
-  readonly tell: (outcome: FileOutcome) => void;
+  readonly report: (outcome: FileOutcome) => void;
   /** Whether to stop before the next file. */
   readonly stopped: () => boolean;
 }
@@ -37,35 +37,39 @@ interface Played {
  * because they need the task that fills the other agent, and that one may end when files are removed there. Cases that no check
  * noticed are repeated at the end, alone, because another machine may have been too busy with its own case.
  */
-export async function missEachFile(
+export async function breakEachFile(
   { master, free, full }: ProbedNodes,
-  { tell, stopped }: FileWatcher,
+  { report, stopped }: FileWatcher,
 ): Promise<readonly FileOutcome[]> {
-  const missAll = async (node: ClusterNode, cases: readonly FileCase[]) => {
+  const breakAll = async (node: ClusterNode, cases: readonly FileCase[]) => {
     const played: Played[] = [];
     for (const [one, recovery] of inGroups(cases)) {
       if (stopped()) break;
-      const outcome = await missFile(node, one, recovery);
+      const outcome = await breakFile(node, one, recovery);
       played.push({ node, one, outcome });
-      tell(outcome);
+      report(outcome);
     }
     return played;
   };
   const [masterTasks, ofMaster] = split(PLAYED_CASES.master);
   const [agentTasks, ofAgents] = split(PLAYED_CASES.agent);
-  const first = [...(await missAll(master, masterTasks)), ...(await missAll(free, agentTasks))];
+  const first = [...(await breakAll(master, masterTasks)), ...(await breakAll(free, agentTasks))];
   // the agents share the remaining cases, as they have the same files
   const half = (which: number) => ofAgents.filter((_, at) => at % 2 === which);
-  const rest = await Promise.all([missAll(master, ofMaster), missAll(free, half(0)), missAll(full, half(1))]);
+  const rest = await Promise.all([
+    breakAll(master, ofMaster),
+    breakAll(free, half(0)),
+    breakAll(full, half(1)),
+  ]);
   const outcomes: FileOutcome[] = [];
   for (const { node, one, outcome } of [...first, ...rest.flat()])
-    outcomes.push(outcome.missed || stopped() ? outcome : await alone(node, one, tell));
+    outcomes.push(outcome.missed || stopped() ? outcome : await alone(node, one, report));
   return outcomes;
 }
 
-async function alone(node: ClusterNode, one: FileCase, tell: FileWatcher["tell"]): Promise<FileOutcome> {
-  const outcome = await missFile(node, one);
-  tell(outcome);
+async function alone(node: ClusterNode, one: FileCase, report: FileWatcher["report"]): Promise<FileOutcome> {
+  const outcome = await breakFile(node, one);
+  report(outcome);
   return outcome;
 }
 
@@ -74,7 +78,7 @@ async function alone(node: ClusterNode, one: FileCase, tell: FileWatcher["tell"]
  *
  * @param recovery script that must then succeed
  */
-async function missFile(node: ClusterNode, one: FileCase, recovery = one.check): Promise<FileOutcome> {
+async function breakFile(node: ClusterNode, one: FileCase, recovery = one.check): Promise<FileOutcome> {
   const { file, change = 'rm -f "$FILE"', read = "true", check, words } = one;
   const started = Date.now();
   const { code, stdout, stderr } = await bash(node, SCRIPT, file, change, read, check, words, recovery);

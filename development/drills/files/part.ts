@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { bootCluster } from "./booted-cluster";
-import { missEachFile } from "./break-files";
+import { breakEachFile } from "./break-files";
 import { PLAYED_CASES } from "./played-cases";
 import { prepareProbes } from "./probes";
 import { timed } from "../outcome";
@@ -16,11 +16,11 @@ export const MISSED_FILES: Part = { drills: [{ name: NAME, title: TITLE }], play
 
 function play(options: RunOptions): Promise<Run> {
   return playInLab(options, async (place) =>
-    place.outcomes.push(await timed(TITLE, () => missAll(place, options))),
+    place.outcomes.push(await timed(TITLE, () => breakAll(place, options))),
   );
 }
 
-async function missAll(
+async function breakAll(
   { lab, standIns, directory, interrupt }: PartLab,
   { source, print }: RunOptions,
 ): Promise<void> {
@@ -34,8 +34,8 @@ async function missAll(
     registryAuth: { auths: {} },
   });
   const probed = await prepareProbes(nodes);
-  const outcomes = await missEachFile(probed, {
-    tell: ({ file, missed, seconds }) =>
+  const outcomes = await breakEachFile(probed, {
+    report: ({ file, missed, seconds }) =>
       print(`${seconds.toFixed(0).padStart(5)} s  ${missed ? "reported" : "NOT REPORTED"}: ${file}`),
     stopped: () => interrupt.happened,
   });

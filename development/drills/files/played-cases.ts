@@ -7,7 +7,7 @@ const AGENT: readonly FileCase[] = [...FILE_CASES.agent, ...KEY_CASES.agent];
 /** Cases that both roles have, because the file and its check are the same there. */
 const COMMON = MASTER.filter((one) => AGENT.includes(one));
 
-/** They take turns with these. */
+/** Masters and agents each play half of the common cases. */
 const NOT_ON_MASTER = COMMON.filter((_, at) => at % 2 === 0);
 const NOT_ON_AGENTS = COMMON.filter((_, at) => at % 2 === 1);
 

@@ -27,7 +27,7 @@ const RESTORE_SEC = 180;
 const RULES = `{ nft --stateless list ruleset; iptables-legacy-save; } 2>/dev/null | sed 's/ \\[[0-9:]*\\]$//' \\
   | grep -Ei 'accept|drop|reject|masquerade' | grep -Ev 'policy accept|^:[A-Z]* ACCEPT' | sort`;
 
-/** Connects from a task to all copies, which it finds by their name, and to a host: COPIES NAME PORT HOST */
+/** Connects from a task to all replicas, which it finds by their name, and to a host: REPLICAS NAME PORT HOST */
 const FROM_TASK = `set -e
 addresses=$(node --eval 'const r = new dns.Resolver(); r.setServers([process.argv[1]]); r.resolve4(process.argv[2], (_, all) => console.log(...all))' \\
   "$(sed -n 's/^NODE_ADDRESS="\\(.*\\)"$/\\1/p' /etc/cdktf-mesos/facts.env)" "$2")
@@ -99,7 +99,7 @@ async function refused(project: SimulatedProject<Lab>, hosts: readonly WalledHos
   );
 }
 
-/** Does what the check says, as the owner would. */
+/** Runs the commands that the check prints, as the owner would. */
 async function open({ machine, firewall }: WalledHost, print: (line: string) => void): Promise<void> {
   const { stderr } = await machine.run([CHECK]);
   print(stderr);
@@ -125,7 +125,7 @@ async function untilConnected(
   const args = [String(agents.length), `${TASK.name}.${TASK_DOMAIN}`, String(TASK.port), master?.host ?? ""];
   const tasks = await cluster.tasks();
   const empty = agents.find(({ machine }) => !tasks.some((task) => task.machine === machine));
-  if (empty !== undefined) throw new Error(`each agent must run a copy, got none on ${empty.host}`);
+  if (empty !== undefined) throw new Error(`each agent must run a replica, got none on ${empty.host}`);
   for (const { id, machine } of tasks) {
     await within(RESTORE_SEC, `the task on ${machine.address}`, async () => {
       const { code, stderr } = await inNetworkOf(machine, id, "bash", "-c", FROM_TASK, "bash", ...args);
@@ -166,7 +166,7 @@ async function reload(
       await runScript(host.machine, firewall.reload);
       await within(RESTORE_SEC, "the rules", () => sameRules(host, before));
     }
-    await cluster.untilWell();
+    await cluster.untilHealthy();
     await untilConnected(cluster, hosts);
   });
 }

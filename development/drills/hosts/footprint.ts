@@ -57,7 +57,7 @@ export async function changedSince(
 /** Number of differences shown for each host. */
 const SHOWN = 60;
 
-/** Has the machines answer to the addresses at which their cluster knows them. */
+/** Sets each machine's `address` to the one at which its cluster knows it. */
 export async function takeAddresses(hosts: readonly PlainHost[]): Promise<void> {
   for (const { machine } of hosts) {
     const facts = await mustSucceed(machine, "cat", "/etc/cdktf-mesos/facts.env");

@@ -7,6 +7,7 @@ import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { pickItem, VISIT } from "../../../tools/sock-shop/visit";
+import { plural } from "../../../tools/terminal/plural";
 import { type LabCluster, mustSucceed } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 
@@ -19,12 +20,15 @@ const STOPPED = "catalogue-db";
 const SOON = 60;
 
 /**
- * Places orders, and stops a database: the queries of the monitoring page must tell of both within a minute, and of all masters
+ * Places orders, and stops a database: the queries of the monitoring page must show both within a minute, and all masters
  * and agents.
  *
  * @throws Error with the last answer, if they do not
  */
-export async function pageTells(project: SimulatedProject<Lab>, cluster: LabCluster): Promise<void> {
+export async function checkMonitoringPage(
+  project: SimulatedProject<Lab>,
+  cluster: LabCluster,
+): Promise<void> {
   const [agent] = cluster.agents;
   if (agent === undefined) throw new Error("there is no agent");
   await within(SOON, "orders on the page", async () => {
@@ -32,13 +36,13 @@ export async function pageTells(project: SimulatedProject<Lab>, cluster: LabClus
     const [orders = 0] = await query(agent, SOCK_SHOP_CHARTS[0]?.query ?? "");
     if (!(orders > 0)) throw new Error(`there must be orders, got ${orders} a minute`);
   });
-  await within(3 * SOON, "all machines on the page", () => machinesTell(agent, cluster));
+  await within(3 * SOON, "all machines on the page", () => checkMachineSeries(agent, cluster));
   const alerts = () => query(agent, `ALERTS{alertname="CopiesMissing", who="${STOPPED}"}`);
   await within(SOON, "no alert", async () => expectCount(await alerts(), 0));
   await sockShop(project, ["stop", STOPPED]);
   await within(SOON, `the alert for ${STOPPED}`, async () => expectCount(await alerts(), 1));
   await sockShop(project, ["start", STOPPED]);
-  await cluster.untilWell();
+  await cluster.untilHealthy();
   // If the start was so slow that the alert has fired, it goes on for two minutes.
   await within(SOON + 120, "the end of the alert", async () => expectCount(await alerts(), 0));
   // A health check of its service may still have waited for the database at its old address.
@@ -46,7 +50,7 @@ export async function pageTells(project: SimulatedProject<Lab>, cluster: LabClus
 }
 
 /** The series that the page shows must have a value for each machine, and for the database and the volume of Prometheus. */
-async function machinesTell(agent: LabMachine, { masters, agents }: LabCluster): Promise<void> {
+async function checkMachineSeries(agent: LabMachine, { masters, agents }: LabCluster): Promise<void> {
   const ofAgents = [
     "agent:up == 1",
     "agent:cpu:ratio",
@@ -73,12 +77,13 @@ async function machinesTell(agent: LabMachine, { masters, agents }: LabCluster):
   ] as const;
   for (const [text, count] of expected) {
     const found = await query(agent, text);
-    if (found.length !== count) throw new Error(`${text} must have ${count} values, got ${found.length}`);
+    if (found.length !== count)
+      throw new Error(`${text} must have ${plural(count, "value")}, got ${found.length}`);
   }
 }
 
 function expectCount(found: readonly number[], count: number): void {
-  if (found.length !== count) throw new Error(`there must be ${count} alerts, got ${found.length}`);
+  if (found.length !== count) throw new Error(`there must be ${plural(count, "alert")}, got ${found.length}`);
 }
 
 /** Values of the results of a query. */

@@ -3,13 +3,14 @@ import { howToReach } from "../../../tools/simulation/lab/keep-instructions";
 import { inLab } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
+import { plural } from "../../../tools/terminal/plural";
 import { DRILLS } from "../cluster";
 import { BOTH_STACKS, cdktf } from "../cdktf-command";
 import { changeContext } from "../edit-project";
 import { bootHosts, hostsContext, type PlainHost } from "./boot-hosts";
 import { changedSince, type Footprints, footprints, takeAddresses } from "./footprint";
 import { LabCluster, runScript } from "../lab-cluster";
-import { pageTells } from "./monitoring-page";
+import { checkMonitoringPage } from "./monitoring-page";
 import type { Step } from "../outcome";
 import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { playDrills } from "../cluster/play";
@@ -52,14 +53,14 @@ function play(options: RunOptions): Promise<Run> {
     declareWriter(project);
     const before = await footprints(hosts);
     let lines: string[] = [];
-    const title = `${masters} masters and ${agents} agents in two networks become a cluster with all of Sock Shop`;
+    const title = `${plural(masters, "master")} and ${plural(agents, "agent")} in two networks become a cluster with all of Sock Shop`;
     if (await step(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
       const cluster = new LabCluster(lab);
       await cluster.remember();
       await takeAddresses(hosts);
       await step("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
       await step("the monitoring page shows orders, and within a minute that a database was stopped", () =>
-        pageTells(project, cluster),
+        checkMonitoringPage(project, cluster),
       );
       await step("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
       await playDrills(chosen(HOST_DRILLS, options), cluster, { step, interrupt });

@@ -21,18 +21,18 @@ const START_SEC = 150;
 export const VOLUME_DRILLS: readonly Drill[] = [
   recovery(
     "volume-restart",
-    "the Mesos agent with volumes is killed and their task is restarted: the new copy writes only after the old one has ended",
+    "the Mesos agent with volumes is killed and their task is restarted: the new replica writes only after the old one has ended",
     (cluster) =>
       withNewWriter(cluster, async (agent) => {
         await killProcess(agent, "mesos-agent");
-        await cluster.untilWell();
+        await cluster.untilHealthy();
         const { master } = await cluster.leading();
         await mustSucceed(master, "/opt/cdktf-mesos/launcher/bin/restart-copy", "writer-1");
       }),
   ),
   recovery(
     "volume-agent-hangs",
-    "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new copy writes only after the old one has ended",
+    "the Mesos agent with volumes hangs for 2 minutes while their task writes: the new replica writes only after the old one has ended",
     (cluster) =>
       withNewWriter(cluster, async (agent) => {
         const signal = (name: string) =>
@@ -45,7 +45,7 @@ export const VOLUME_DRILLS: readonly Drill[] = [
   ),
 ];
 
-/** Has the app in a project's copy declare the writer of `volume-program.ts` too. */
+/** Adds the writer of `volume-program.ts` to the app in a project's copy. */
 export function declareWriter({ project }: Pick<SimulatedProject, "project">): void {
   const file = path.join(project, "main.ts");
   const main = fs.readFileSync(file, "utf8").replace("app.synth();", "addWriter(app);\n  app.synth();");
@@ -56,7 +56,7 @@ export function declareWriter({ project }: Pick<SimulatedProject, "project">): v
  * Reads what the writer has written.
  *
  * @param earlier what an earlier call has returned
- * @throws Error when a line of that is gone, or two copies have written at the same time
+ * @throws Error when a line of that is gone, or two replicas have written at the same time
  */
 export async function writtenLines(agent: LabMachine, earlier: readonly string[] = []): Promise<string[]> {
   const lines = (await mustSucceed(agent, "cat", LINES)).split("\n").slice(0, -1);
@@ -64,7 +64,7 @@ export async function writtenLines(agent: LabMachine, earlier: readonly string[]
   if (lost !== undefined) throw new Error(`the volume must keep all lines, but "${lost}" is gone`);
   const wrong = lines.findIndex((line, index) => !line.startsWith(`${index + 1} `));
   if (wrong >= 0)
-    throw new Error(`only one copy may write, got: ${lines.slice(wrong - 1, wrong + 4).join(", ")}`);
+    throw new Error(`only one replica may write, got: ${lines.slice(wrong - 1, wrong + 4).join(", ")}`);
   return lines;
 }
 
@@ -83,7 +83,7 @@ export async function deleteKept(agent: LabMachine, destroyOutput: string): Prom
   if (code !== 0) throw new Error(`only the volume "lines" may be left: ${stderr}`);
 }
 
-/** Causes a fault on the writer's agent, and waits until another copy writes. */
+/** Causes a fault on the writer's agent, and waits until another replica writes. */
 export async function withNewWriter(
   cluster: LabCluster,
   fault: (agent: LabMachine) => Promise<void>,
@@ -94,9 +94,9 @@ export async function withNewWriter(
   await fault(agent);
   await within(START_SEC, "the writer", async () => {
     const last = await mustSucceed(agent, "tail", "-n", "1", LINES);
-    if (startOf(last) === startOf(before.at(-1))) throw new Error("no new copy writes");
+    if (startOf(last) === startOf(before.at(-1))) throw new Error("no new replica writes");
   });
-  // for the next lines of an old copy, if it still runs
+  // for the next lines of an old replica, if it still runs
   await sleep(2_000);
   await writtenLines(agent, before);
 }

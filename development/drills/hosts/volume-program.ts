@@ -10,7 +10,7 @@ import type { IVolume } from "../../../lib/mesos/volumes/volume";
 export interface WriterContext {
   /** The agent that holds its volumes. */
   readonly host: string;
-  /** Another one updates the task. */
+  /** Change this to update the task. */
   readonly version: string;
 }
 

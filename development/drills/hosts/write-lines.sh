@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # A task with volumes: appends numbered lines to a file, with its version and the time of its start. Like a database that takes its time,
-# it goes on until it is killed. If another copy wrote meanwhile, a number would be there twice.
+# it goes on until it is killed. If another replica wrote meanwhile, a number would be there twice.
 set -eu
 trap '' TERM
 

@@ -4,7 +4,7 @@ import type { ImageSettings } from "../../../tools/simulation/lab/programs/packa
 export interface AppImage {
   /** Name with a tag, as in a registry. */
   readonly image: string;
-  /** What it needs of the machine that runs it, or does there. */
+  /** Its special requirement or behaviour, for the title of its drill. */
   readonly needs: string;
   readonly packages: readonly string[];
   /** Folders in `files` whose content is in the image too. */
@@ -19,9 +19,9 @@ export interface AppImage {
    */
   readonly memoryMiB?: number;
   readonly port: number;
-  /** Has it do its work: a command for bash in its container. */
+  /** A Bash command that uses the application, run in its container. */
   readonly work: string;
-  /** What the command then prints. `heapMiB` in it must fit into the memory limit. */
+  /** Expected output of that command. `heapMiB` in it must fit into the memory limit. */
   readonly result: RegExp;
 }
 

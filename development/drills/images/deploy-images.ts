@@ -39,11 +39,11 @@ export async function deployImages(
 }
 
 /**
- * Has the application of an image do its work, in its container.
+ * Checks that the application of an image works, with a command in its container.
  *
  * @throws Error with its answer, if that is not the expected one
  */
-export async function doesItsWork(lab: Lab, image: AppImage): Promise<void> {
+export async function checkWork(lab: Lab, image: AppImage): Promise<void> {
   const name = taskNameOf(image);
   await within(WORK_SEC, name, async () => {
     const task = await new LabCluster(lab).taskOf(name);

@@ -56,7 +56,7 @@ export async function buildImages(
   return [directory];
 }
 
-/** What refers to a blob by its content. */
+/** A reference to a blob, by its digest. */
 interface Reference {
   readonly size: number;
   readonly digest: string;

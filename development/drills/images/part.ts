@@ -1,8 +1,9 @@
 import { settingEnvName } from "../../../lib/app/settings/schema";
+import { plural } from "../../../tools/terminal/plural";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { APP_IMAGES, taskNameOf } from "./app-images";
-import { deployImages, doesItsWork } from "./deploy-images";
+import { deployImages, checkWork } from "./deploy-images";
 import { buildImages } from "./image-layout";
 
 /** The stack of the cluster alone: without Sock Shop, the applications have room. */
@@ -34,13 +35,13 @@ async function play(options: RunOptions): Promise<Run> {
   const archives = await buildImages(images, source, print);
   return playInLab({ ...options, images: archives }, async ({ lab, interrupt, startProject, step }) => {
     const project = await startProject();
-    const title = `a cluster runs ${images.length} applications, each as a task with its image alone`;
+    const title = `a cluster runs ${plural(images.length, "application")}, each as a task with its image alone`;
     await step(title, async () => {
       await cdktf(project, ["deploy", ...CLUSTER], SETTINGS);
       await deployImages(project, "deploy", images, SETTINGS);
     });
     for (const drill of drills)
-      if (!interrupt.happened) await step(drill.title, () => doesItsWork(lab, drill.image));
+      if (!interrupt.happened) await step(drill.title, () => checkWork(lab, drill.image));
     await step("they are destroyed", async () => {
       await deployImages(project, "destroy", images, SETTINGS);
       await cdktf(project, ["destroy", ...CLUSTER], SETTINGS);

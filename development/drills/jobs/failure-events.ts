@@ -87,7 +87,7 @@ async function loseLeaders(stack: JobStack): Promise<string> {
   await losePower(stack, first);
   const after = await stack.begun("after");
   const [before] = (await stack.exited("before", 0)) as [SeenRun];
-  await stack.untilWell();
+  await stack.untilHealthy();
   await losePower(stack, await stack.leader());
   await Promise.all([stack.goesOn("during", during), stack.goesOn("after", after)]);
   endRun(during, 7);
@@ -149,7 +149,7 @@ async function series(stack: JobStack): Promise<string> {
       await stack.begun("series", stack.runs("series").length + 1);
     }
     await stack.begun("series", stack.runs("series").length + 1);
-    await stack.untilWell();
+    await stack.untilHealthy();
   } finally {
     await stack.onMasters(launcherScript("remove-job", "series"));
   }

@@ -6,6 +6,7 @@ import { launcherScript } from "../../../tools/cluster-client/launcher-directory
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { RunOptions, SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import type { JobState } from "../../../tools/cluster-client/jobs";
+import { plural } from "../../../tools/terminal/plural";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, type PlainHost } from "../hosts/boot-hosts";
@@ -18,7 +19,7 @@ import { refuseRepeated, runsOn, type SeenRun } from "./runs";
 export const STEP_SEC = 180;
 
 /** Differences of a job from the deployed job `model`. */
-export interface JobCopy {
+export interface JobVariant {
   /** In UTC. */
   readonly schedule?: string;
   readonly workSec?: number;
@@ -94,7 +95,7 @@ export class JobStack {
    * Installs a copy of the job `model` with the script that a deploy calls. That takes seconds, so it can be due at a chosen time, and its
    * definition may be one that synth refuses.
    */
-  public async install(name: string, job: JobCopy): Promise<void> {
+  public async install(name: string, job: JobVariant): Promise<void> {
     const { schedule = "", workSec = 1, code = 0, tries = 1, limitSec = 900, startSec = 600 } = job;
     const upload = `/run/${name}.json`;
     const generation = new Date().toISOString().replaceAll(/\D/g, "").slice(0, 14);
@@ -114,7 +115,7 @@ export class JobStack {
   }
 
   /** Installs a job, asks for a run, and waits until it has begun. */
-  public async start(name: string, job: JobCopy): Promise<SeenRun> {
+  public async start(name: string, job: JobVariant): Promise<SeenRun> {
     await this.install(name, job);
     await this.ask(name);
     return this.begun(name);
@@ -126,7 +127,7 @@ export class JobStack {
   }
 
   /** Waits until all machines are in the cluster, all masters follow the jobs, and the service runs. */
-  public async untilWell(): Promise<void> {
+  public async untilHealthy(): Promise<void> {
     const { masters, agents } = this.cluster;
     const status = `/opt/cdktf-mesos/bin/cluster-status --wait 30 ${agents.length} ${masters.length}`;
     await within(STEP_SEC, "the cluster", async () => {
@@ -192,7 +193,9 @@ export class JobStack {
     const runs = this.runs(name);
     refuseRepeated(runs);
     if (runs.length !== count)
-      throw new Error(`${name} must have ${count} runs, got [${runs.map(({ task }) => task).join(", ")}]`);
+      throw new Error(
+        `${name} must have ${plural(count, "run")}, got [${runs.map(({ task }) => task).join(", ")}]`,
+      );
     this.counts.set(name, count);
     return runs;
   }

@@ -48,7 +48,7 @@ async function playEvents(stack: JobStack, options: RunOptions, interrupt: Inter
     return outcomes;
   };
   const together = await Promise.all([...RUN_EVENTS.map((event) => inTurn([event])), inTurn(DEPLOY_EVENTS)]);
-  const alone = await inTurn(FAILURE_EVENTS, () => stack.untilWell());
+  const alone = await inTurn(FAILURE_EVENTS, () => stack.untilHealthy());
   const title = "no job has run again since its event";
   const again = await measured(
     { title, play: () => Promise.resolve(`${stack.countAgain()} runs in all`) },

@@ -43,7 +43,7 @@ export function refuseRepeated(runs: readonly SeenRun[]): void {
   });
 }
 
-/** Has a run exit with a code. */
+/** Makes a run exit with a code. */
 export function endRun({ sandbox }: SeenRun, code = 0): void {
   fs.writeFileSync(path.join(sandbox, "end"), String(code));
 }

@@ -4,12 +4,12 @@ import type { HostAddresses } from "../hosts/host-stack";
 export interface Declared extends HostAddresses {
   /** Version of the task `notes`. The version `bad` never becomes healthy. */
   readonly version: string;
-  readonly copies: number;
+  readonly replicas: number;
   readonly port: number;
   readonly stopsFirst?: boolean;
   /** Whether `notes` also has a second name, a redirect and a path with a password. */
   readonly moreRoutes?: boolean;
-  /** Another one installs the router on the masters again, as another release does. */
+  /** Change this to reinstall the router on the masters, as a new release does. */
   readonly acmeEmail?: string;
   /** With this schedule, a job `tick` takes the place of the database. */
   readonly jobSchedule?: string;

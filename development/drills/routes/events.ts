@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
+import { plural } from "../../../tools/terminal/plural";
 import { AGENT_DRAINED } from "../cluster/agent-drained";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import type { Listed } from "../part";
@@ -12,7 +13,7 @@ import type { RoutedStack } from "./routed-stack";
 /** Something that happens under load. */
 export interface RouteEvent extends Listed {
   /**
-   * Least number of masters for it.
+   * Minimum number of masters.
    *
    * @default 1
    */
@@ -23,7 +24,7 @@ export interface RouteEvent extends Listed {
 
 const NOTES = `https://${NAMES.notes}/`;
 
-/** Kills the process of a copy of `notes`, if the machine has one. */
+/** Kills the process of a replica of `notes`, if the machine has one. */
 const KILL = `for pid in $(pgrep --exact node); do
   if grep --quiet --null-data --line-regexp "PORT=$1" "/proc/$pid/environ" && grep --quiet -- --eval "/proc/$pid/cmdline"; then
     kill -KILL "$pid"; date +%s%3N; exit
@@ -40,11 +41,11 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
   },
   {
     name: "route-stop-first",
-    title: "an update that stops each old copy first, and changes the port",
+    title: "an update that stops each old replica first, and changes the port",
     play: (stack) => stack.deploy({ version: "3", port: 4000, stopsFirst: true }),
   },
-  { name: "route-copies", title: "five copies instead of three, then two", play: changeCopies },
-  { name: "route-crash", title: "a copy crashes", play: crashCopy },
+  { name: "route-copies", title: "five replicas instead of three, then two", play: changeReplicas },
+  { name: "route-crash", title: "a replica crashes", play: crashReplica },
   { name: "route-drain", title: "an agent is drained", play: drain },
   { name: "route-added", title: "a second name, a redirect and a path with a password", play: addRoutes },
   { name: "route-certificate", title: "a certificate is renewed", play: renewCertificate },
@@ -63,13 +64,13 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
   },
 ];
 
-async function changeCopies(stack: RoutedStack): Promise<void> {
-  await stack.deploy({ copies: 5 });
-  await stack.deploy({ copies: 2 });
+async function changeReplicas(stack: RoutedStack): Promise<void> {
+  await stack.deploy({ replicas: 5 });
+  await stack.deploy({ replicas: 2 });
 }
 
-/** Kills a copy of `notes`. */
-export async function crashCopy({ cluster, declared }: RoutedStack): Promise<{ mayFailUntil: number }> {
+/** Kills a replica of `notes`. */
+export async function crashReplica({ cluster, declared }: RoutedStack): Promise<{ mayFailUntil: number }> {
   for (const agent of cluster.agents) {
     const { code, stdout } = await bash(agent, KILL, String(declared.port));
     if (code !== 0) continue;
@@ -77,7 +78,7 @@ export async function crashCopy({ cluster, declared }: RoutedStack): Promise<{ m
     await sleep(10_000);
     return { mayFailUntil: Number(stdout) };
   }
-  throw new Error("an agent must run a copy, got none");
+  throw new Error("an agent must run a replica, got none");
 }
 
 async function drain({ cluster }: RoutedStack): Promise<void> {
@@ -102,7 +103,7 @@ async function renewCertificate(stack: RoutedStack): Promise<void> {
   await within(CERTIFICATE_SEC, "a new certificate", async () => {
     await sleep(3000);
     const old = (await serials()).filter((serial) => before.includes(serial));
-    if (old.length > 0) throw new Error(`${old.length} agents have the old one`);
+    if (old.length > 0) throw new Error(`the old one is still on ${plural(old.length, "agent")}`);
   });
 }
 

@@ -36,7 +36,7 @@ function main(): void {
       ...{ ...work(cluster, "1", 1), jobName: "tick" },
       ...{ schedule: declared.jobSchedule, timeZone: "UTC" },
     });
-  const { version, copies, port, stopsFirst = false, moreRoutes = false } = declared;
+  const { version, replicas, port, stopsFirst = false, moreRoutes = false } = declared;
   const route = { host: NAMES.notes, port, healthPath: "/health" };
   const more: TaskRoute[] = [
     { ...route, host: NAMES.second },
@@ -45,7 +45,7 @@ function main(): void {
   ];
   new MesosTask(cluster, "Notes", {
     ...application(cluster, "notes", version, port),
-    replicas: copies,
+    replicas,
     routes: [route, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,

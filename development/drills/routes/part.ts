@@ -88,17 +88,17 @@ function untilBalanced({ balancer }: RoutedStack): Promise<void> {
   });
 }
 
-/** Plays an event, and waits until exactly the declared copies run. Its title gets the number of requests. */
+/** Plays an event, and waits until exactly the declared replicas run. Its title gets the number of requests. */
 async function underLoad(event: RouteEvent, stack: RoutedStack, load: Load): Promise<Outcome> {
   let mayFailUntil = 0;
   load.count();
   const outcome = await timed(event.title, async () => {
     mayFailUntil = (await event.play(stack))?.mayFailUntil ?? 0;
-    await within(180, "the copies", async () => {
-      const copies = (await stack.cluster.tasks()).filter(({ id }) => id.startsWith("notes-"));
-      const healthy = copies.filter(({ statuses }) => statuses.at(-1)?.healthy === true);
-      if (copies.length !== stack.declared.copies || healthy.length < copies.length)
-        throw new Error(`${copies.length} run`);
+    await within(180, "the replicas", async () => {
+      const replicas = (await stack.cluster.tasks()).filter(({ id }) => id.startsWith("notes-"));
+      const healthy = replicas.filter(({ statuses }) => statuses.at(-1)?.healthy === true);
+      if (replicas.length !== stack.declared.replicas || healthy.length < replicas.length)
+        throw new Error(`${replicas.length} run`);
     });
     await stack.cluster.remember();
     await untilBalanced(stack);
@@ -140,5 +140,5 @@ async function moveAddress(stack: RoutedStack): Promise<void> {
   await holder.pullPlug();
   await answers();
   await holder.switchOn();
-  await cluster.untilWell();
+  await cluster.untilHealthy();
 }

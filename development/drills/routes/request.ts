@@ -29,7 +29,7 @@ export interface Reply {
   readonly serial?: string;
 }
 
-/** An agent for one URL's scheme and host name, which keeps its connection if told to. */
+/** An agent for one URL's scheme and host name, which keeps its connection unless `keepAlive` is false. */
 export function keptConnection(url: string, { connect, ca }: RequestOptions, keepAlive = true): http.Agent {
   const { protocol, hostname: servername } = new URL(url);
   const createConnection = (_: unknown, done: (error: Error | null, socket?: net.Socket) => void) =>

@@ -41,7 +41,7 @@ export class RoutedStack {
     private readonly ca: string,
     private readonly print: (line: string) => void,
   ) {
-    this.declared = { ...addressesByRole(hosts), version: "1", copies: 3, port: 3000 };
+    this.declared = { ...addressesByRole(hosts), version: "1", replicas: 3, port: 3000 };
     this.cluster = new LabCluster(project.account);
     this.balancer = new Balancer(this.cluster.agents);
     useProgram(project, "routes");

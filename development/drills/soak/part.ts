@@ -10,7 +10,7 @@ import { runsOn } from "../jobs/runs";
 import { bash, LAUNCHER, runScript } from "../lab-cluster";
 import { type Part, playInLab, type Run, type RunOptions } from "../part";
 import { NAMES } from "../routes/declared";
-import { crashCopy } from "../routes/events";
+import { crashReplica } from "../routes/events";
 import { RoutedStack } from "../routes/routed-stack";
 import { repairLeak } from "./repaired-leak";
 import { growths, levels, parseUsage, together, type Usage } from "./usage";
@@ -45,7 +45,7 @@ const WATCHED = [
   "memory of mesos-launcher.service",
 ];
 
-/** A copy crashes after this many samples. */
+/** A replica crashes after this many samples. */
 const CRASH_SAMPLES = 6;
 
 function play(options: RunOptions): Promise<Run> {
@@ -72,7 +72,7 @@ async function begin(stack: RoutedStack, { jobSec, periods }: Pace): Promise<voi
   // Launchers read it when they start.
   for (const master of stack.cluster.masters)
     await runScript(master, `mkdir -p ${LAUNCHER}/etc && echo ${periods} >${LAUNCHER}/etc/periods`);
-  await stack.deploy({ copies: 2, jobSchedule: jobSec < 60 ? `*:*:0/${jobSec}` : "*:*" });
+  await stack.deploy({ replicas: 2, jobSchedule: jobSec < 60 ? `*:*:0/${jobSec}` : "*:*" });
   await stack.expect(NOTES, 200);
 }
 
@@ -96,7 +96,7 @@ async function stayLevel(
     for (const [machine, usages] of seen) usages.push(parseUsage((await bash(machine, USAGE)).stdout));
     fs.writeFileSync(file, JSON.stringify([...seen].map(([{ address }, usages]) => ({ address, usages }))));
     await stack.expect(NOTES, 200);
-    if (sample % CRASH_SAMPLES === 1) await crashCopy(stack);
+    if (sample % CRASH_SAMPLES === 1) await crashReplica(stack);
     if (sample % 10 === 0) print(`        ${sample} of ${samples} samples are in ${file}`);
   }
   // A launcher that has restarted would hide its leaks.
@@ -123,7 +123,7 @@ async function stillWorks(stack: RoutedStack, { samples, sampleSec, jobSec }: Pa
   const due = (samples * sampleSec) / jobSec;
   const runs = runsOn(stack.cluster.agents, "tick").filter(({ isComplete }) => isComplete);
   if (runs.length < due / 2) throw new Error(`the job must have run about ${due} times, got ${runs.length}`);
-  await within(180, "both copies", async () => {
+  await within(180, "both replicas", async () => {
     const { state } = await stack.cluster.leading();
     if (served(state).notes !== 2) throw new Error("one is missing");
   });

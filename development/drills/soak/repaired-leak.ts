@@ -11,7 +11,7 @@ curl --silent --fail --fail-early --max-time 10 "$1:5050/assets/cdktf-mesos/leav
 const DESCRIPTORS = 'ls "/proc/$(systemctl show --property MainPID --value mesos-master)/fd" | wc -l';
 
 /** Prints the processes of the applications. */
-const COPIES = "pgrep --full -- '--eval .*unkind as a real on[e]' || true";
+const REPLICAS = "pgrep --full -- '--eval .*unkind as a real on[e]' || true";
 
 /**
  * Uses up the descriptors of all masters, and deploys the router again.
@@ -21,7 +21,7 @@ const COPIES = "pgrep --full -- '--eval .*unkind as a real on[e]' || true";
 export async function repairLeak(stack: RoutedStack): Promise<void> {
   const { masters, agents } = stack.cluster;
   const counts = async () => (await printed(masters, DESCRIPTORS)).map(Number);
-  const before = (await printed(agents, COPIES)).join("");
+  const before = (await printed(agents, REPLICAS)).join("");
   await Promise.all(masters.map((master) => bash(master, LEAK, master.address)));
   const leaked = await counts();
   if (Math.min(...leaked) < 16_000) throw new Error(`all must be used up, got ${leaked.join(", ")}`);
@@ -34,7 +34,7 @@ export async function repairLeak(stack: RoutedStack): Promise<void> {
   await within(240, "the job", () => {
     if (runsOn(agents, "tick").length === runs) throw new Error("it has not run again");
   });
-  const after = (await printed(agents, COPIES)).join("");
+  const after = (await printed(agents, REPLICAS)).join("");
   if (before === "" || after !== before) throw new Error(`the processes ${before} must go on, got ${after}`);
 }
 

@@ -1,4 +1,4 @@
-/** What a machine uses at one moment: amounts by kind and owner, such as `descriptors of mesos-master.service`. */
+/** A machine's use of resources at one moment: amounts by kind and owner, such as `descriptors of mesos-master.service`. */
 export type Usage = Readonly<Record<string, number>>;
 
 /** How much each kind may grow, in its own unit. Each is less than one for each run of the job between the two looks. */

@@ -15,7 +15,7 @@ import { type Steps, TRAFFIC } from "./steps";
 
 const FRONT_PAGE = { service: "front-end", port: 8079, path: "/" };
 
-/** With one master, services stop while it is replaced. Two agents of the default type have no room for second copies. */
+/** With one master, services stop while it is replaced. Two agents of the default type have no room for second replicas. */
 const SETTINGS = { masterCount: "3", agentCount: "2", agentType: "t3.xlarge" };
 
 const ROWS = SHOP_VOLUMES.map((name) => ({ file: `${VOLUMES}/${name}/data/row`, text: `a row of ${name}` }));
@@ -27,8 +27,8 @@ export async function earlierCloud(
   print: (line: string) => void,
 ): Promise<Steps> {
   const project = await startEarlier(place, commit);
-  const hasCopies = commit !== FIRST_RELEASE;
-  const shop = new ChangingShop(project, { ...SETTINGS, ...(hasCopies && { copies: "2" }) }, print);
+  const hasReplicas = commit !== FIRST_RELEASE;
+  const shop = new ChangingShop(project, { ...SETTINGS, ...(hasReplicas && { copies: "2" }) }, print);
   const { cluster } = shop;
   const deploy = () => cdktf(project, ["deploy", ...BOTH_STACKS], shop.env());
   const underLoad = (change: () => Promise<unknown>) => unnoticed(cluster, FRONT_PAGE, change, print);
@@ -36,26 +36,26 @@ export async function earlierCloud(
     [`${commit} deploys Sock Shop to 3 masters and 2 agents on AWS`]: async () => {
       await deploy();
       await cluster.remember();
-      await cluster.untilWell();
+      await cluster.untilHealthy();
     },
     "a deploy of this version changes no machine and no task": async () => {
       updateApp(project.project);
       await underLoad(() => keepingIdentities(cluster, deploy));
     },
-    // agents of the first release cannot keep copies apart, so they run none
-    ...(!hasCopies && {
-      "two new agents each get a copy of each service that keeps no data": () =>
+    // agents of the first release cannot keep replicas apart, so they run none
+    ...(!hasReplicas && {
+      "two new agents each get a replica of each service that keeps no data": () =>
         underLoad(() => shop.deploy({}, { agentCount: "4", copies: "2" })),
     }),
     "`sock-shop move-data` gives the databases volumes": async () => {
       await underLoad(() => sockShop(project, ["move-data"], { env: shop.env() }));
-      await cluster.untilWell();
+      await cluster.untilHealthy();
       for (const { file, text } of ROWS) await runScript(holder(cluster), 'echo "$2" >"$1"', file, text);
     },
     "`sock-shop renew` replaces each machine by one without Docker: no request fails, and the volumes keep their data":
       async () => {
         await underLoad(() => shop.renew());
-        await cluster.untilWell();
+        await cluster.untilHealthy();
         await dockerIsOn(cluster, []);
         await TRAFFIC.play(cluster);
         for (const { file, text } of ROWS) {

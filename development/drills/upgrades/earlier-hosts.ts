@@ -37,7 +37,7 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
       await deploy();
       await takeAddresses(all);
       await cluster.remember();
-      await cluster.untilWell();
+      await cluster.untilHealthy();
       for (const host of [first, second]) dockers.push(await OwnersDocker.use(host, master.host));
     },
     "a deploy of this version changes no host and no task": async () => {
@@ -51,7 +51,7 @@ export async function earlierHosts(commit: string, place: LabPlace): Promise<Ste
         hosts: { ...hosts, agents: [first.host, { host: second.host, instanceId: "2" }] },
       });
       await deploy();
-      await cluster.untilWell();
+      await cluster.untilHealthy();
       await dockersAreSame();
     },
     "`sock-shop renew` changes the others in place: names, ranges and tasks stay, and only the unused Docker goes":

@@ -10,7 +10,7 @@ import { weaveReport } from "../weave-report";
 export async function keepingIdentities(cluster: LabCluster, act: () => Promise<unknown>): Promise<void> {
   const before = await identities(cluster);
   await act();
-  await cluster.untilWell();
+  await cluster.untilHealthy();
   const after = await identities(cluster);
   if (after !== before)
     throw new Error(`tasks and routers must stay as they are:\n${before}\ngot:\n${after}`);

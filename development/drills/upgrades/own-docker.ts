@@ -28,7 +28,7 @@ export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps>
   let docker: OwnersDocker;
   let before: Footprints;
   const isBack = async () => {
-    await cluster.untilWell();
+    await cluster.untilHealthy();
     await within(START_SEC, "the owner's Docker", () => docker.isSameAfterBoot());
     await TRAFFIC.play(cluster);
   };

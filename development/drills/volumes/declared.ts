@@ -2,7 +2,7 @@ import { APP_IMAGES, type AppImage, taskNameOf } from "../images/app-images";
 
 /** `context.labVolumes` in the cdktf.json of the lab's copy of the project. */
 export interface Declared {
-  /** Another one updates both tasks. */
+  /** Change this to update both tasks. */
   readonly version: string;
   readonly useKeptData?: boolean;
   /** Repository of restic, in which the database and the folder are backed up every minute. */

@@ -17,7 +17,7 @@ const MINUTE_MS = 60_000;
 const NEXT_MS = 3 * MINUTE_MS;
 
 /**
- * Has the database backed up every minute for ten minutes, to a repository on a master, and renews its machine meanwhile. Then restores
+ * Backs up the database every minute for ten minutes, to a repository on a master, and renews its machine meanwhile. Then restores
  * the last backup.
  *
  * @throws Error when backups stop, too many are kept, or the last one lacks a row
@@ -79,7 +79,7 @@ class Repository {
 
   constructor(public readonly address: string) {}
 
-  /** Those that it has now. */
+  /** The backups that it has now. */
   public async backups(): Promise<Backup[]> {
     const env = { ...process.env, RESTIC_REPOSITORY: this.address, RESTIC_PASSWORD: PASSWORD };
     const args = ["snapshots", "--no-lock", "--no-cache", "--json", "--path", `/${DATABASE}.tar`];

@@ -66,7 +66,7 @@ export class VolumeStack {
   }
 
   /**
-   * Deploys it with these changes, and has the client insert rows.
+   * Deploys it with these changes, and starts the client that inserts rows.
    *
    * @throws Error with the end of the output, if that fails
    */
@@ -123,10 +123,10 @@ export class VolumeStack {
    * Waits until the cluster is healthy, and checks the data.
    *
    * @returns all lines of the writer
-   * @throws Error when an acknowledged row or a line is missing, or two copies have written
+   * @throws Error when an acknowledged row or a line is missing, or two replicas have written
    */
   public async check(): Promise<readonly string[]> {
-    await this.cluster.untilWell();
+    await this.cluster.untilHealthy();
     const rows = await this.client.check();
     const lines = await writtenLines(this.agent, this.lines);
     if (lines.length === this.lines.length) throw new Error("the writer must go on, got no new line");

@@ -65,7 +65,7 @@ export class AwsServices {
     };
   }
 
-  /** Waits until a machine has said that it has left its group, for a minute at most. */
+  /** Waits until a machine reports that it has left its group, for a minute at most. */
   public async untilLeft(id: string): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {

@@ -49,7 +49,7 @@ export function bootVerdict(machine: LabMachine): BootVerdict | undefined {
 }
 
 /** Whether a boot succeeded without an error. */
-export function isWell({ errors, node }: BootVerdict): boolean {
+export function isHealthy({ errors, node }: BootVerdict): boolean {
   return errors.length === 0 && node?.ok === true;
 }
 

@@ -49,7 +49,7 @@ export interface Circumstances {
 
 /** How an image differs from the lab's. */
 export interface OddImage {
-  /** Disk of a machine that was switched off, from a copy of which it starts: `LabMachine.copyDisk`. */
+  /** A disk from `LabMachine.copyDisk`. The machine starts from a copy of it. */
   readonly disk?: string;
   /** Files, by their path. */
   readonly files?: Readonly<Record<string, string>>;
@@ -64,7 +64,7 @@ export interface OddImage {
 /** Circumstances by the private address of the machine. */
 export type CircumstancesByAddress = Map<string, Circumstances>;
 
-/** In place of an address: what applies to all machines, unless they have something else. */
+/** The key of the circumstances that apply to all machines, unless those of an address override them. */
 export const EVERYWHERE = "everywhere";
 
 /** Circumstances of the machine at an address. */

@@ -51,7 +51,7 @@ ${json({
   // an RSA key takes a second of a processor
   ssh_genkeytypes: ["ecdsa", "ed25519"],
 })}`,
-    // machine.sh installs it, because cloud-init would take seconds to hash all others anew
+    // machine.sh installs it, because cloud-init would take seconds to hash all others again
     [CERTIFICATE]: certificate,
     "network-config": json({
       version: 2,

@@ -11,7 +11,7 @@ let isLendable: boolean | undefined;
  * Otherwise machines install Debian's for the simulators. That takes a quarter of a second of processor time for each start, and every
  * task needs three of them.
  */
-export function lentNode(): string | undefined {
+export function hostNode(): string | undefined {
   isLendable ??= needsOnlyBasics(process.execPath);
   return isLendable ? process.execPath : undefined;
 }

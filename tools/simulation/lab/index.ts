@@ -47,9 +47,9 @@ export interface Lab extends SimulatedAccount {
   machine(id: string): LabMachine | undefined;
   /** The network between the machines, in which servers of your own can run. */
   readonly network: Pick<LabNamespace, "start" | "connect" | "isolate">;
-  /** From now on, Terraform and ssh reach only these places, by `ADDRESS:PORT`. Each leads to a port in the lab's network. */
+  /** From now on, Terraform and ssh reach only these places, by `ADDRESS:PORT`. Each forwards to a port in the lab's network. */
   forwardSsh(places: ReadonlyMap<string, SshTarget>): void;
-  /** Has the resolver of the machines know a name. */
+  /** Adds a name to the machines' DNS resolver. */
   addName(name: string, address: string): void;
   /** Puts a subnet with one host behind a router, so that it reaches all others, but cannot be reached. */
   hide(subnet: string, host: string): Promise<void>;
@@ -57,7 +57,7 @@ export interface Lab extends SimulatedAccount {
   logTexts(group: string, stream: string): readonly string[];
   /** Sets the circumstances of the machine at an address, before it is created or while it runs. */
   setCircumstances(address: string, circumstances: Circumstances): Promise<void>;
-  /** Sets the circumstances of all machines, except where those of an address say something else. */
+  /** Sets the circumstances of all machines. Those set for an address override them. */
   setForAll(circumstances: Omit<Circumstances, "resolverSilent">): void;
 }
 
@@ -160,7 +160,7 @@ function sshServers(
   };
 }
 
-/** Has AWS's own services learn of resources, and machines of a group leave before they are ended. */
+/** Hooks that pass resources on to the services of AWS, and let a machine leave its group before it is terminated. */
 function hooksOf(
   cloud: LoopbackCloud<LabMachine>,
   { aws }: VpcServices,

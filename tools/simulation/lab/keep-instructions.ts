@@ -11,7 +11,7 @@ export interface KeptLab {
   /** Settings the stacks were synthesized with. */
   readonly settings: Readonly<Record<string, string>>;
   /**
-   * URL that leads to port 80 of the agents.
+   * URL that forwards to port 80 of the agents.
    *
    * @default - none
    */

@@ -3,7 +3,7 @@ import { printFailure, runNarrated } from "../project/narrated-run";
 import type { SimulatedProject } from "../project/simulated-project";
 import type { Interrupt } from "../../terminal/interrupt";
 import { timedLine } from "../../terminal/timed-line";
-import { bootVerdict, isWell, NamedVerdict, verdictLines } from "./boot-verdict";
+import { bootVerdict, isHealthy, NamedVerdict, verdictLines } from "./boot-verdict";
 import { howToReach } from "./keep-instructions";
 import type { Lab } from "./index";
 import { keepAllLogs } from "./machine-logs";
@@ -64,11 +64,11 @@ export class LabRun {
     // after a failure, the verdicts show how far each machine got
     const verdicts = await this.verdicts(deployed ? BOOT_TIMEOUT_MS : 0);
     verdictLines(verdicts).forEach(print);
-    const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isWell(verdict));
-    const well = booted && (await this.whileUp());
-    if (!well) await keepAllLogs(this.project.account, this.options.source, print);
+    const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
+    const healthy = booted && (await this.whileUp());
+    if (!healthy) await keepAllLogs(this.project.account, this.options.source, print);
     if (keep && !this.interrupt.happened) await this.stayUp();
-    return (await this.cdktf("destroy")) && well;
+    return (await this.cdktf("destroy")) && healthy;
   }
 
   private async whileUp(): Promise<boolean> {
@@ -100,7 +100,7 @@ export class LabRun {
     while (machine?.running) {
       const verdict = bootVerdict(machine);
       if (verdict !== undefined) {
-        this.tell(`${name} has booted${isWell(verdict) ? "" : ", with errors"}`);
+        this.printTimed(`${name} has booted${isHealthy(verdict) ? "" : ", with errors"}`);
         return { name, address, verdict };
       }
       if (this.interrupt.happened || Date.now() >= deadline) break;
@@ -124,7 +124,7 @@ export class LabRun {
     routes.close();
   }
 
-  private tell(text: string): void {
+  private printTimed(text: string): void {
     this.options.print(timedLine((Date.now() - this.started) / 1000, text));
   }
 }

@@ -10,7 +10,7 @@ import { firstProcessBelow, followPauses, innerPidOf, signalProcess } from "../a
 import { findProgram } from "../../terminal/find-program";
 import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
-import { lentNode } from "./host-node";
+import { hostNode } from "./host-node";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
 import { SeedOptions, seedFiles } from "./cloud-init-seed";
@@ -234,7 +234,7 @@ export class LabMachine implements CloudMachine {
       CONTROL_GROUPS: this.groups.join(" "),
       MACHINE_IMAGE: image.disk ?? "",
       MACHINE_HIERARCHY: image.controlGroups ?? "v2",
-      LENT_NODE: lentNode() ?? "",
+      LENT_NODE: hostNode() ?? "",
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),
     };

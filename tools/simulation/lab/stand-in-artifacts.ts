@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { cacheDirectory } from "./cache";
-import { lentNode } from "./host-node";
+import { hostNode } from "./host-node";
 import { blobOf } from "./programs/package/image-registry";
 import { buildStandIns, StandInRoutes } from "./programs/package/stand-ins";
 import type { ProvidedPrograms } from "./real-programs/provide-programs";
@@ -36,7 +36,7 @@ export async function standInArtifacts(
     baseUrl: `https://${HOST}`,
     cache: path.join(cacheDirectory(process.env), "files"),
     system,
-    hasNode: lentNode() !== undefined,
+    hasNode: hostNode() !== undefined,
   };
   const routes = await buildStandIns(place, real);
   if (real.taskBase !== undefined) {

@@ -19,7 +19,7 @@ export async function sweepLab(directory: string): Promise<void> {
 }
 
 /**
- * Ends the processes of a killed lab, and removes everything of it.
+ * Ends the processes of a killed lab, and removes its files and control groups.
  *
  * @throws Error when a process does not end
  */

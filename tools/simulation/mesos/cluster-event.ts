@@ -61,7 +61,7 @@ export type ClusterEvent =
       readonly task: string;
       readonly update: StatusUpdate;
       /**
-       * When the agent got it. That is the time of the status, however late the leader hears of it.
+       * When the agent got it. That is the time of the status, however late the leader receives it.
        *
        * @default - the time of this event
        */

@@ -97,7 +97,7 @@ export interface Task {
   readonly stream?: UpdateStream;
 }
 
-/** What an agent keeps of a task's updates. */
+/** An agent's record of a task's updates. */
 export interface UpdateStream {
   /** The updates that the framework has not acknowledged, the oldest first. Only that one has been sent. */
   readonly waiting: readonly Status[];

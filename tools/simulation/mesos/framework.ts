@@ -12,7 +12,7 @@ import {
 import { MESSAGES } from "./messages";
 import { contains, resourcesOf } from "./resources";
 import { StatusUpdate, taskError } from "./status-update";
-import { replaceFramework, type Step, still, tell, tellUpdate, then, withdraw } from "./step";
+import { replaceFramework, type Step, still, tell, sendUpdate, then, withdraw } from "./step";
 import { buried, givenUp, offerGone } from "./task-status";
 import { validationProblem } from "./task-validation";
 import { resume } from "./update-stream";
@@ -192,7 +192,7 @@ export function loseAgent(
       unreachable: [...framework.unreachable, ...after(lost.filter(mayComeBack))],
       completed: [...framework.completed, ...after(lost.filter((task) => !mayComeBack(task)))],
     },
-    effects: lost.flatMap((task) => tellUpdate(framework, task, { ...update, at })),
+    effects: lost.flatMap((task) => sendUpdate(framework, task, { ...update, at })),
   };
 }
 

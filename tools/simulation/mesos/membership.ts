@@ -163,7 +163,7 @@ export function agentGone(state: ClusterState, event: Of<"agentGone">): Step {
   return { state: lost.state, effects: [...shutdowns, ...lost.effects] };
 }
 
-/** Removes an agent that has not registered with the leader yet. When it tries to, it is told to end what runs there. */
+/** Removes an agent that has not registered with the leader yet. When it tries to, the leader orders it to end its tasks. */
 function forgetRecovered(state: ClusterState, id: string): Step {
   const gone = state.recovered.filter(({ agent }) => agent.id === id);
   return {

@@ -39,7 +39,7 @@ export interface RunningOptions {
 }
 
 /**
- * The model of a cluster with a clock and with connections, for a rehearsal and for the lab. They only bring the leader's orders to
+ * The model of a cluster with a clock and with connections, for a rehearsal and for the lab. They only deliver the leader's orders to
  * the agents.
  */
 export abstract class RunningCluster {

@@ -39,7 +39,7 @@ export function tell(process: number, message: Message): ClusterEffect {
  *
  * @param uuid absent for an update of the master, which is never repeated
  */
-export function tellUpdate(
+export function sendUpdate(
   { process }: Framework,
   task: Task,
   update: Status,

@@ -44,7 +44,7 @@ export function transition(state: ClusterState, event: Happening, rules: Cluster
   const step = drained(state, event, carryOut(state, event, rules));
   if (!PROMPT.includes(event.kind)) return step;
   const { state: after, offers } = allocate(step.state, event.at);
-  return { state: after, effects: [...step.effects, ...tellOffers(after, offers)] };
+  return { state: after, effects: [...step.effects, ...sendOffers(after, offers)] };
 }
 
 function drained({ frameworks }: ClusterState, event: Happening, step: Step): Step {
@@ -111,7 +111,7 @@ function carryOut(state: ClusterState, event: Happening, rules: ClusterRules): S
 }
 
 /** Sends all of a round's offers for one framework in one message. */
-function tellOffers({ frameworks }: ClusterState, offers: readonly Offer[]): ClusterEffect[] {
+function sendOffers({ frameworks }: ClusterState, offers: readonly Offer[]): ClusterEffect[] {
   return frameworks.flatMap(({ id, process }) => {
     const own = offers.filter(({ framework }) => framework === id);
     return process === undefined || own.length === 0 ? [] : [tell(process, { kind: "offers", offers: own })];

@@ -6,7 +6,7 @@
  */
 import type { ClusterEffect, Happening } from "./cluster-event";
 import { type ClusterState, type Framework, isTerminal, type Status, type Task } from "./cluster-state";
-import { replaceFramework, type Step, still, tellUpdate, then } from "./step";
+import { replaceFramework, type Step, still, sendUpdate, then } from "./step";
 import { updated, uuidOf } from "./task-status";
 
 type Of<Kind extends Happening["kind"]> = Extract<Happening, { kind: Kind }>;
@@ -105,7 +105,7 @@ function send(state: ClusterState, name: TaskName, afterSec = REPEAT_SEC.first):
   };
   return {
     state: replaceTask(state, framework, sent),
-    effects: [...tellUpdate(framework, task, first, uuidOf(task, first)), again],
+    effects: [...sendUpdate(framework, task, first, uuidOf(task, first)), again],
   };
 }
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import * as net from "node:net";
 
-/** A URL on this computer that leads to a port of a simulated machine. */
+/** A URL on this computer that forwards to a port of a simulated machine. */
 export interface ForwardedPort {
   readonly url: string;
   close(): void;

@@ -24,7 +24,7 @@ export interface NarratedRunOptions {
   readonly onLine?: (narrator: Narrator, child: ChildProcess) => void;
 }
 
-/** A finished command, and what was heard of it. */
+/** A finished command, and the narrator that has read its output. */
 export interface NarratedRun extends CommandRun {
   /** Stacks that the project has. */
   readonly known: readonly string[];

@@ -14,7 +14,7 @@ export function usualRegion({ AWS_REGION, AWS_DEFAULT_REGION } = process.env): s
   return AWS_REGION || AWS_DEFAULT_REGION || "us-east-1";
 }
 
-/** Whether a name leads to the simulated AWS. */
+/** Whether a name points to the simulated AWS. */
 export function isSimulatedAws(name: string): boolean {
   return name === SERVER || name.endsWith(`.${SERVER}`);
 }

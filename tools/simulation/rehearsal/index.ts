@@ -51,7 +51,7 @@ export interface Rehearsal extends SimulatedAccount {
   placements(): readonly Placement[];
   /** Ids of the agents whose router serves routes now. */
   routers(): string[];
-  /** Says which images did not run, and what they need; undefined if there is nothing to say. */
+  /** A message about the images that did not run, and what they need; undefined if there is none. */
   imageAdvice(): string | undefined;
   /**
    * Opens a connection to a port at a machine's private address, by its instance's id.
@@ -135,7 +135,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   };
 }
 
-/** Real tasks need their network, and only the synth shows whether images from folders will run. */
+/** Tasks in real images need a network. `connected` is a getter, because only the synth shows whether such images will run. */
 function clusterOptions(options: RehearsalOptions, images: OwnImages): ClusterOptions {
   return {
     ...options,

@@ -52,7 +52,7 @@ export interface InstanceOptions {
   /**
    * Its part in a Mesos cluster.
    *
-   * @default - as its user-data says
+   * @default - from its user-data
    */
   readonly node?: NodeSettings;
   /**

@@ -76,19 +76,19 @@ export async function rehearse({
   const { sshPort } = project.account;
   const interrupt = onInterrupt();
   const play = new Play(project, { ...options, directory, stacks }, interrupt);
-  let wentAsTold = false;
+  let wentAsExpected = false;
   let inNoState: RehearsalReport["inNoState"] = [];
   try {
-    wentAsTold = await play.run();
+    wentAsExpected = await play.run();
   } finally {
-    inNoState = play.tellOrphans();
+    inNoState = play.printOrphans();
     await remove();
     interrupt.stop();
   }
   const leftovers = leftBehind({ directory, sshPort, namespaceHolders: [...play.namespaceHolders] });
-  tellLeftovers(leftovers, options.print);
+  printLeftovers(leftovers, options.print);
   const { steps, services, machines, stillInState } = play;
-  const success = wentAsTold && !interrupt.happened && inNoState.length + leftovers.length === 0;
+  const success = wentAsExpected && !interrupt.happened && inNoState.length + leftovers.length === 0;
   const fault = options.fault?.name;
   return {
     ...{ success, fault, versions, host: hostOf() },
@@ -96,7 +96,7 @@ export async function rehearse({
   };
 }
 
-function tellLeftovers(leftovers: readonly string[], print: (line: string) => void): void {
+function printLeftovers(leftovers: readonly string[], print: (line: string) => void): void {
   if (leftovers.length === 0) {
     print("nothing is left: no process, no listener, no mount, no namespace, no file");
   }

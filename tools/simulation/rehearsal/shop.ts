@@ -2,7 +2,7 @@ import { type ForwardedPort, forwardPort } from "../project/forward-port";
 import type { Rehearsal } from "./index";
 import { ROUTER_PORT } from "./router/router";
 
-/** Task ids of the edge router's copies. */
+/** Task ids of the edge router's replicas. */
 const EDGE_ROUTER = /^edge-router-/;
 
 /** Access from this host to the shop of a rehearsal, whose agents accept no connections from here on port 80. */

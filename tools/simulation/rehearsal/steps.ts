@@ -57,8 +57,8 @@ export class Play {
     const { print } = this.options;
     for (const [step, play] of this.plot()) {
       if (this.interrupt.happened) return false;
-      const asTold = await this.step(step, play);
-      if (!asTold) {
+      const asExpected = await this.step(step, play);
+      if (!asExpected) {
         print(`The step "${step}" did not have the expected result.`);
         return false;
       }
@@ -67,7 +67,7 @@ export class Play {
   }
 
   /** Prints and returns the running machines that are in no Terraform state. */
-  public tellOrphans(): readonly MachineSummary[] {
+  public printOrphans(): readonly MachineSummary[] {
     const orphans = this.project.orphans(this.options.stacks);
     for (const { id, name } of orphans) {
       this.options.print(
@@ -91,10 +91,14 @@ export class Play {
 
   private async step(step: string, play: () => Promise<boolean>): Promise<boolean> {
     const started = Date.now();
-    const asTold = await play();
+    const asExpected = await play();
     for (const holder of namespaceHoldersOf(this.options.directory)) this.namespaceHolders.add(holder);
-    this.steps.push({ step, seconds: Number(((Date.now() - started) / 1000).toFixed(1)), asTold });
-    return asTold;
+    this.steps.push({
+      step,
+      seconds: Number(((Date.now() - started) / 1000).toFixed(1)),
+      asTold: asExpected,
+    });
+    return asExpected;
   }
 
   private async deploy(): Promise<boolean> {
@@ -129,14 +133,14 @@ export class Play {
     account.plan(fault.tasks ?? {});
     account.hang(fault.hang === true);
     const run = await this.cdktf("deploy", fault);
-    const asTold = await this.judge(fault, run);
+    const asExpected = await this.judge(fault, run);
     await this.look();
     this.options.print(`running tasks: ${this.services.filter(isRunning).length}`);
-    if (this.tellOrphans().length === 0) this.options.print("machines in no Terraform state: none");
+    if (this.printOrphans().length === 0) this.options.print("machines in no Terraform state: none");
     account.plan({});
     account.hang(false);
-    if (asTold) this.options.print("The fault is removed.");
-    return asTold;
+    if (asExpected) this.options.print("The fault is removed.");
+    return asExpected;
   }
 
   private async judge(
@@ -145,13 +149,13 @@ export class Play {
   ): Promise<boolean> {
     const { print } = this.options;
     const ended = code === 0 ? "succeeded" : `failed with exit code ${code}`;
-    const asTold = (code === 0) === (outcome === "recovers");
-    print(`cdktf deploy ${ended}${asTold ? ", as expected" : ", which was not expected"}`);
+    const asExpected = (code === 0) === (outcome === "recovers");
+    print(`cdktf deploy ${ended}${asExpected ? ", as expected" : ", which was not expected"}`);
     const said = singleLine(`${output}\n${await this.journals()}`);
     for (const text of texts) print(`${said.includes(text) ? "it printed" : "it did not print"}: ${text}`);
-    const tellsAll = texts.every((text) => said.includes(text));
-    if (code !== 0) printLastLines(narrator, print, asTold && tellsAll ? SHOWN_IF_EXPECTED : undefined);
-    return asTold && tellsAll;
+    const printedAll = texts.every((text) => said.includes(text));
+    if (code !== 0) printLastLines(narrator, print, asExpected && printedAll ? SHOWN_IF_EXPECTED : undefined);
+    return asExpected && printedAll;
   }
 
   private async visitShop(visit: Visit): Promise<boolean> {

@@ -1,27 +1,27 @@
-import { BootVerdict, isWell, verdictLines } from "../../../../tools/simulation/lab/boot-verdict";
+import { BootVerdict, isHealthy, verdictLines } from "../../../../tools/simulation/lab/boot-verdict";
 
 const good = { name: "settings", outcome: "ok", detail: "master of demo" };
 const bad = { name: "mesos", outcome: "failed", detail: "no package" };
 
-const well: BootVerdict = { errors: [], node: { ok: true, checks: [good] } };
+const healthy: BootVerdict = { errors: [], node: { ok: true, checks: [good] } };
 const failed: BootVerdict = { errors: ["scripts-user failed"], node: { ok: false, checks: [good, bad] } };
 const silent: BootVerdict = { errors: [], node: undefined };
 
-describe("isWell", () => {
+describe("isHealthy", () => {
   it.each([
-    ["neither cloud-init nor the node complains", well, true],
-    ["cloud-init complains", { ...well, errors: ["scripts-user failed"] }, false],
+    ["neither cloud-init nor the node complains", healthy, true],
+    ["cloud-init complains", { ...healthy, errors: ["scripts-user failed"] }, false],
     ["the node complains", { errors: [], node: { ok: false, checks: [bad] } }, false],
     ["the node says nothing", silent, false],
   ])("when %s", (_, verdict, expected) => {
-    expect(isWell(verdict)).toBe(expected);
+    expect(isHealthy(verdict)).toBe(expected);
   });
 });
 
 describe("verdictLines", () => {
   it("are a table, and what was amiss", () => {
     const verdicts = [
-      { name: "master-1", address: "10.0.0.4", verdict: well },
+      { name: "master-1", address: "10.0.0.4", verdict: healthy },
       { name: "agent-1", address: "10.0.16.4", verdict: failed },
       { name: "agent-2", address: "10.0.32.4", verdict: silent },
       { name: "agent-3", address: "10.0.16.5", verdict: undefined },

@@ -16,7 +16,7 @@ const MADE = CHANGED_MACHINES.drills.map(({ name }) => name).filter((name) => !L
 /** Customers request a page of `payment`; two others wait for their databases. `hosts.lab.ts` has the whole shop. */
 const SERVICES = ["payment", "catalogue", "catalogue-db", "user", "user-db"];
 
-describe("machines that change while customers use a service with two copies", () => {
+describe("machines that change while customers use a service with two replicas", () => {
   it("are added, removed, replaced and rebooted without a failed request", async () => {
     const { succeeded, outcomes } = await playChanges(
       {

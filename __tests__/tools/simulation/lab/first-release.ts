@@ -92,7 +92,7 @@ export class FirstRelease {
     expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
   }
 
-  /** Leaves a failed unit on the master, which `cluster.untilWell` complains of until it is cleared. */
+  /** Leaves a failed unit on the master, which `cluster.untilHealthy` complains of until it is cleared. */
   public async leaveFailedUnit(): Promise<void> {
     const [master] = this.cluster.masters;
     expect(await master?.run(["timeout", "60", "/bin/bash", "-c", LEAVE_FAILED_UNIT])).toMatchObject({

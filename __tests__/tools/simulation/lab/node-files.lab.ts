@@ -7,7 +7,7 @@ import {
   NOT_TAKEN,
 } from "../../../../development/drills/files/file-cases";
 import { nodeFiles } from "../../../../development/drills/files/file-list";
-import { FileOutcome, missEachFile } from "../../../../development/drills/files/break-files";
+import { FileOutcome, breakEachFile } from "../../../../development/drills/files/break-files";
 import { prepareProbes, ProbedNodes } from "../../../../development/drills/files/probes";
 import { type Lab, startLab } from "../../../../tools/simulation/lab";
 import { prepareCache } from "../../../../tools/simulation/lab/cache";
@@ -85,8 +85,8 @@ describe("the files of nodes", () => {
   });
 
   it("are all missed when they are gone or say something else, and nothing is amiss when they are back", async () => {
-    outcomes = await missEachFile(nodes, {
-      tell: ({ node, file, missed, said, seconds }) =>
+    outcomes = await breakEachFile(nodes, {
+      report: ({ node, file, missed, said, seconds }) =>
         say(
           `${missed ? "reported" : "NOT REPORTED"} ${node.slice(-1)} ${seconds.toFixed(1)} s ${file}: ${said.slice(0, 200)}`,
         ),
@@ -98,7 +98,7 @@ describe("the files of nodes", () => {
     expect(outcomes).toHaveLength(new Set(cases.flat()).size);
   }, 1_200_000);
 
-  it("are the same when a machine's boot command runs again after all that, and the cluster is well", async () => {
+  it("are the same when a machine's boot command runs again after all that, and the cluster is healthy", async () => {
     for (const node of Object.values(nodes) as ClusterNode[]) {
       const look =
         "find /etc/cdktf-mesos /opt/cdktf-mesos /etc/systemd -type f -exec sha256sum {} + | sort | sha256sum";

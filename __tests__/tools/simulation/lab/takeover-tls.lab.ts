@@ -37,7 +37,7 @@ describe("a cluster that the first release made with TLS, on which no task start
     await release.mustSucceed("deploy", "mesos", "sock-shop");
 
     await cluster.remember();
-    await cluster.untilWell();
+    await cluster.untilHealthy();
     expect(Object.keys(cluster.declared).sort()).toEqual([...SERVICES].sort());
     expect(cluster.masters.map(({ id }) => id)).toEqual([master?.id]);
   }, 1_200_000);

@@ -22,7 +22,7 @@ describe("a cluster that the first release made, on machines that boot", () => {
     release = await FirstRelease.start(directory, SERVICES);
     await release.mustSucceed("deploy", ...STACKS);
     await release.cluster.remember();
-    await release.cluster.untilWell();
+    await release.cluster.untilHealthy();
   }, 1_200_000);
 
   afterAll(async () => {
@@ -46,7 +46,7 @@ describe("a cluster that the first release made, on machines that boot", () => {
     release.update();
 
     await release.mustSucceed("deploy", ...STACKS);
-    await release.cluster.untilWell();
+    await release.cluster.untilHealthy();
 
     expect(await seen()).toEqual(before);
   }, 600_000);
@@ -64,7 +64,7 @@ describe("a cluster that the first release made, on machines that boot", () => {
     const replace = ["apply", "-input=false", "-auto-approve", `-replace=aws_instance.${master?.name}`];
     await release.mustEndWell(project.terraform("mesos", replace, { env: release.env }));
     await release.mustSucceed("deploy", ...STACKS, SKIP_SYNTH);
-    await cluster.untilWell();
+    await cluster.untilHealthy();
     await TRAFFIC.play(cluster);
 
     expect(cluster.masters.map(({ id }) => id)).not.toContain(before?.id);

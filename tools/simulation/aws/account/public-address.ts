@@ -44,7 +44,7 @@ export function instanceBehind(eip: CloudObject, records: AddressRecords): strin
  * @see https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/using-instance-addressing.html
  */
 export function getsPublicAddress(instance: CloudObject, subnet: CloudObject | undefined): boolean {
-  // an interface that exists already brings its own addresses
+  // an existing interface already has its addresses
   if (firstInterfaceOf(instance) !== undefined) return false;
   return (instance.associate_public_ip_address ?? subnet?.map_public_ip_on_launch) === true;
 }

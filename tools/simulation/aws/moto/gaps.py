@@ -39,7 +39,7 @@ def instead_of(owner, name):
     return put
 
 
-# moto finds Route 53's signatures wrong. Only the key of a request matters here, which tells whose policies apply.
+# moto finds Route 53's signatures wrong. Only the key of a request matters here, because it decides whose policies apply.
 access_control.IAMRequestBase.check_signature = lambda self: None
 
 

@@ -35,7 +35,7 @@ function isBlock(member: Member): boolean {
 
 function attribute(source: BindingSource, member: Member): Attribute {
   const { name, required, optional, computed } = member;
-  // the bindings do not tell, but the provider's own naming does
+  // the bindings do not show this, but the provider's own naming does
   const writeOnly = optional && name.endsWith("_wo");
   return { name, required, optional, computed, writeOnly, type: memberType(source, member) };
 }

@@ -43,7 +43,7 @@ const FORMATS: Readonly<Record<Format, FormatCheck>> = {
   },
 };
 
-/** What a text should be; undefined if it has the format. A second line names the value that was probably meant. */
+/** The expected format, for a message; undefined if the text has it. A second line names the value that was probably meant. */
 export function formatProblem(value: string, format: Format): string | undefined {
   const { name, fits, meant } = FORMATS[format];
   if (fits(value)) return undefined;

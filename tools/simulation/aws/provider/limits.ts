@@ -44,7 +44,7 @@ function plainValues(values: readonly Value[]): (string | number)[] {
     .filter((value) => typeof value === "string" || typeof value === "number");
 }
 
-/** What a value should be; undefined if it is right. A second line explains more. */
+/** The expected value, for a message; undefined if the value is valid. A second line explains more. */
 function faultOf(value: string | number, { oneOf, ...others }: Limits): string | undefined {
   if (oneOf?.includes(value) === true) return undefined;
   if (oneOf !== undefined && Object.keys(others).length === 0) return `to be one of ${JSON.stringify(oneOf)}`;

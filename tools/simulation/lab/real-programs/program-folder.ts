@@ -81,7 +81,7 @@ function refusal(place: string, rule: string, fix: string): Error {
   return new Error(`lab: '--programs' ${rule} in ${JSON.stringify(place)}; ${fix}`);
 }
 
-/** Says which programs of the machines are real, and which are simulated. */
+/** Lists which programs of the machines are real, and which are simulated. */
 export function describePrograms({ mesos, mesosDns, weave }: RealPrograms): string {
   const files = { Mesos: mesos, "Mesos-DNS": mesosDns, "Weave Net": weave?.images };
   return Object.entries(files)

@@ -32,7 +32,7 @@ export function isFolderImage(name: string): boolean {
   return parseImageName(name).registry === "cdktf-mesos.local";
 }
 
-/** Host of an image's registry, without a port. The names that Docker has for its own lead to one. */
+/** Host of an image's registry, without a port. All names of Docker Hub give the same host. */
 export function registryHost({ registry = DOCKER_HUB }: ImageName): string {
   return registry.replace(/:\d+$/, "").replace(/^(index\.)?docker\.io$/, DOCKER_HUB);
 }

@@ -25,8 +25,8 @@ export interface LoggedCheck extends CheckResult {
 export function checkFailure({ type, returned, error }: Pick<LoggedCheck, "type" | "returned" | "error">) {
   if (error !== undefined || returned === undefined) return error;
   if (type !== "HTTP") return returned === 0 ? undefined : `Command exited with status ${returned}`;
-  const isWell = returned >= 200 && returned < 400;
-  return isWell ? undefined : `Unexpected HTTP response code: ${returned} ${STATUS_CODES[returned] ?? ""}`;
+  const isOk = returned >= 200 && returned < 400;
+  return isOk ? undefined : `Unexpected HTTP response code: ${returned} ${STATUS_CODES[returned] ?? ""}`;
 }
 
 /**

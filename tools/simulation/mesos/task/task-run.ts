@@ -8,7 +8,7 @@ import { killGraceSec } from "./task-command";
 export interface TaskProcess {
   /** Settles when the command has ended. */
   readonly ended: Promise<Outcome>;
-  /** Ends all of it: by SIGTERM, and by SIGKILL after the grace period. Settles when the command has ended. */
+  /** Ends all its processes: by SIGTERM, and by SIGKILL after the grace period. Settles when the command has ended. */
   stop(graceSec: number): Promise<unknown>;
   /** Makes one health check. */
   probe(check: HealthCheck): Promise<CheckResult>;
@@ -66,7 +66,7 @@ export class TaskRun {
   }
 
   /** Reports as many failed health checks as are allowed, and kills the task. */
-  public async sicken(): Promise<void> {
+  public async makeUnhealthy(): Promise<void> {
     const allowed = Number(this.options.task.health_check?.consecutive_failures ?? 3);
     for (let check = 0; check < allowed; check++) this.tell(healthUpdate(false));
     await this.kill({ healthy: false });

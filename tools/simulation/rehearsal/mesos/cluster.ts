@@ -145,9 +145,10 @@ export class Cluster extends RunningCluster {
   }
 
   /** Makes a running task unhealthy. */
-  public sicken(task: string): void {
+  public makeUnhealthy(task: string): void {
     const running = runningAnywhere(this.state).filter(({ info }) => info.task_id.value === task);
-    for (const { machine, framework } of running) this.executors.get(`${machine}/${framework}`)?.sicken();
+    for (const { machine, framework } of running)
+      this.executors.get(`${machine}/${framework}`)?.makeUnhealthy();
   }
 
   /** Addresses of its masters. */

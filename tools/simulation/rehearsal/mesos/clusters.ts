@@ -24,7 +24,7 @@ export interface Membership {
 
 /** Where a task runs. */
 export interface Placement {
-  /** Task id. Each copy of a service has its own. */
+  /** Task id. Each replica of a service has its own. */
   readonly task: string;
   /** Name of the machine, which is its instance's id. */
   readonly machine: string;

@@ -2,12 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MESSAGES } from "../../mesos/messages";
-import {
-  killedEarly,
-  launchFailure,
-  memoryExceeded,
-  type StatusUpdate,
-} from "../../mesos/status-update";
+import { killedEarly, launchFailure, memoryExceeded, type StatusUpdate } from "../../mesos/status-update";
 import { typeOf } from "../../mesos/task/health-check";
 import type { CheckResult } from "../../mesos/task/health-log";
 import { killGraceSec } from "../../mesos/task/task-command";
@@ -46,11 +41,12 @@ export interface ExecutorOptions {
 const HEALTH_CHECK_SEC = 0.2;
 
 /** Results of a health check for a healthy and for an unhealthy task, by type of check. */
-const FINDINGS: Readonly<Record<string, { readonly well: CheckResult; readonly sick: CheckResult }>> = {
-  HTTP: { well: { returned: 200 }, sick: { returned: 500 } },
-  TCP: { well: {}, sick: { error: "TCP connection failed" } },
-  COMMAND: { well: { returned: 0 }, sick: { returned: 1 } },
-};
+const FINDINGS: Readonly<Record<string, { readonly healthy: CheckResult; readonly unhealthy: CheckResult }>> =
+  {
+    HTTP: { healthy: { returned: 200 }, unhealthy: { returned: 500 } },
+    TCP: { healthy: {}, unhealthy: { error: "TCP connection failed" } },
+    COMMAND: { healthy: { returned: 0 }, unhealthy: { returned: 1 } },
+  };
 
 /** Replaces a task's command and container for the fault `crash`. */
 const CRASH = {
@@ -83,8 +79,8 @@ export class Executor {
   }
 
   /** Makes its health checks fail; after as many failures as are allowed, the task is killed. */
-  public sicken(): void {
-    void this.run?.sicken();
+  public makeUnhealthy(): void {
+    void this.run?.makeUnhealthy();
   }
 
   /** Ends the task without status updates, as when its framework is gone. */
@@ -146,7 +142,7 @@ export class Executor {
       ended: command.drained,
       stop: (graceSec: number) => command.end(graceSec * 1000),
       probe: (check: HealthCheck) =>
-        Promise.resolve(FINDINGS[typeOf(check)]?.[fault === "unhealthy" ? "sick" : "well"] ?? {}),
+        Promise.resolve(FINDINGS[typeOf(check)]?.[fault === "unhealthy" ? "unhealthy" : "healthy"] ?? {}),
     };
     return new TaskRun(isReal ? started : process, {
       task: isReal ? task : { ...task, health_check: this.healthCheck() },

@@ -53,7 +53,7 @@ export class OwnImages implements ImageHost {
     private readonly given: readonly string[] = [],
   ) {}
 
-  /** Says which images did not run, and what they need, on one line; undefined if there is nothing to say. */
+  /** A line about the images that did not run, and what they need; undefined if there is none. */
   public get advice(): string | undefined {
     const names = [...this.replaced].sort().join(", ");
     if (this.lacks !== undefined && this.given.length > 0)

@@ -3,10 +3,10 @@ import type { Socket } from "node:net";
 import { pipeline } from "node:stream";
 
 /**
- * Passes a request on to a copy, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
+ * Passes a request on to a replica, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
  *
- * @param socket connection to the copy
- * @returns whether the copy has answered. If not, nothing was sent to the client
+ * @param socket connection to the replica
+ * @returns whether the replica has answered. If not, nothing was sent to the client
  */
 export function forward(
   request: http.IncomingMessage,

@@ -19,7 +19,7 @@ const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
 
 const STATUS_CLASSES = [1, 2, 3, 4, 5];
 
-/** Opens a connection from the agent to a copy; undefined if tasks are not connected. */
+/** Opens a connection from the agent to a replica; undefined if tasks are not connected. */
 export type Dial = (...target: Target) => Socket | undefined;
 
 /** The routes of one configuration of HAProxy. */
@@ -134,7 +134,7 @@ export class Router {
     plain(response, 200, `router ${id} ${time} ${Math.floor((Date.now() - this.checked) / 1000)}`);
   }
 
-  /** Tries the copies in turn, until one answers. */
+  /** Tries the replicas in turn, until one answers. */
   private async pass(
     route: Route,
     routes: readonly Route[],
@@ -167,9 +167,9 @@ export class Router {
   /** The columns that `router-status` reads, except for response times. */
   private statistics(): string {
     const { routes = [], answers } = this.configuration ?? {};
-    const copies = this.read("copies") ?? "";
+    const replicas = this.read("copies") ?? "";
     const rows = routes.map((route, index) => [
-      ...[`${route.task}:${route.port ?? 0}:${index}`, "BACKEND", targetsOf(route, routes, copies).length],
+      ...[`${route.task}:${route.port ?? 0}:${index}`, "BACKEND", targetsOf(route, routes, replicas).length],
       ...STATUS_CLASSES.map((digit) => answers?.get(`${index} ${digit}`) ?? 0),
     ]);
     const names = ["# pxname", "svname", "act", ...STATUS_CLASSES.map((digit) => `hrsp_${digit}xx`)];

@@ -10,7 +10,7 @@ export interface Route {
   readonly page?: string;
 }
 
-/** Address and port of a copy. */
+/** Address and port of a replica. */
 export type Target = readonly [address: string, port: number];
 
 /** Reads lines `SERVICE JSON`, and returns their routes in the order in which the router tries them. */
@@ -34,13 +34,13 @@ export function findRoute(routes: readonly Route[], header: string, url: string)
 }
 
 /**
- * The copies that may get the requests of a route. While an update changes the only port of a task, each copy gets them at its own.
+ * The replicas that may get the requests of a route. While an update changes the only port of a task, each replica gets them at its own.
  *
- * @param copies lines `SERVICE ADDRESS PORTS COPY`
+ * @param replicas lines `SERVICE ADDRESS PORTS REPLICA`
  */
-export function targetsOf({ task, port }: Route, routes: readonly Route[], copies: string): Target[] {
+export function targetsOf({ task, port }: Route, routes: readonly Route[], replicas: string): Target[] {
   if (port === undefined) return [];
-  return [...copies.matchAll(/^(\S+) (\S+) (\S+) \S+$/gm)].flatMap(
+  return [...replicas.matchAll(/^(\S+) (\S+) (\S+) \S+$/gm)].flatMap(
     ([, service, address = "", list = ""]): Target[] => {
       const [first = 0, ...others] = list.split(",").map(Number);
       if (service !== task) return [];

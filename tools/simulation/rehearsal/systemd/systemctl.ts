@@ -31,12 +31,12 @@ const UNIT_VERBS: Readonly<Record<string, UnitVerb>> = {
     ),
   enable: async (context, unit) => {
     context.supervisor.reload();
-    for (const line of enable(context.supervisor, unit)) tell(context, line);
+    for (const line of enable(context.supervisor, unit)) note(context, line);
     return context.request.now ? run(context, "start", unit) : 0;
   },
   disable: async (context, unit) => {
     context.supervisor.reload();
-    for (const line of disable(context.supervisor, unit)) tell(context, line);
+    for (const line of disable(context.supervisor, unit)) note(context, line);
     return context.request.now ? run(context, "stop", unit) : 0;
   },
   "is-active": ({ supervisor, request, call }, unit) => {
@@ -212,7 +212,7 @@ function explanation(unit: string, result: StartResult, { state }: Service): str
   );
 }
 
-function tell({ request, call }: Context, line: string): void {
+function note({ request, call }: Context, line: string): void {
   if (!request.quiet) call.err(line);
 }
 

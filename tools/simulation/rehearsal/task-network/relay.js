@@ -1,8 +1,8 @@
 /**
  * Carries connections between the networks of machines, from inside one of them: node relay.js SOCKET
  *
- * At SOCKET it takes connections from elsewhere, each after a line that says where in this network it leads. Its parent
- * tells it which addresses belong to tasks of other machines, as `{ "ADDRESS PORT": SOCKET }`; there it listens for them.
+ * At SOCKET it takes connections from elsewhere, each after a line with its target in this network. Its parent
+ * sends it the addresses that belong to tasks of other machines, as `{ "ADDRESS PORT": SOCKET }`; there it listens for them.
  */
 const dgram = require("node:dgram");
 const net = require("node:net");

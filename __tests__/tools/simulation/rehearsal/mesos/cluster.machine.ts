@@ -41,10 +41,11 @@ describe("a cluster", () => {
     expect(cluster.execution(process).lines.at(-1)).toBe("Submitted task 'big' to agent 'L1-S1'");
   });
 
-  it("gives a host port of an agent to one task, and lands three copies on three agents", () => {
+  it("gives a host port of an agent to one task, and lands three replicas on three agents", () => {
     const cluster = new ModelCluster({ agents: 3 });
 
-    for (let copy = 0; copy < 4; copy++) cluster.execute(taskOf(`edge-${copy}`, "cpus:0.1;ports:[80-80]"));
+    for (let replica = 0; replica < 4; replica++)
+      cluster.execute(taskOf(`edge-${replica}`, "cpus:0.1;ports:[80-80]"));
     cluster.pass(30);
 
     const agents = liveTasks(cluster.state).map(({ agent }) => agent);

@@ -63,7 +63,7 @@ export async function buildStandIns(place: StandInPlace, real: RealPrograms = {}
   fs.rmSync(directory, { recursive: true, force: true });
   fs.mkdirSync(directory, { recursive: true });
   const node = hasNode ? [] : ["nodejs"];
-  // the other stand-ins run on Node.js, which a real package does not bring
+  // the other stand-ins run on Node.js, which a real package does not install
   const realMesos = async (file: string): Promise<string> =>
     hasNode ? copyTo(directory, file) : withDependency(file, "nodejs", directory);
   const mesos = await (real.mesos ? realMesos(real.mesos) : buildDeb(mesosDeb(build, node), directory));

@@ -36,7 +36,7 @@ class CommandExecutor {
       pid: process.pid,
       // this process shares its standard error with the task
       log: (text) => process.stderr.write(text),
-      update: (update) => this.tell(update),
+      update: (update) => this.report(update),
     });
     const followed = this.run.follow();
     if (this.isKilled) void this.run.kill();
@@ -77,7 +77,7 @@ class CommandExecutor {
   }
 
   /** Sends an update, and repeats it until the agent has accepted it. */
-  private tell(update: StatusUpdate): void {
+  private report(update: StatusUpdate): void {
     const { agent, container } = this.settings;
     const send = () => post(peerOf(agent), EXECUTOR_PATHS.update, { container, update });
     this.updates = this.updates.then(() => insist(send));

@@ -23,7 +23,7 @@ export interface ContenderOptions {
   fail(error: unknown): void;
 }
 
-/** ZooKeeper node whose content is the registry. Its children list the masters that hold a copy of it. */
+/** ZooKeeper node whose content is the registry. Its children list the masters that hold a replica of it. */
 const REGISTRY = "log_replicas";
 const REPLICAS = `/${REGISTRY}`;
 
@@ -61,27 +61,27 @@ export class Contender {
     const { info, replica } = this.options;
     reportDelay();
     await zoo.makePath(REPLICAS).catch(refuse);
-    const copy = await zoo.join(`${REGISTRY}/replica_`, replica.status).catch(refuse);
-    zoo.watch(REPLICAS, (names) => void this.learn(zoo, copy, names).catch(this.options.fail));
+    const ownNode = await zoo.join(`${REGISTRY}/replica_`, replica.status).catch(refuse);
+    zoo.watch(REPLICAS, (names) => void this.learn(zoo, ownNode, names).catch(this.options.fail));
     this.own = await zoo.join(MASTER_NODE, JSON.stringify(info)).catch(refuse);
     zoo.watch("", (names) => void this.elect(zoo, names).catch(this.options.fail));
   }
 
-  /** Reads the status of all copies of the registry, and fills this master's copy when that is allowed. */
-  private async learn(zoo: Zoo, copy: string, names: readonly string[]): Promise<void> {
+  /** Reads the status of all replicas of the registry, and fills this master's replica when that is allowed. */
+  private async learn(zoo: Zoo, ownNode: string, names: readonly string[]): Promise<void> {
     const { replica, quorum } = this.options;
     const all = await Promise.all(names.map((name) => readStatus(zoo, name)));
     const before = replica.status;
     if (before === "EMPTY" && nextStatus(before, all, quorum) === "VOTING") {
       replica.fill();
       log("I", "recover.cpp:568", "Updating replica status to VOTING");
-      await zoo.write(copy, replica.status);
+      await zoo.write(ownNode, replica.status);
     }
     this.replicas = await Promise.all(names.map((name) => readStatus(zoo, name)));
     if (isReadable(this.replicas, quorum)) return this.read?.();
     // a status can change without a change of the names, so check again
     await sleep(300);
-    if (zoo === this.zoo) await this.learn(zoo, copy, await zoo.names(REPLICAS));
+    if (zoo === this.zoo) await this.learn(zoo, ownNode, await zoo.names(REPLICAS));
   }
 
   private async elect(zoo: Zoo, names: readonly string[]): Promise<void> {
@@ -133,7 +133,7 @@ function refuse(error: Error): never {
   throw new Fatal(error.message);
 }
 
-/** Status of a copy of the registry. A copy that has just disappeared counts as empty. */
+/** Status of a replica of the registry. A replica that has just disappeared counts as empty. */
 async function readStatus(zoo: Zoo, name: string): Promise<ReplicaStatus> {
   const status = await zoo.read(`${REGISTRY}/${name}`).catch(() => "EMPTY");
   return status === "VOTING" ? "VOTING" : "EMPTY";

@@ -54,7 +54,7 @@ export interface LeaderOptions {
 /** The leading master: runs the model of a cluster for the agents and frameworks that are connected to it. */
 export class Leader extends RunningCluster {
   private readonly agents = new Map<string, AgentLink>();
-  /** Machines that keep the executor of an ended task, by its framework. They hear when its end is acknowledged, or the framework is gone. */
+  /** Machines that keep the executor of an ended task, by its framework. They are notified when its end is acknowledged, or the framework is gone. */
   private readonly ended = new Map<string, string>();
   /** Content last written to the registry, as JSON. */
   private registered: string;
@@ -116,7 +116,7 @@ export class Leader extends RunningCluster {
     if (event.kind === "subscribe" && event.framework !== undefined) this.describe(event.framework);
   }
 
-  /** Tells agents which ended tasks they can forget, and writes the agents to the registry if they have changed. */
+  /** Sends agents the ended tasks that they can forget, and writes the agents to the registry if they have changed. */
   protected override changed(): void {
     for (const [framework, machine] of this.ended) {
       if (this.state.frameworks.some(({ id, tasks }) => id === framework && tasks.length > 0)) continue;

@@ -7,12 +7,12 @@ import {
   type RecoveredAgent,
 } from "../../../../mesos/cluster-state";
 
-/** Whether a master's copy of the registry may take part in decisions. */
+/** Whether a master's replica of the registry may take part in decisions. */
 export type ReplicaStatus = "EMPTY" | "VOTING";
 
 /**
- * Next status of a copy, given the status of all present copies (including this one). An empty copy may vote once a quorum of
- * copies votes. If the registry is new, it may vote once 2 × quorum - 1 empty copies are present. That is the largest number of
+ * Next status of a replica, given the status of all present replicas (including this one). An empty replica may vote once a quorum of
+ * replicas votes. If the registry is new, it may vote once 2 × quorum - 1 empty replicas are present. That is the largest number of
  * masters, as more could form two quorums.
  */
 export function nextStatus(own: ReplicaStatus, all: readonly ReplicaStatus[], quorum: number): ReplicaStatus {
@@ -56,7 +56,7 @@ export function isReadable(all: readonly ReplicaStatus[], quorum: number): boole
   return all.filter((status) => status === "VOTING").length >= quorum;
 }
 
-/** A master's copy of the registry in its work directory. It only records whether it was ever filled. */
+/** A master's replica of the registry in its work directory. It only records whether it was ever filled. */
 export class Replica {
   private readonly file: string;
 

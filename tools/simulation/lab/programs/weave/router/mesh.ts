@@ -18,7 +18,7 @@ export interface MeshOptions {
   readonly connLimit: number;
 }
 
-/** An address to which a router was told to connect, and the state of that connection. */
+/** An address to which a router must connect, and the state of that connection. */
 export interface Target {
   readonly address: string;
   state: string;
@@ -43,7 +43,7 @@ interface MeshEvents {
 
 /** The network of routers that know the same password. Each is connected to all others. */
 export class Mesh extends EventEmitter<MeshEvents> {
-  /** Addresses to which it was told to connect, by address. */
+  /** The peers to which it must connect, by address. */
   public readonly targets = new Map<string, Target>();
   private known: readonly Peer[] = [];
   private readonly connections = new Set<Connection>();

@@ -8,12 +8,12 @@ import {
 import { emptyCluster } from "../../../../../../../tools/simulation/mesos/cluster-state";
 import { NOTHING } from "../../../../../../../tools/simulation/mesos/resources";
 
-const copies = (voting: number, empty: number): ReplicaStatus[] => [
+const replicas = (voting: number, empty: number): ReplicaStatus[] => [
   ...Array<ReplicaStatus>(voting).fill("VOTING"),
   ...Array<ReplicaStatus>(empty).fill("EMPTY"),
 ];
 
-describe("a copy of the registry", () => {
+describe("a replica of the registry", () => {
   it.each([
     [1, 0, 1, true, "a single master's own, when it is new"],
     [2, 0, 2, false, "one of two new ones, where there may be three"],
@@ -23,14 +23,14 @@ describe("a copy of the registry", () => {
     [3, 0, 4, false, "one of four new ones, where there may be five"],
     [3, 0, 5, true, "one of five new ones"],
   ])("with quorum %i, %i that vote and %i empty ones: may vote %s, as %s", (quorum, voting, empty, votes) => {
-    expect(nextStatus("EMPTY", copies(voting, empty), quorum)).toBe(votes ? "VOTING" : "EMPTY");
+    expect(nextStatus("EMPTY", replicas(voting, empty), quorum)).toBe(votes ? "VOTING" : "EMPTY");
   });
 
-  it("keeps its vote", () => expect(nextStatus("VOTING", copies(1, 0), 2)).toBe("VOTING"));
+  it("keeps its vote", () => expect(nextStatus("VOTING", replicas(1, 0), 2)).toBe("VOTING"));
 
   it("can be read only with a quorum", () => {
-    expect(isReadable(copies(1, 2), 2)).toBe(false);
-    expect(isReadable(copies(2, 1), 2)).toBe(true);
+    expect(isReadable(replicas(1, 2), 2)).toBe(false);
+    expect(isReadable(replicas(2, 1), 2)).toBe(true);
   });
 });
 

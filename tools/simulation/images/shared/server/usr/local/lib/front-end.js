@@ -1,5 +1,5 @@
 /**
- * What the front end answers, by the source of version 0.3.12: often 200 whatever the service behind it has said.
+ * The front end's answers, as in the source of version 0.3.12: often 200, whatever the service behind it has answered.
  *
  * @see https://github.com/microservices-demo/front-end/tree/0.3.12/api
  */
@@ -44,7 +44,7 @@ async function sessionOf({ ask, cookies }) {
   return { id, customer: status === 200 ? body.customer : undefined };
 }
 
-/** Whose cart it is: that of the session until somebody logs in. */
+/** The owner of the cart: the session, until somebody logs in. */
 async function customerIn(request) {
   const { id, customer } = await sessionOf(request);
   return request.cookies.logged_in === undefined ? id : customer;
@@ -60,7 +60,7 @@ async function logIn(request, customer) {
   return { "set-cookie": [`md.sid=${session.id}; Path=/`, `logged_in=${session.id}; Path=/`] };
 }
 
-/** Passes on an address or a card, and answers 200 whatever becomes of it. */
+/** Passes on an address or a card, and answers 200 whatever the result is. */
 const toUser = (path) => async (request) => {
   const userID = await customerIn(request);
   const { body } = await request.ask(`user POST ${path}`, { ...request.body, userID });

@@ -17,7 +17,7 @@ function send(url, { method, headers, from }) {
   });
 }
 
-/** Text, or what it says if it is JSON. */
+/** The parsed value if the text is JSON, and otherwise the text. */
 async function bodyOf(message) {
   const chunks = [];
   for await (const chunk of message) chunks.push(chunk);

@@ -22,19 +22,19 @@ const SOCKS = [
 const SHIPPING_COST = 4.99;
 const MOST_AUTHORISED = 100;
 
-const isWell = ({ status }) => status < 300;
+const isOk = ({ status }) => status < 300;
 const notFound = [404, { error: "not found", status_code: 404 }];
 
 const CATALOGUE = {
   "GET /catalogue": async ({ ask }) => {
     const database = await ask("catalogue-db GET /").catch(() => ({ status: 500 }));
-    return isWell(database) ? [200, SOCKS] : [500, { error: "database connection error", status_code: 500 }];
+    return isOk(database) ? [200, SOCKS] : [500, { error: "database connection error", status_code: 500 }];
   },
   // without its database it finds no sock either
   "GET /catalogue/:id": async ({ ask, id }) => {
     const database = await ask("catalogue-db GET /").catch(() => ({ status: 500 }));
     const sock = SOCKS.find((one) => one.id === id);
-    return isWell(database) && sock !== undefined ? [200, sock] : notFound;
+    return isOk(database) && sock !== undefined ? [200, sock] : notFound;
   },
 };
 
@@ -46,18 +46,18 @@ const KNOWN = { id: idOf("user"), password: "password", addresses: 1, cards: 1 }
 /** Keys in its database: that its unique index is there, and a name that was registered twice without one. */
 const [INDEX, DUPLICATE] = ["unique-index", "duplicate"];
 
-const has = async (ask, key) => isWell(await ask(`user-db GET /${key}`));
+const has = async (ask, key) => isOk(await ask(`user-db GET /${key}`));
 
 /** Before it takes requests, it creates the unique index of customers, once its database answers. */
 async function prepareUser(ask) {
-  while (!isWell(await ask("user-db GET /").catch(() => ({ status: 500 })))) await sleep(1000);
+  while (!isOk(await ask("user-db GET /").catch(() => ({ status: 500 })))) await sleep(1000);
   if (await has(ask, DUPLICATE)) throw new Error("E11000 duplicate key error collection: users.customers");
   await ask(`user-db PUT /${INDEX}`, true);
 }
 
 async function customerOf(ask, id) {
   const { status, body } = await ask(`user-db GET /${id}`);
-  if (isWell({ status })) return body;
+  if (isOk({ status })) return body;
   return id === KNOWN.id ? KNOWN : undefined;
 }
 
@@ -101,7 +101,7 @@ const USER = {
 
 async function itemsOf(ask, customer) {
   const { status, body } = await ask(`carts-db GET /${customer}`);
-  return isWell({ status }) ? body : [];
+  return isOk({ status }) ? body : [];
 }
 
 const CARTS = {
@@ -129,15 +129,15 @@ const ORDERS = {
   "POST /orders": async ({ ask, body: { customer, address, card } }) => {
     if (!address || !card)
       return notAcceptable("Invalid order request. Order requires customer, address, card and items.");
-    await expectWell(ask(`user GET /customers/${customer}`));
-    const items = await expectWell(ask(`carts GET /carts/${customer}/items`));
+    await expectOk(ask(`user GET /customers/${customer}`));
+    const items = await expectOk(ask(`carts GET /carts/${customer}/items`));
     const amount = items.reduce((sum, { unitPrice, quantity }) => sum + unitPrice * quantity, SHIPPING_COST);
-    const { authorised } = await expectWell(ask("payment POST /paymentAuth", { amount }));
+    const { authorised } = await expectOk(ask("payment POST /paymentAuth", { amount }));
     if (!authorised) return notAcceptable("Payment declined");
-    await expectWell(ask("shipping POST /shipping", { name: customer }));
+    await expectOk(ask("shipping POST /shipping", { name: customer }));
     const order = { id: `order-${Date.now()}`, customerId: customer, items, total: amount };
     const earlier = await ordersOf(ask, customer);
-    await expectWell(ask(`orders-db PUT /${customer}`, [...earlier, order]));
+    await expectOk(ask(`orders-db PUT /${customer}`, [...earlier, order]));
     return [201, order];
   },
   "GET /orders/search/customerId": async ({ ask, query }) => {
@@ -150,12 +150,12 @@ const notAcceptable = (message) => [406, { status: 406, error: "Not Acceptable",
 
 async function ordersOf(ask, customer) {
   const { status, body } = await ask(`orders-db GET /${customer}`);
-  return isWell({ status }) ? body : [];
+  return isOk({ status }) ? body : [];
 }
 
-async function expectWell(answer) {
+async function expectOk(answer) {
   const { status, body } = await answer;
-  if (!isWell({ status })) throw new Error(`answered ${status} ${JSON.stringify(body)}`);
+  if (!isOk({ status })) throw new Error(`answered ${status} ${JSON.stringify(body)}`);
   return body;
 }
 
@@ -232,7 +232,7 @@ const SERVICES = {
   "queue-master": health("queue-master", "rabbitmq", { name: "queue-master-rabbitmq" }),
 };
 
-/** What a service answers, by "METHOD /path"; one that is not named here is a store. */
+/** The handlers of each service, by "METHOD /path". A service that is not listed is a store. */
 const routesOf = (service) => SERVICES[service] ?? store();
 
 /** Prepares a service for its first request. If this fails, the service does not start. */
