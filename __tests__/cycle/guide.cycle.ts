@@ -30,7 +30,7 @@ const TEXT = readFileSync(join(REPOSITORY, FILE), "utf8");
 const GUIDE = parseGuide(TEXT);
 
 /** Lines of output that the guide shows, and that are the same in every run. */
-const SHOWN = TEXT.match(/^(?:Apply complete! .*|\d+ of \d+ are well)$/gm) ?? [];
+const SHOWN = TEXT.match(/^(?:Apply complete! .*|\d+ of \d+ services are healthy)$/gm) ?? [];
 
 const { directory, remove } = temporaryDirectory();
 afterAll(remove);
@@ -225,10 +225,11 @@ describeTerraform("the guide, rehearsed", () => {
     const report = JSON.parse(readFileSync(file, "utf8")) as GuideReport;
     expect(outcomesOf(report)).toEqual({ exitCode: 0, outcomes: indices.map(() => "passed") });
     expect(report.left).toEqual([]);
+    // steps have no terminal, so status prints its words for scripts
     expect(output()).toMatch(/^14 of 14 are well$/m);
     expect(output()).toMatch(/^\d+ requests in \d+ s, 0 failed$/m);
-    expect(output()).toMatch(/^8 of 8 are well$/m);
-    expect(SHOWN).toHaveLength(4);
+    expect(output()).toMatch(/^8 of 8 services are healthy$/m);
+    expect(SHOWN).toHaveLength(3);
     for (const line of SHOWN) expect(output()).toContain(line);
     expect(output()).not.toContain("\u001b");
   });

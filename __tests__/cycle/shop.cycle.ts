@@ -18,7 +18,8 @@ import { withoutCli } from "./without-cli";
 
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
-const PAGE = join(SOURCE, "docs/sock-shop.md");
+const SHOP_PAGE = join(SOURCE, "docs/sock-shop.md");
+const COMMANDS_PAGE = join(SOURCE, "docs/commands.md");
 
 let directory: string;
 let project: RehearsedProject;
@@ -106,12 +107,12 @@ const TASK_FAILED = /^load-test-\d+: TASK_FAILED after \d+s, 'Command exited wit
 const ALL = ["carts", "catalogue", "front-end", "orders", "payment", "queue-master", "shipping", "user"];
 
 describe("the shop of a rehearsal", () => {
-  it("is well, and sells socks", async () => {
+  it("is healthy, and sells socks", async () => {
     const [health, load] = [await sockShop("health"), await loadTest()];
 
     expect({ code: health.code, told: told(health) }).toEqual({
       code: 0,
-      told: ALL.map((service) => `${service} well`),
+      told: ALL.map((service) => `${service} healthy`),
     });
     expect(load).toMatchObject({
       code: 0,
@@ -119,10 +120,10 @@ describe("the shop of a rehearsal", () => {
     });
     expect(requestsOf(load)).toBeGreaterThanOrEqual(WHOLE_VISIT);
     expect(load.stderr).toMatch(/^\d+ s: \d+ answers, 0 failed$/m);
-    expectInDocs(PAGE, "load", LOAD_TEST, load.stderr + load.stdout);
+    expectInDocs(SHOP_PAGE, "load", LOAD_TEST, load.stderr + load.stdout);
   });
 
-  it("is sick without catalogue-db, and tells where", async () => {
+  it("is unhealthy without catalogue-db, and shows the cause", async () => {
     await control("pause", "catalogue-db");
     const [health, load] = [await sockShop("health", "--timeout", "0"), await loadTest()];
     await control("resume", "catalogue-db");
@@ -130,7 +131,7 @@ describe("the shop of a rehearsal", () => {
     expect(health).toMatchObject({ code: 1 });
     expect(told(health)).toEqual(
       ALL.map((service) =>
-        service === "catalogue" ? "catalogue sick catalogue-db is err" : `${service} well`,
+        service === "catalogue" ? "catalogue unhealthy catalogue-db is err" : `${service} healthy`,
       ),
     );
     expect(load.code).toBe(1);
@@ -145,7 +146,7 @@ describe("the shop of a rehearsal", () => {
     expect(verdict).toMatch(
       /^sock-shop: at most 0 of \d+ requests may fail\nsock-shop: no order succeeded\n$/,
     );
-    expectInDocs(PAGE, "health", "health --timeout 0", health.stdout);
+    expectInDocs(COMMANDS_PAGE, "health", "health --timeout 0", health.stdout);
   });
 
   it("is visited by the load test of its authors, as a task of the cluster", async () => {
@@ -254,9 +255,9 @@ describe("the shop of a rehearsal", () => {
 
     const { code, stdout } = await sockShopWith(changed, "renew");
 
-    const replaced = [...stdout.matchAll(/^replacing sock-shop-agent-(\d); then (\d) are left$/gm)];
+    const replaced = [...stdout.matchAll(/^replacing sock-shop-agent-(\d); then (\d) (?:is|are) left$/gm)];
     expect(replaced.map(([, agent, left]) => `${agent} ${left}`)).toEqual(["1 2", "2 1", "3 0"]);
-    expect(stdout).toMatch(/\ndone; all services are well\n$/);
+    expect(stdout).toMatch(/\ndone; all services are healthy\n$/);
     expect(code).toBe(0);
     expect(ids("-master-")).toEqual(master);
     expect(ids("-agent-").filter((id) => agents.includes(id))).toEqual([]);

@@ -1,23 +1,25 @@
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
 import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
-import type { CopyStatus } from "../../tools/cluster-client/replicas";
+import type { ReplicaStatus } from "../../tools/cluster-client/replicas";
 import { freePort } from "../support/free-port";
+import { onTerminal } from "../support/on-terminal";
 import { describeTerraform } from "../support/terraform";
 import { expectInDocs } from "./transcript";
 import { withoutCli } from "./without-cli";
 
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
-const PAGE = join(SOURCE, "docs/sock-shop.md");
+const PAGE = join(SOURCE, "docs/commands.md");
 const CLUSTER = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
 describeTerraform("the command sock-shop, on a cluster of three masters", () => {
@@ -88,16 +90,20 @@ describeTerraform("the command sock-shop, on a cluster of three masters", () => 
     return (await Promise.all(runs)).map((run) => run?.stdout.trim() ?? "");
   }
 
-  it("status tells of all copies, and ends by 0 when all are well", async () => {
+  it("status lists all replicas, and exits with 0 when all are healthy", async () => {
     const { code, all } = await sockShop("status");
 
     expect(code).toBe(0);
     expect(all).toMatch(/\n14 of 14 are well\n$/);
     expect(Math.max(...all.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
-    inDocs("status", "status", all);
+    const shown = await promisify(execFile)(...onTerminal(process.execPath, COMMAND, "status"), {
+      cwd: project.project,
+      env: { ...process.env, ...project.variables() },
+    });
+    inDocs("status", "status", shown.stdout.replaceAll("\r", ""));
     const { code: jsonCode, stdout } = await sockShop("status", "--json");
     expect(jsonCode).toBe(0);
-    const copies = JSON.parse(stdout) as CopyStatus[];
+    const copies = JSON.parse(stdout) as ReplicaStatus[];
     expect(copies.find(({ service }) => service === "carts")).toMatchObject({
       image: "weaveworksdemos/carts:0.4.8",
       unit: "active",

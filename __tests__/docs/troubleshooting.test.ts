@@ -48,7 +48,6 @@ const OF_OTHERS = [
 const COMPOSED: Readonly<Record<string, readonly string[]>> = {
   "… answers 429": ["$registry answers "],
   "no sufficient offer within …": ["sufficient offer", "within"],
-  "not (failed)": ["`not (${"],
   "GET /catalogue answered 200 without socks for $95 or less": ["without socks for $"],
   "POST /orders answered 500": ["answered "],
 };

@@ -19,12 +19,12 @@ export interface DeployedCluster {
   readonly nodeAddresses?: readonly string[];
   /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
   readonly shopUrls: readonly string[];
-  /** Whether the stack names these URLs, so that something answers there even without routes. */
+  /** Whether the stack outputs these URLs. If so, something answers there even without routes. */
   readonly hasFront?: boolean;
   readonly privateKeyFile: string;
   /** Socket of an ssh-agent that holds the private key; without one, ssh reads the file. */
   readonly keyAgent?: string;
-  /** The same for the keys of single machines and of the bastion, by their files. */
+  /** Sockets of the ssh-agents for the keys of single machines and of the bastion, by key file. */
   readonly otherKeyAgents?: ReadonlyMap<string, string | undefined>;
   readonly sshPort: string;
   /** Machines with a name, port, user or key of their own, by host; absent if there are none. */

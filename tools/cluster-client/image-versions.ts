@@ -14,7 +14,7 @@ export interface ImageVersion {
   /** With its tag. */
   readonly image: string;
   readonly tag: string;
-  /** When a deploy brought it, in UTC like `20261226120000`. Absent for that of the last deploy, after a rollback. */
+  /** When it was deployed, in UTC like `20261226120000`. Absent for that of the last deploy, after a rollback. */
   readonly generation?: string;
 }
 

@@ -10,7 +10,7 @@ export interface JobState {
   readonly job: string;
   readonly schedule: string | null;
   readonly timeZone: string | null;
-  /** When its next run is due, or was if it has not begun. */
+  /** When its next run is due; in the past if that run has not started yet. */
   readonly next: number | null;
   /** Whether its last run has failed, and has no try left. */
   readonly failed: boolean;
@@ -43,7 +43,7 @@ export interface KnownJobs {
 
 const TIMED_OUT = "REASON_MAX_COMPLETION_TIME_REACHED";
 
-/** Masters of earlier releases have a unit for jobs alone. */
+/** Earlier releases run jobs in a separate unit, `mesos-jobs`. */
 const LOG = "sudo journalctl -u mesos-launcher -u mesos-jobs";
 
 /** Exit code of a master that does not lead. */
@@ -71,8 +71,8 @@ export async function jobNames(cluster: DeployedCluster): Promise<string[]> {
   return (await askJobs(cluster)).jobs.map(({ job }) => job);
 }
 
-/** Whether a job needs nobody's attention. */
-export function isJobWell({ failed, late }: JobState): boolean {
+/** Whether a job has neither failed nor is late. */
+export function isJobHealthy({ failed, late }: JobState): boolean {
   return !failed && !late;
 }
 

@@ -23,7 +23,7 @@ export async function hostOf(cluster: DeployedCluster, node: string): Promise<st
   );
 }
 
-/** The same, or undefined if no node has this name, and none that answers has this address. */
+/** Like `hostOf`, but returns undefined if no node has this name, and no reachable node has this address. */
 export async function findHost(cluster: DeployedCluster, node: string): Promise<string | undefined> {
   const names = nodeNames(cluster);
   const hosts = [...names.keys()];
@@ -32,8 +32,8 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
     hosts.find((host) => [host, names.get(host)].includes(node));
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
-  const told = await onEach(cluster, hosts, PRIVATE_ADDRESS);
-  return told.find(({ stdout }) => stdout.trim() === node)?.host;
+  const answers = await onEach(cluster, hosts, PRIVATE_ADDRESS);
+  return answers.find(({ stdout }) => stdout.trim() === node)?.host;
 }
 
 /** Names of the nodes by their hosts: masters, then agents. */

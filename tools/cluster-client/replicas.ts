@@ -4,8 +4,8 @@ import { shellWord } from "../terminal/shell-word";
 import { onMaster } from "./ssh/run";
 import type { DeployedCluster } from "./deployed-cluster";
 
-/** Status of one copy of a service, as a master reports it. */
-export interface CopyStatus {
+/** Status of one replica of a service, as a master reports it. */
+export interface ReplicaStatus {
   /** Id of its task. */
   readonly task: string;
   readonly service: string;
@@ -46,71 +46,71 @@ export interface CopyStatus {
 }
 
 /** Status of a task in Mesos. */
-export type TaskStatus = CopyStatus["mesos"][number];
+export type TaskStatus = ReplicaStatus["mesos"][number];
 
-/** Whether a copy runs as declared: by exactly one task, which is well. */
-export function isWell({ mesos }: CopyStatus): boolean {
-  return mesos.length === 1 && mesos.every(isTaskWell);
+/** Whether a replica runs as declared: it has exactly one task, which is healthy. */
+export function isHealthy({ mesos }: ReplicaStatus): boolean {
+  return mesos.length === 1 && mesos.every(isTaskHealthy);
 }
 
-/** Whether a copy was stopped on purpose. */
-export function isStopped({ unit }: CopyStatus): boolean {
+/** Whether a replica was stopped on purpose. */
+export function isStopped({ unit }: ReplicaStatus): boolean {
   return unit === "inactive";
 }
 
-/** An older release leaves it to us, and does not tell whether a task has a health check. */
-function isTaskWell({ well, state, healthy, declared, reachable }: TaskStatus): boolean {
+/** Masters of an earlier release report neither `well` nor whether a task has a health check. */
+function isTaskHealthy({ well, state, healthy, declared, reachable }: TaskStatus): boolean {
   return well ?? (state === "TASK_RUNNING" && ![healthy, declared, reachable].includes(false));
 }
 
-/** Name of a copy: its task's id without the timestamp of the definition. */
-export function copyName({ task }: CopyStatus): string {
+/** Name of a replica: its task's id without the timestamp of the definition. */
+export function replicaName({ task }: ReplicaStatus): string {
   return task.replace(/-\d{14}$/, "");
 }
 
 /**
- * Status of all copies, as a master reports it.
+ * Status of all replicas, as a master reports it.
  *
  * @throws Error if no master can be queried, or Mesos does not answer
  */
-export function askCopies(cluster: DeployedCluster): CopyStatus[] {
-  return copiesBy(cluster, launcherScript("status", "--must-answer"));
+export function askReplicas(cluster: DeployedCluster): ReplicaStatus[] {
+  return replicasBy(cluster, launcherScript("status", "--must-answer"));
 }
 
 /**
- * Status of all copies, as far as a master knows it without Mesos.
+ * Status of all replicas. It also works while Mesos does not answer, and then has only what the launcher knows.
  *
  * @throws Error if no master can be queried
  */
-export function declaredCopies(cluster: DeployedCluster): CopyStatus[] {
-  return copiesBy(cluster, launcherScript("status"));
+export function declaredReplicas(cluster: DeployedCluster): ReplicaStatus[] {
+  return replicasBy(cluster, launcherScript("status"));
 }
 
-function copiesBy(cluster: DeployedCluster, command: string): CopyStatus[] {
-  return JSON.parse(onMaster(cluster, command).stdout) as CopyStatus[];
+function replicasBy(cluster: DeployedCluster, command: string): ReplicaStatus[] {
+  return JSON.parse(onMaster(cluster, command).stdout) as ReplicaStatus[];
 }
 
 /**
- * Status of all copies of a service, as a master reports it.
+ * Status of all replicas of a service, as a master reports it.
  *
  * @throws Error that lists the deployed services, when this is none of them
  */
-export function copiesOf(cluster: DeployedCluster, service: string): CopyStatus[] {
-  return copiesAmong(declaredCopies(cluster), service);
+export function replicasOf(cluster: DeployedCluster, service: string): ReplicaStatus[] {
+  return replicasAmong(declaredReplicas(cluster), service);
 }
 
 /**
- * The same for copies that are known already.
+ * Picks the replicas of a service from a list.
  *
  * @throws Error that lists their services, when this is none of them
  */
-export function copiesAmong(all: readonly CopyStatus[], service: string): CopyStatus[] {
-  const copies = all.filter((copy) => copy.service === service);
-  if (copies.length > 0) return copies;
-  throw new UnknownService(service, [...new Set(all.map((copy) => copy.service))].sort());
+export function replicasAmong(all: readonly ReplicaStatus[], service: string): ReplicaStatus[] {
+  const replicas = all.filter((replica) => replica.service === service);
+  if (replicas.length > 0) return replicas;
+  throw new UnknownService(service, [...new Set(all.map((replica) => replica.service))].sort());
 }
 
-/** A command has got a name that no deployed service has. */
+/** The user has named a service that is not deployed. */
 export class UnknownService extends Error {
   constructor(
     public readonly service: string,
@@ -123,25 +123,25 @@ export class UnknownService extends Error {
 }
 
 /**
- * The first of some copies that runs, with its task. Healthy ones come first.
+ * Picks a running replica, a healthy one if possible, and returns it with its task.
  *
- * @param name by which the user has asked for them
+ * @param name the name that the user typed, for the error
  * @throws Error if none runs
  */
-export function runningCopy(
-  copies: readonly CopyStatus[],
+export function runningReplica(
+  replicas: readonly ReplicaStatus[],
   name: string,
-): { copy: CopyStatus; task: TaskStatus } {
-  const running = copies
-    .flatMap((copy) => copy.mesos.map((task) => ({ copy, task })))
+): { replica: ReplicaStatus; task: TaskStatus } {
+  const running = replicas
+    .flatMap((replica) => replica.mesos.map((task) => ({ replica, task })))
     .filter(({ task }) => task.state === "TASK_RUNNING" && task.reachable !== false);
-  const found = running.find(({ task }) => isTaskWell(task)) ?? running[0];
+  const found = running.find(({ task }) => isTaskHealthy(task)) ?? running[0];
   if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx ${COMMAND} status`);
   return found;
 }
 
-/** A part of a copy's definition, which a filter of jq selects. The definition has secrets, so the whole must stay on the master. */
-export function declaredOf(cluster: DeployedCluster, { task }: CopyStatus, filter: string): unknown {
+/** Reads part of a replica's definition with a jq filter. The filter runs on the master, because the definition contains secrets. */
+export function readDefinition(cluster: DeployedCluster, { task }: ReplicaStatus, filter: string): unknown {
   const file = `${LAUNCHER_DIRECTORY}/tasks/${shellWord(task)}.json`;
   return JSON.parse(onMaster(cluster, `sudo jq --compact-output ${shellWord(filter)} ${file}`).stdout);
 }

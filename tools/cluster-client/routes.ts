@@ -1,7 +1,7 @@
 import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
 import { onEach } from "./ssh/run";
-import type { CopyStatus } from "./replicas";
+import type { ReplicaStatus } from "./replicas";
 import type { DeployedCluster } from "./deployed-cluster";
 
 /** A route as routers report it. The fields have the same names in `status --json`. */
@@ -30,18 +30,18 @@ export interface RouterReport {
 
 const ROUTER_STATUS = "sudo /opt/cdktf-mesos/router/bin/router-status";
 
-/** On a large cluster, some routers stand for all. */
+/** On a large cluster, only this many routers are asked. */
 const ASKED_AGENTS = 20;
 
 /** Days before the end of your own certificate from which `status` warns. */
 const WARNING_DAYS = 14;
 
-/** Asks the routers and the masters, if any copy has routes. Machines that do not answer are left out. */
+/** Asks the routers and the masters, if any replica has routes. Machines that do not answer are left out. */
 export async function askRouters(
   cluster: DeployedCluster,
-  copies: readonly CopyStatus[],
+  replicas: readonly ReplicaStatus[],
 ): Promise<RouterReport[]> {
-  if (!copies.some(({ routed }) => routed)) return [];
+  if (!replicas.some(({ routed }) => routed)) return [];
   const runs = await onEach(
     cluster,
     [...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters],

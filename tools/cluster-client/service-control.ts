@@ -1,14 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { print, warn } from "../terminal/print";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
-import type { CopyStatus } from "./replicas";
+import type { ReplicaStatus } from "./replicas";
 import { loginShellLine } from "./ssh/login-shell";
 import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
 import type { DeployedCluster } from "./deployed-cluster";
 
 /** How long a service may take to become healthy, including the pull of its image, in seconds. */
-const WELL_SEC = 900;
+const HEALTHY_SEC = 900;
 
 /**
  * Runs a script of the launcher on every master, because each master manages the services on its own.
@@ -33,11 +33,11 @@ export async function resume(cluster: DeployedCluster, service: string): Promise
 }
 
 /**
- * Waits until all copies of a service are healthy, and shows the launcher's messages. The exit code is 1 if they are not healthy
+ * Waits until all replicas of a service are healthy, and shows the launcher's messages. The exit code is 1 if they are not healthy
  * in time.
  */
-export function isWellInTime(cluster: DeployedCluster, service: string): boolean {
-  const command = loginShellLine(launcherScript("wait-service", service, String(WELL_SEC)));
+export function becomesHealthy(cluster: DeployedCluster, service: string): boolean {
+  const command = loginShellLine(launcherScript("wait-service", service, String(HEALTHY_SEC)));
   for (const master of cluster.masters) {
     const { status } = spawnSync("ssh", ["-n", ...sshArgs(cluster, master), command], { stdio: "inherit" });
     if (status === SSH_COULD_NOT_CONNECT) continue;
@@ -47,13 +47,13 @@ export function isWellInTime(cluster: DeployedCluster, service: string): boolean
   throw new Error(`no master could be reached: ${cluster.masters.join(", ")}`);
 }
 
-/** Prints the services that restart because these tasks have started. */
-export function tellOfOthers(cluster: DeployedCluster, tasks: readonly CopyStatus[]): void {
+/** Prints the services that restart whenever one of these tasks starts. */
+export function printDependents(cluster: DeployedCluster, tasks: readonly ReplicaStatus[]): void {
   for (const other of restartedAfter(cluster, tasks)) print(`${other} restarts too, within half a minute`);
 }
 
 /** Services that restart each time one of these tasks has started, such as `user` after `user-db`: a label of the task names them. */
-function restartedAfter(cluster: DeployedCluster, tasks: readonly CopyStatus[]): string[] {
+function restartedAfter(cluster: DeployedCluster, tasks: readonly ReplicaStatus[]): string[] {
   const label = '"cdktf-mesos:restarts","value":"';
   const files = tasks.map(({ task }) => `${LAUNCHER_DIRECTORY}/tasks/${task}.json`).join(" ");
   const command = `sudo grep --no-filename --only-matching '${label}[^"]*' ${files} || true`;

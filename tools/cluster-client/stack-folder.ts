@@ -43,7 +43,7 @@ export class StackFolder {
   }
 
   /**
-   * Runs a command, and prints what is of interest in its output.
+   * Runs a Terraform command, and prints its progress.
    *
    * @throws Error if it fails, after the end of its output
    */
@@ -87,7 +87,7 @@ export class StackFolder {
     });
     createInterface(child.stdout).on("line", hear);
     createInterface(child.stderr).on("line", warn);
-    // Terraform gets an interrupt too, and ends in order
+    // Terraform gets the interrupt too, and shuts down cleanly
     const wait = (): void => undefined;
     process.on("SIGINT", wait);
     const [code] = (await once(child, "close").finally(() => process.off("SIGINT", wait))) as [number | null];

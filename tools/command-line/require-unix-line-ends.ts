@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 
 /**
- * Makes sure that bash can read the scripts of this clone: a file with Unix line ends shows that they have them too.
+ * Checks that bash can read the scripts of this clone. If this file has Unix line ends, so do the scripts.
  *
  * @throws Error for a clone that Git for Windows made, with the commands that convert it
  */

@@ -1,6 +1,6 @@
 import { Option } from "commander";
 
-/** The option with which images of people's own run. */
+/** The option `--image`, which runs the user's own images in a simulation. */
 export function imageOption(): Option {
   return new Option(
     "--image <archive>",
@@ -10,7 +10,7 @@ export function imageOption(): Option {
     .default([], "only simulated images run");
 }
 
-/** The option with which images from folders are not built. */
+/** The option `--no-build`, which simulates images from folders. */
 export function noBuildOption(): Option {
   return new Option("--no-build", "simulate the images of TaskImage.fromFolder, and build and pull nothing");
 }

@@ -23,7 +23,7 @@ export const command: Command = new Command("backup")
   .action(async (names: string[], options: { to?: string }) => backup(await cluster(), names, options));
 
 /**
- * Makes a backup of each named volume, or of all. One that fails does not keep the others from theirs.
+ * Backs up the named volumes, or all. If one fails, the others are still backed up.
  *
  * @throws Error that names the volumes whose backup has failed
  */

@@ -5,7 +5,13 @@ import { CLUSTER_HELP } from "../command-line/help";
 import { portNumber } from "../command-line/parsers";
 import { COMMAND } from "../terminal/command-name";
 import { forwardPort } from "../cluster-client/ssh/forward-port";
-import { askCopies, copiesAmong, type CopyStatus, declaredOf, runningCopy } from "../cluster-client/replicas";
+import {
+  askReplicas,
+  replicasAmong,
+  type ReplicaStatus,
+  readDefinition,
+  runningReplica,
+} from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 
 /** Only root may listen below this port. */
@@ -27,8 +33,8 @@ async function connect(
   service: string,
   ports: { readonly remote?: number; readonly local?: number },
 ): Promise<void> {
-  const { copy } = runningCopy(copiesAmong(askCopies(cluster), service), service);
-  const remote = ports.remote ?? onlyPort(cluster, copy);
+  const { replica } = runningReplica(replicasAmong(askReplicas(cluster), service), service);
+  const remote = ports.remote ?? onlyPort(cluster, replica);
   const port = ports.local ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
   await forwardPort(cluster, {
     port,
@@ -37,12 +43,12 @@ async function connect(
   });
 }
 
-function onlyPort(cluster: DeployedCluster, copy: CopyStatus): number {
-  const ports = declaredOf(cluster, copy, "[.discovery.ports.ports[]?.number] | unique") as number[];
+function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): number {
+  const ports = readDefinition(cluster, replica, "[.discovery.ports.ports[]?.number] | unique") as number[];
   const [port] = ports;
   if (port !== undefined && ports.length === 1) return port;
   const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;
   throw new Error(
-    `${copy.service} declares ${declared}; name one: npx ${COMMAND} connect ${copy.service} PORT`,
+    `${replica.service} declares ${declared}; name one: npx ${COMMAND} connect ${replica.service} PORT`,
   );
 }

@@ -10,7 +10,7 @@ const HELP = `
 It reads the stacks that cdktf synth has written, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
 file, between the lines \`\`\`mermaid and \`\`\`. Many editors show it too.
 
-Machines, copies of a task and subnets are not drawn one by one. To see every open port, use the command reach.
+Machines, replicas of a task and subnets are not drawn one by one. To see every open port, use the command reach.
 
 Exit codes:
   0  the diagram was printed

@@ -41,7 +41,7 @@ export function systemOption(): Option {
     .default(DEFAULT_SYSTEM);
 }
 
-/** The option with which machines install real programs. */
+/** The option `--programs`, which makes machines install real programs. */
 export function programsOption(): Option {
   return new Option(
     "--programs <folder>",

@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import { deployedProject } from "../cluster-client/chosen-cluster";
-import { isWellInTime, tellOfOthers } from "../cluster-client/service-control";
+import { becomesHealthy, printDependents } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
-import { copiesOf } from "../cluster-client/replicas";
+import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
 import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
 import { print, progress } from "../terminal/print";
@@ -59,9 +59,9 @@ export async function restore(
   } finally {
     await startUsers(cluster, stopped);
   }
-  if (!services.every((service) => isWellInTime(cluster, service))) return;
+  if (!services.every((service) => becomesHealthy(cluster, service))) return;
   print(`${name} is restored`);
-  for (const service of services) tellOfOthers(cluster, copiesOf(cluster, service));
+  for (const service of services) printDependents(cluster, replicasOf(cluster, service));
 }
 
 /** Changes the data of a volume. It stops the task as late as it can. */
@@ -116,7 +116,7 @@ async function prepareDisk(
   };
 }
 
-/** Terraform waits for a snapshot of the old disk while the service is stopped. After this one, that has only the last changes to save. */
+/** Terraform waits for a snapshot of the old disk while the service is stopped. An earlier snapshot makes that one small. */
 async function shortenFinalSnapshot(...snapshot: Parameters<typeof makeSnapshot>): Promise<void> {
   progress("making a snapshot of the present data, while the service goes on");
   try {

@@ -3,14 +3,14 @@ import { cluster } from "../cluster-client/chosen-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { print, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
-import { copiesOf, isStopped } from "../cluster-client/replicas";
+import { replicasOf, isStopped } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { isWellInTime, onLaunchers } from "../cluster-client/service-control";
+import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
 import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-versions";
 
 export const command: Command = new Command("rollback")
   .description(
-    "Return to an earlier version of an image from a folder, without a build. Its services are updated copy by copy. " +
+    "Return to an earlier version of an image from a folder, without a build. Its services are updated replica by replica. " +
       "Their settings and their data stay as they are.",
   )
   .argument("[image]", "or a service or a job that uses it (default: the only one)")
@@ -23,8 +23,8 @@ export const command: Command = new Command("rollback")
   );
 
 /**
- * Gives all services and jobs with an image from a folder another version of it, one after another. A service that does not become healthy
- * gets its version back, and the exit code is 1.
+ * Switches all services and jobs that use an image to another version of it, one after another. A service that does not become healthy
+ * returns to its last version, and the exit code is 1.
  */
 async function rollback(
   cluster: DeployedCluster,
@@ -36,9 +36,9 @@ async function rollback(
   const jobsLast = [...folder.users].sort((one, other) => Number(one.isJob) - Number(other.isJob));
   for (const user of jobsLast) {
     await setImage(cluster, user.name, image);
-    if (user.isJob || copiesOf(cluster, user.name).every(isStopped)) {
+    if (user.isJob || replicasOf(cluster, user.name).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
-    } else if (isWellInTime(cluster, user.name)) {
+    } else if (becomesHealthy(cluster, user.name)) {
       print(`${user.name} runs version ${tag}`);
     } else {
       await setImage(cluster, user.name, user.image);

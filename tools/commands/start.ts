@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { copiesOf } from "../cluster-client/replicas";
+import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { isWellInTime, resume } from "../cluster-client/service-control";
+import { becomesHealthy, resume } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
 import { print } from "../terminal/print";
 
@@ -14,7 +14,7 @@ export const command: Command = new Command("start")
 
 /** Starts a service on every master and waits until it is healthy. The exit code is 1 if it is not healthy in time. */
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
-  copiesOf(cluster, service);
+  replicasOf(cluster, service);
   await resume(cluster, service);
-  if (isWellInTime(cluster, service)) print(`${service} is healthy`);
+  if (becomesHealthy(cluster, service)) print(`${service} is healthy`);
 }

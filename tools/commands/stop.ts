@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { CLUSTER_HELP } from "../command-line/help";
-import { copiesOf } from "../cluster-client/replicas";
+import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { onLaunchers } from "../cluster-client/service-control";
 import { print, warn } from "../terminal/print";
@@ -16,9 +16,9 @@ export const command: Command = new Command("stop")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (service: string) => stop(await cluster(), service));
 
-/** Stops all copies of a service. The exit code is 1 if a master could not be reached, which may start the service again. */
+/** Stops all replicas of a service. The exit code is 1 if a master could not be reached, which may start the service again. */
 async function stop(cluster: DeployedCluster, service: string): Promise<void> {
-  copiesOf(cluster, service);
+  replicasOf(cluster, service);
   const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
   print(`${service} is stopped`);
   if (missed.length === 0) return;

@@ -86,10 +86,10 @@ export class GuideRun {
   }
 
   private isToRun({ phase }: Step): boolean {
-    const wentWell = this.steps.every(({ outcome }) => outcome === "passed");
-    if (phase !== DESTROYS) return wentWell && this.interrupts === 0;
+    const allPassed = this.steps.every(({ outcome }) => outcome === "passed");
+    if (phase !== DESTROYS) return allPassed && this.interrupts === 0;
     const isAbandoned = this.interrupts > 1 || this.destruction().some(({ outcome }) => outcome !== "passed");
-    return !isAbandoned && (this.mayHaveMade || (wentWell && this.interrupts === 0));
+    return !isAbandoned && (this.mayHaveMade || (allPassed && this.interrupts === 0));
   }
 
   private async runStep(step: Step): Promise<void> {

@@ -36,7 +36,7 @@ export const MANIFEST_FILE = "manifest.json";
 const SCRIPT = join(__dirname, "prepare-image");
 
 /**
- * Describes an image for the masters and agents of a stack: on the image that the stack uses itself, with all programs.
+ * Describes an image for the masters and agents of a stack: the stack's own base image, plus all programs.
  *
  * @param template the synthesized stack
  * @param name of the image

@@ -14,7 +14,7 @@ export interface Outcome {
 }
 
 /** Receives the outcome of each request, and its duration in milliseconds. */
-export type Tell = (step: Step, outcome: Outcome, latency: number) => void;
+export type OnOutcome = (step: Step, outcome: Outcome, latency: number) => void;
 
 interface Answer {
   readonly status: number;
@@ -41,7 +41,7 @@ export class Customer {
   constructor(
     private readonly url: string,
     private readonly rate: number,
-    private readonly tell: Tell,
+    private readonly onOutcome: OnOutcome,
   ) {
     this.protocol = url.startsWith("https:") ? https : http;
     this.agent = new this.protocol.Agent({ keepAlive: true, maxSockets: 1 });
@@ -77,7 +77,7 @@ export class Customer {
       (answer) => this.judge(step, answer),
       (error: NodeJS.ErrnoException) => ({ trouble: causeOf(error) }),
     );
-    if (!stop.aborted) this.tell(step, outcome, performance.now() - began);
+    if (!stop.aborted) this.onOutcome(step, outcome, performance.now() - began);
   }
 
   private judge(step: Step, { status, cookies, body }: Answer): Outcome {

@@ -1,3 +1,5 @@
+import { plural } from "../terminal/plural";
+
 /** Whether the shop passed, and the reason if that differs from Locust's own result. */
 export interface Verdict {
   /** 0 if the shop passed, 1 if not. */
@@ -35,7 +37,7 @@ export function verdictOf(code: 0 | 1, output: string): Verdict {
   if (last !== undefined)
     return {
       code: 1,
-      reason: `${exceptions.length} visits ended early, the last with ${JSON.stringify(last)}; see 'sock-shop health'`,
+      reason: `${plural(exceptions.length, "visit")} ended early, the last with ${JSON.stringify(last)}; see 'sock-shop health'`,
     };
   const errors = [...output.matchAll(ERROR_LINE)].map(([, count, request, error]) => ({
     count: Number(count),

@@ -1,4 +1,5 @@
-import { Customer, type Outcome, type Tell } from "./customer";
+import { plural } from "../terminal/plural";
+import { Customer, type Outcome, type OnOutcome } from "./customer";
 import { failedOf, type LoadResult } from "./report";
 import { VISIT } from "./visit";
 
@@ -27,7 +28,7 @@ export async function runLoad(
   const latencies: number[] = [];
   const failures = new Map<string, number>();
   let orders = 0;
-  const tell: Tell = (step, outcome, latency) => {
+  const onOutcome: OnOutcome = (step, outcome, latency) => {
     if (outcome.status !== undefined) latencies.push(latency);
     const trouble = troubleOf(outcome);
     if (trouble === "" && step === VISIT.at(-1)) orders++;
@@ -38,13 +39,15 @@ export async function runLoad(
   const started = Date.now();
   const secondsSince = () => (Date.now() - started) / 1000;
   const progress = setInterval(() => {
-    print(`${secondsSince().toFixed(0)} s: ${latencies.length} answers, ${failedOf({ failures })} failed`);
+    print(
+      `${secondsSince().toFixed(0)} s: ${plural(latencies.length, "answer")}, ${failedOf({ failures })} failed`,
+    );
   }, 1000);
   const end = new AbortController();
   const finish = () => end.abort();
   const timer = setTimeout(finish, duration * 1000);
   stop.addEventListener("abort", finish);
-  const customers = Array.from({ length: clients }, () => new Customer(url, rate / clients, tell));
+  const customers = Array.from({ length: clients }, () => new Customer(url, rate / clients, onOutcome));
   await Promise.all(customers.map((customer) => customer.shop(end.signal)));
   clearInterval(progress);
   clearTimeout(timer);

@@ -16,7 +16,7 @@ Module._load = function (request, ...others) {
     {},
     {
       get: (_target, name) => {
-        // asked at once by the CLI's bundler, which then makes this the prototype of its own object
+        // the CLI's bundler reads this at once, and then uses the proxy as the prototype of its own object
         if (name === "__esModule") return true;
         loaded ??= load.call(this, request, ...others);
         return loaded[name];

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 
-/** Whether the user typed `cdktf-mesos`, and not one of the two commands that it combines. */
+/** Whether the user typed `cdktf-mesos`, and not `sock-shop` or `cdktf-mesos-tools`. */
 export const IS_NEUTRAL: boolean = basename(require.main?.filename ?? "") === "cdktf-mesos.js";
 
 /** Name of the command that controls a cluster, for help, hints and errors. */

@@ -7,7 +7,7 @@ const MARKS = [
 ] as const;
 
 /**
- * Reads a text as people save it: in UTF-8 with or without a byte-order mark, or in UTF-16 with one.
+ * Reads a text file as editors save it: in UTF-8 with or without a byte-order mark, or in UTF-16 with one.
  *
  * @param file its path, or 0 for standard input
  * @returns the text without the mark

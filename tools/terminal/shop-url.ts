@@ -1,2 +1,2 @@
-/** Environment variable with the URL of the shop, for a shop that is reached by another URL than the stack's outputs give. */
+/** Environment variable with the URL of the shop, if that differs from the one in the stack's outputs. */
 export const SHOP_URL_VARIABLE = "SOCK_SHOP_URL";

@@ -12,7 +12,7 @@ export function awsEnvironment(environment: NodeJS.ProcessEnv = process.env): No
     ...environment,
     AWS_ACCESS_KEY_ID: key,
     AWS_SECRET_ACCESS_KEY: secret,
-    // one that belongs to other keys would be refused
+    // AWS would refuse a session token that belongs to other keys
     AWS_SESSION_TOKEN: token || undefined,
   };
 }

@@ -19,7 +19,7 @@ def main():
     folder = os.path.dirname(os.path.realpath(__file__))
     library = ctypes.CDLL(os.path.join(folder, "libterraform.so"))
     arguments = [os.fsencode(argument) for argument in sys.argv[1:]]
-    # its arguments: their number, they themselves, and the descriptors for its output and its errors
+    # its arguments: their count, their values, and the descriptors for its output and its errors
     status = library.RunCli(
         len(arguments), (ctypes.c_char_p * len(arguments))(*arguments), 1, 2
     )

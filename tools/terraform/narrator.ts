@@ -2,13 +2,13 @@ import { timedLine } from "../terminal/timed-line";
 import { type DeployEvent, deployEvent, plainText } from "./deploy-log";
 
 /** Resources whose creation and removal get a line each: machines, and the launchers on them. */
-const TOLD = /\/(?:Machine|Agent\d+)\/Resource$|\/Launcher\/Master\d+$/;
+const SHOWN_RESOURCES = /\/(?:Machine|Agent\d+)\/Resource$|\/Launcher\/Master\d+$/;
 
 /** A launcher's message that a task runs. */
 const RUNNING = /^wait-service: (\S+) is TASK_RUNNING$/;
 
-/** Lines that are not printed: Terraform's about scripts, and a launcher's other ones about whether a task runs. */
-const UNTOLD =
+/** Lines that are hidden: Terraform's notes on its scripts, and the launcher's other messages on whether a task runs. */
+const HIDDEN =
   /^(?:Executing: |Connecting to|Connected!|  [A-Z][\w ]+: |wait-service: \S+ (?:has been TASK_RUNNING |is not running$))/;
 
 /** Spinner and progress lines that cdktf redraws all the time. */
@@ -59,16 +59,16 @@ export class Narrator {
 
   private tellResource({ resource, verb, took }: Extract<DeployEvent, { kind: "resource" }>): void {
     if (verb === "creating") this.begun.set(resource, Date.now());
-    else if (verb !== "destroying" && TOLD.test(resource)) {
+    else if (verb !== "destroying" && SHOWN_RESOURCES.test(resource)) {
       this.tell(`${resource.replace(/\/Resource$/, "")} ${verb} after ${took}`);
     }
   }
 
-  /** Prints a line of a script's output, if it is of interest. */
+  /** Prints a line of a script's output, unless it is hidden. */
   private tellOutput({ resource, text }: OutputEvent): void {
     const task = RUNNING.exec(text)?.[1];
     if (task !== undefined) this.tellRunning(task, resource);
-    else if (!UNTOLD.test(text)) this.tell(text);
+    else if (!HIDDEN.test(text)) this.tell(text);
   }
 
   private tellRunning(task: string, resource: string): void {

@@ -6,7 +6,7 @@ import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { ownBytes } from "../../../tools/cluster-client/ssh/login-shell";
 import { outputOf, streamOf } from "../../../tools/cluster-client/ssh/stream";
-import type { CopyStatus } from "../../../tools/cluster-client/replicas";
+import type { ReplicaStatus } from "../../../tools/cluster-client/replicas";
 import { machineNamed } from "../../../tools/commands/replace";
 import { allowingLoss, volumesIn } from "../../../tools/cluster-client/volumes/deployed-volumes";
 import { lacksRoom, mayRestart } from "../../../tools/commands/move-data/make-room";
@@ -88,26 +88,26 @@ it("replace finds a machine by the end of its name", () => {
 });
 
 it("move-data copies only a single task that has no volumes", () => {
-  const copy = (more: object) =>
-    ({ service: "db", task: "db-1-1", mesos: [{ agent: "10.0.0.5" }], ...more }) as unknown as CopyStatus;
+  const replica = (more: object) =>
+    ({ service: "db", task: "db-1-1", mesos: [{ agent: "10.0.0.5" }], ...more }) as unknown as ReplicaStatus;
 
-  expect(runningTask([copy({})], "db")).toMatchObject({ task: "db-1-1", agent: "10.0.0.5" });
-  expect(runningTask([copy({ mesos: [] })], "db")).toBeUndefined();
-  expect(runningTask([copy({}), copy({ volumes: [] })], "db")).toBeUndefined();
-  expect(() => runningTask([copy({}), copy({})], "db")).toThrow("must have one task");
+  expect(runningTask([replica({})], "db")).toMatchObject({ task: "db-1-1", agent: "10.0.0.5" });
+  expect(runningTask([replica({ mesos: [] })], "db")).toBeUndefined();
+  expect(runningTask([replica({}), replica({ volumes: [] })], "db")).toBeUndefined();
+  expect(() => runningTask([replica({}), replica({})], "db")).toThrow("must have one task");
 });
 
 it("move-data makes room only for tasks with volumes, and only with services of the shop that keep no data", () => {
-  const copy = (more: object) => ({ mesos: [{}], ...more }) as unknown as CopyStatus;
+  const replica = (more: object) => ({ mesos: [{}], ...more }) as unknown as ReplicaStatus;
   const why = "no agent has this free: 0.2 CPUs";
   const images = ["mirror/weaveworksdemos/user:0.4.7", "weaveworksdemos/user-db:0.3.0", "redis:6"];
 
-  expect([copy({ why, volumes: [] }), copy({ why }), copy({ volumes: [] })].map(lacksRoom)).toEqual([
+  expect([replica({ why, volumes: [] }), replica({ why }), replica({ volumes: [] })].map(lacksRoom)).toEqual([
     true,
     false,
     false,
   ]);
-  expect(images.map((image) => mayRestart(copy({ image })))).toEqual([true, false, false]);
+  expect(images.map((image) => mayRestart(replica({ image })))).toEqual([true, false, false]);
 });
 
 describe("binary output", () => {

@@ -18,7 +18,7 @@ describe("the events of several masters", () => {
     return merged.take();
   }
 
-  it("have an end once, with its reason and its earliest time, however late a master noticed it", () => {
+  it("list an end once, with its reason and its earliest time, however late a master noticed it", () => {
     const failed = { ...RUN, time: 12, kind: "failed", state: "TASK_FAILED", reason: "exit 1" };
 
     expect(

@@ -24,7 +24,7 @@ describe("cdktf-mesos-tools reach", () => {
     to_port: 80,
   };
 
-  it("tells who reaches whom, and draws it beside the stack", () => {
+  it("lists who reaches whom, and draws it beside the stack", () => {
     const open = { ...web, cidr_ipv4: "0.0.0.0/0", description: "the web" };
     const { status, stdout } = reach({ aws_vpc_security_group_ingress_rule: { open } });
 
@@ -49,7 +49,7 @@ describe("cdktf-mesos-tools reach", () => {
     );
   });
 
-  it("fails for a rule of which the other end lets pass less", () => {
+  it("fails for a rule that allows more than the other end does", () => {
     const out = { ...web, referenced_security_group_id: "${aws_security_group.db.id}" };
 
     expect(reach({ aws_vpc_security_group_egress_rule: { out } })).toMatchObject({
@@ -59,7 +59,7 @@ describe("cdktf-mesos-tools reach", () => {
     });
   });
 
-  it("fails for a folder that is no stack's", () => {
+  it("fails for a folder without a stack", () => {
     const { status, stderr } = spawnSync(process.execPath, [COMMAND, "reach", join(folder, "none")], {
       encoding: "utf8",
     });

@@ -140,7 +140,7 @@ describe("what a load test reports", () => {
     maxMs,
   });
 
-  it("is told by cause, percentile and sum", () => {
+  it("is listed by cause, percentile and sum", () => {
     expect(reportLines(result)).toEqual([
       "2 failed: GET / got no answer (ECONNREFUSED)",
       "1 failed: POST /orders answered 500",
@@ -194,7 +194,7 @@ describe("the command sock-shop load-test", () => {
     return { code, stdout, stderr };
   }
 
-  it("ends by 1 when a threshold is missed, and by 2 when it cannot run", async () => {
+  it("exits with 1 when a threshold is missed, and with 2 when it cannot run", async () => {
     trouble = { "GET /category.html": 500 };
     const [missed, silent, slow] = await Promise.all([
       loadTest(url, "--clients", "1", "--rate", "12", "--duration", "3"),
@@ -206,7 +206,7 @@ describe("the command sock-shop load-test", () => {
       code: 1,
       stdout: expect.stringMatching(/^\d failed: GET \/category.html answered 500$/m),
     });
-    expect(missed.stderr).toMatch(/^\d+ s: \d+ answers, \d failed$/m);
+    expect(missed.stderr).toMatch(/^\d+ s: \d+ answers?, \d failed$/m);
     expect(missed.stderr).toMatch(/^sock-shop: at most 0 of \d+ requests may fail$/m);
     expect(silent).toMatchObject({
       code: 2,
@@ -235,7 +235,7 @@ describe("the command sock-shop load-test", () => {
 });
 
 describe("the command sock-shop load-test, interrupted", () => {
-  it("tells what it has seen, though npm passes one Ctrl-C on a second time", async () => {
+  it("prints its results so far, although npm repeats the Ctrl-C", async () => {
     const child = spawn(process.execPath, [COMMAND, "load-test", url]);
     let stdout = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));

@@ -19,7 +19,7 @@ import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {
   /**
-   * Plans to replace every machine, because only then does Terraform tell what a new one would be. Nothing is applied.
+   * Plans to replace every machine, because only then does Terraform show the attributes of a new one. Nothing is applied.
    *
    * @throws Error if Terraform fails
    */
@@ -114,7 +114,7 @@ function replacing(addresses: readonly string[]): string[] {
   return addresses.map((address) => `-replace=${address}`);
 }
 
-/** Makes a plan, and uses it and its file, which is removed then. */
+/** Makes a plan, calls `use` with it and its file, and removes the file afterwards. */
 export async function withPlan<T>(
   folder: StackFolder,
   options: readonly string[],

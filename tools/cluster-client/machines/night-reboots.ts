@@ -9,9 +9,9 @@ const BIN = "/opt/cdktf-mesos/bin";
 /** Exit codes: `hold-reboots` has found a machine that is being rebooted; the master is of an earlier release. */
 const [IS_REBOOTING, IS_OLD] = [3, 4];
 
-const AGAIN_MS = 5_000;
+const POLL_MS = 5_000;
 
-/** The report of `status` on reboots at night. It is empty if all is well, or if they are turned off. */
+/** Remarks of `status` on nightly reboots; none if they work, or are turned off. */
 export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]> {
   const run = await onFirstMaster(cluster, "reboot-status");
   if (run === undefined) return [];
@@ -26,7 +26,7 @@ export async function rebootRemarks(cluster: DeployedCluster): Promise<string[]>
 export async function holdReboots(cluster: DeployedCluster, say: (line: string) => void): Promise<void> {
   for (let tries = 0; (await onFirstMaster(cluster, "hold-reboots"))?.status === IS_REBOOTING; tries++) {
     if (tries === 0) say("waiting for a machine that the cluster is rebooting for updates");
-    await sleep(AGAIN_MS);
+    await sleep(POLL_MS);
   }
 }
 

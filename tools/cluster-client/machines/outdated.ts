@@ -1,10 +1,4 @@
-import {
-  CLUSTER_TAG,
-  type Plan,
-  type ResourceChange,
-  tagOf,
-  type Values,
-} from "../../terraform/plan";
+import { CLUSTER_TAG, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
 
 /** A machine of a stack. */
 export interface NamedMachine {
@@ -25,23 +19,23 @@ export interface OutdatedMachine extends NamedMachine {
 /** A part of a machine that a deploy leaves as it is. */
 interface Part {
   readonly read: (machine: Values) => string;
-  readonly tell: (before: string, after: string) => string;
+  readonly describe: (before: string, after: string) => string;
 }
 
 const PARTS: readonly Part[] = [
   argument("instance_type", (before, after) => `type ${before}, now ${after}`),
   argument("ami", (before, after) => `image ${before}, now ${after}`),
-  { read: marketOf, tell: (before, after) => `${before}, now ${after}` },
+  { read: marketOf, describe: (before, after) => `${before}, now ${after}` },
   // a master stays where its network interface is
   {
     read: (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id")),
-    tell: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
+    describe: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
   },
   argument("user_data_base64", () => "older scripts or settings for the boot"),
 ];
 
-function argument(name: string, tell: Part["tell"]): Part {
-  return { read: (machine) => argumentOf(machine, name), tell };
+function argument(name: string, describe: Part["describe"]): Part {
+  return { read: (machine) => argumentOf(machine, name), describe };
 }
 
 function argumentOf(machine: Values, name: string): string {
@@ -56,7 +50,7 @@ function marketOf({ instance_market_options: options }: Values): string {
 /**
  * Finds the machines of clusters that differ from their declaration.
  *
- * @param plan replaces every machine: only then does Terraform tell what a new one would be
+ * @param plan replaces every machine: only then does Terraform show the attributes of a new one
  * @param cluster name of the only cluster to look at; by default all
  * @returns the machines in the order in which they can be replaced
  */
@@ -73,9 +67,9 @@ export function outdatedMachines(
 function outdated({ address, change: { before, after } }: ResourceChange): OutdatedMachine[] {
   if (!address.includes("aws_instance.") || !before || !after || tagOf(before, CLUSTER_TAG) === undefined)
     return [];
-  const differences = PARTS.flatMap(({ read, tell }) => {
+  const differences = PARTS.flatMap(({ read, describe }) => {
     const [old, now] = [read(before), read(after)];
-    return old === now ? [] : [tell(old, now)];
+    return old === now ? [] : [describe(old, now)];
   });
   if (differences.length === 0) return [];
   return [

@@ -29,7 +29,7 @@ export function outdatedGroups(plan: Plan): OutdatedGroup[] {
     .filter(({ machines }) => machines.length > 0);
 }
 
-/** Says which machines of a group are out of date, and how AWS replaces them. */
+/** Lists the outdated machines of a group, and the command that makes AWS replace them. */
 export function refreshAdvice({ name, region, machines }: OutdatedGroup): string[] {
   return [
     `${name}: ${machines.join(", ")} ${machines.length === 1 ? "is" : "are"} out of date. After a deploy, this makes AWS replace ` +

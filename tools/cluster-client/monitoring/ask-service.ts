@@ -3,7 +3,7 @@ import { serviceHost } from "../nodes";
 import { runScript } from "../ssh/run";
 import type { DeployedCluster } from "../deployed-cluster";
 
-const ASK_COPIES = path.join(__dirname, "../bin/ask-replicas");
+const ASK_REPLICAS = path.join(__dirname, "../bin/ask-replicas");
 
 /** An HTTP request to a service. */
 export interface ServiceRequest {
@@ -11,15 +11,15 @@ export interface ServiceRequest {
   /** @default "POST" with a body, else "GET" */
   readonly method?: string;
   readonly body?: unknown;
-  /** Whether it goes to all copies, and not only to the first that answers. */
+  /** Whether it goes to all replicas, and not only to the first that answers. */
   readonly toAll?: boolean;
 }
 
-/** Sends a request, and returns the body of each copy's answer; none if no copy answers. */
+/** Sends a request, and returns the body of each replica's answer; none if no replica answers. */
 export type AskService = (request: ServiceRequest) => string[];
 
 /**
- * A way to a service through an agent, which works without a master. Its calls throw an Error if a copy refuses the request.
+ * A client that reaches a service through an agent, so it needs no master. Its calls throw an Error if a replica refuses the request.
  *
  * @param agent host of an agent that answers
  */
@@ -31,12 +31,12 @@ export function serviceThrough(
 ): AskService {
   return (request) =>
     answersIn(
-      runScript(cluster, agent, { file: ASK_COPIES, args: askArgs(serviceHost(service), port, request) }),
+      runScript(cluster, agent, { file: ASK_REPLICAS, args: askArgs(serviceHost(service), port, request) }),
       service,
     );
 }
 
-/** Arguments of the script `ask-copies`. */
+/** Arguments of the script `ask-replicas`. */
 export function askArgs(
   host: string,
   port: number,
@@ -54,9 +54,9 @@ export function askArgs(
 }
 
 /**
- * The bodies in its output.
+ * Extracts the response bodies from the output of `ask-replicas`.
  *
- * @throws Error with the answer of a copy that has refused the request
+ * @throws Error with the answer of a replica that has refused the request
  */
 export function answersIn(output: string, service: string): string[] {
   return [...output.matchAll(/^(\d{3}) (\S*)$/gm)].map(([, status = "", base64 = ""]) => {

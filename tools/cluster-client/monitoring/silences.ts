@@ -2,10 +2,10 @@ import { localTime } from "../../terminal/past-time";
 import { HEARTBEAT, TEST } from "./alertmanager";
 import type { AskService } from "./ask-service";
 
-/** What a silence of all alerts is about. */
+/** The subject of a silence that covers all alerts. */
 export const ALL = "all";
 
-/** A silence, as Alertmanager lists it. Our own have what they are about as their comment. */
+/** A silence, as Alertmanager lists it. Ours have their subject as their comment. */
 interface Silence {
   readonly id: string;
   readonly comment: string;
@@ -19,7 +19,7 @@ export interface NewSilence {
   /** Name of an alert, of the task, machine, volume, route or job that alerts are about, or `ALL`. */
   readonly what: string;
   readonly seconds: number;
-  /** Who makes it. It takes the place of their earlier one about the same. */
+  /** Its author. It replaces that author's earlier silence with the same subject. */
   readonly by: string;
 }
 
@@ -36,7 +36,7 @@ export function silenceLine({ comment, endsAt, createdBy }: Omit<Silence, "id" |
 }
 
 /**
- * Keeps messages back for a time. The heartbeat and tests still go out.
+ * Silences alerts for a time. The heartbeat and tests still go out.
  *
  * @returns a line for people
  */

@@ -16,7 +16,7 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   const declared = ownOutputs(output).find(({ path }) => path === cluster.path)?.key_file ?? "";
   const name = /^\$\{var\.([\w-]+)\}$/.exec(declared)?.[1];
   const paths = [
-    // only this key opens the machines of a rehearsal, whichever the program names
+    // the machines of a rehearsal accept only this key, whichever key the program names
     process.env[SIMULATED_VARIABLE] && process.env.TF_VAR_private_key_file,
     name && process.env[`TF_VAR_${name}`],
     cluster.key_file,

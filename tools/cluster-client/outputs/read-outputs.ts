@@ -10,7 +10,7 @@ import { missingOutputs } from "./missing-outputs";
 
 const OUTPUT = ["output", "-no-color", "-json"];
 
-/** Folder in that of a stack, with a configuration that has only the stack's backend. */
+/** Subfolder of a stack's folder, with a configuration that has only the stack's backend. */
 const READER = ".state-reader";
 
 /**

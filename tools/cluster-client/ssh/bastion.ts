@@ -4,7 +4,7 @@ import { shellWord } from "../../terminal/shell-word";
 export interface Bastion {
   readonly host: string;
   readonly port: number;
-  /** Absent if it is that of the cluster, and so is the key. */
+  /** This and `key_file` are absent if they are the cluster's. */
   readonly user?: string;
   readonly key_file?: string;
 }

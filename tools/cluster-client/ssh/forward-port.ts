@@ -26,7 +26,7 @@ export async function forwardPort(
   process.exitCode = await sshUntilInterrupted([...options, ...sshArgs(cluster, agent)]);
 }
 
-/** ssh would say it less clearly, and after the URL. */
+/** Checks the port first, because ssh's own error is less clear, and comes after the URL. */
 async function requireFreePort(port: number): Promise<void> {
   const server = createServer();
   await new Promise<void>((resolve, reject) => {

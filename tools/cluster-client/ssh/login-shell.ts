@@ -13,23 +13,23 @@ export interface Run {
  */
 const BEGIN = "cdktf-mesos: begin\n";
 
-/** Exit code where ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
+/** Exit code if ssh succeeded, but the command did not run. After a syntax error, fish 3.6 exits with 0. */
 const RAN_NOTHING = 254;
 const NO_SHELL =
   "the login succeeded, but the command did not run; give this user an ordinary login shell: chsh";
 
-/** Command line with which any login shell runs a command of sh. */
+/** A command line that runs a sh command in any login shell. */
 export function loginShellLine(command: string): string {
   return `exec sh -c ${shellWord(command)}`;
 }
 
-/** The same for a command whose output is read: `ownOutput` finds it. */
+/** Like `loginShellLine`, and marks where the command's output and errors begin, for `ownOutput`. */
 export function readableLine(command: string): string {
   const begin = `echo '${BEGIN.trimEnd()}'`;
   return loginShellLine(`${begin}; ${begin} >&2; ${command}`);
 }
 
-/** The same for a command whose errors go straight to the user: `ownBytes` finds its output. */
+/** Like `loginShellLine`, and marks where the output begins, for `ownBytes`. Errors go straight to the user. */
 export function outputLine(command: string): string {
   return loginShellLine(`echo '${BEGIN.trimEnd()}'; ${command}`);
 }
@@ -53,7 +53,7 @@ export function ownErrors(stderr: string): string {
 }
 
 /**
- * The same for output that may be binary.
+ * Removes the output of the login shell from output that may be binary.
  *
  * @param ended rejects if ssh has failed
  * @throws Error if the command did not run

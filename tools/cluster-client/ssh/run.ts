@@ -37,17 +37,17 @@ function resultOn(host: string, run: Run): RemoteRun {
  * @throws Error with what ssh or the command printed, when no master answers or the command fails
  */
 export function onMaster(cluster: DeployedCluster, command: string): RemoteRun {
-  const said: string[] = [];
+  const errors: string[] = [];
   for (const master of cluster.masters) {
     const run = runOn(cluster, master, command);
     if (run.status === 0) return run;
-    said.push(`${master}: ${run.stderr}`);
+    errors.push(`${master}: ${run.stderr}`);
     if (run.status === SSH_COULD_NOT_CONNECT) continue;
     if (/command not found|No such file/.test(run.stderr))
-      said.push("deploy the stack of the services first");
+      errors.push("deploy the stack of the services first");
     break;
   }
-  throw new Error(`no master could be queried: ${said.join("; ")}`);
+  throw new Error(`no master could be queried: ${errors.join("; ")}`);
 }
 
 /** Runs a command on several hosts at once. */
@@ -77,13 +77,13 @@ export function onEach(
  * @throws Error with the message of each host, when none does
  */
 export function firstToAnswer(cluster: DeployedCluster, hosts: readonly string[]): string {
-  const said: string[] = [];
+  const errors: string[] = [];
   for (const host of hosts) {
     const { status, stderr } = runOn(cluster, host, "true");
     if (status === 0) return host;
-    said.push(`${host}: ${stderr}`);
+    errors.push(`${host}: ${stderr}`);
   }
-  throw new Error(`no machine could be reached: ${said.join("; ")}`);
+  throw new Error(`no machine could be reached: ${errors.join("; ")}`);
 }
 
 /**
@@ -102,7 +102,7 @@ export function runScript(
   throw new Error(`could not run a script on ${host}: ${stderr}`);
 }
 
-/** Command of sh that runs the script it gets on standard input, with these arguments. */
+/** A sh command that runs the script on its standard input, with these arguments. */
 export function scriptCommand(args: readonly string[]): string {
   return ["bash", "-s", "--", ...args.map(shellWord)].join(" ");
 }

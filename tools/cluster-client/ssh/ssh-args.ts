@@ -24,7 +24,7 @@ const OWN_OPTIONS = [
 ];
 
 /**
- * Arguments for ssh to connect to a host at once: it waits here for a host that limits connections. The host's key is checked
+ * Arguments for ssh. Use them at once, because this waits for a turn if the host limits connections. The host's key is checked
  * against the one recorded by Terraform or at our first connection.
  */
 export function sshArgs(cluster: DeployedCluster, host: string): string[] {

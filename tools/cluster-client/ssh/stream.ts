@@ -19,7 +19,7 @@ export interface Stream {
 /** Time in which an interrupted program can clean up, in milliseconds. */
 const CLEAN_UP_MS = 5_000;
 
-/** @param name begins the message if the program fails */
+/** Wraps a running program. @param name prefix of the error message if it fails */
 export function streamOf(name: string, child: ChildProcessWithoutNullStreams): Stream {
   // a write reports its own error
   child.stdin.on("error", () => undefined);
@@ -70,7 +70,7 @@ export async function* outputOf(stream: Stream): AsyncGenerator<Buffer> {
 }
 
 /**
- * Gives data to a program, and returns what that prints. If the data breaks off, the program is killed and never sees an end of its input.
+ * Pipes data into a program, and returns its output. If the data breaks off, the program is killed before it sees the end of its input.
  *
  * @throws Error of the side that has failed
  */

@@ -23,7 +23,7 @@ export function takeTurn(records: string, name: string): void {
   if (wait > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, wait);
 }
 
-/** Takes a turn by making its directory, which only one can do. */
+/** Takes a turn by creating its directory, which only one process can do. */
 function isFree(turn: string): boolean {
   try {
     fs.mkdirSync(turn);

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 import { outputOf } from "../ssh/stream";
-import { askCopies, isStopped } from "../replicas";
+import { askReplicas, isStopped } from "../replicas";
 import type { DeployedCluster } from "../deployed-cluster";
 import { type DeployedVolume, foldersOnAws } from "./deployed-volumes";
 import { startVolumeData, switchData, unpack, volumeData } from "./volume-data";
@@ -64,7 +64,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
 }
 
 /**
- * Finishes what an interrupted run has left, as far as the agents answer: puts saved data in place, and starts the services.
+ * Finishes an interrupted run on the agents that answer: restores the saved data, and starts the services.
  *
  * @param justFailed whether Terraform has only just failed. A machine that AWS is ending still answers for a moment, so copies are kept
  */
@@ -105,7 +105,7 @@ function isListed({ seen }: SeenVolume): boolean {
 function hasCurrentCopy(cluster: DeployedCluster, volume: DeployedVolume): boolean {
   if (!fs.existsSync(savedFile(volume))) return false;
   const users = usersOf(cluster, [volume]);
-  return askCopies(cluster).every((copy) => !users.includes(copy.service) || isStopped(copy));
+  return askReplicas(cluster).every((replica) => !users.includes(replica.service) || isStopped(replica));
 }
 
 function refuseLoss(lost: readonly DeployedVolume[]): void {
@@ -156,12 +156,12 @@ function copyOf(volume: DeployedVolume): string | undefined {
   return [savedFile(volume), olderFile(volume)].find(fs.existsSync);
 }
 
-/** A copy with all that the task has written. */
+/** An up-to-date copy: the task has not run since it was made. */
 function savedFile({ cluster, name, id }: DeployedVolume): string {
   return path.join(os.homedir(), ".cdktf-mesos/volumes", `${cluster}-${name}-${id}.tar`);
 }
 
-/** A copy after which the task may have run again. */
+/** A copy that may be out of date, because the task may have run since. */
 function olderFile(volume: DeployedVolume): string {
   return `${savedFile(volume)}.older`;
 }

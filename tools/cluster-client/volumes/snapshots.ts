@@ -6,7 +6,7 @@ import type { DeployedVolume } from "./deployed-volumes";
 
 /** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
-const AGAIN_MS = 5_000;
+const POLL_MS = 5_000;
 /** Failed requests in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */
 const MOST_FAILURES = 12;
 
@@ -25,7 +25,7 @@ interface Snapshot {
 export async function makeSnapshot(
   { cluster, name }: Pick<DeployedVolume, "cluster" | "name">,
   { id, region }: { readonly id: string; readonly region: string },
-  againMs = AGAIN_MS,
+  pollMs = POLL_MS,
 ): Promise<string> {
   const tags = { [CLUSTER_TAG]: cluster, [VOLUME_TAG]: name, Name: `${cluster}-volume-${name}` };
   const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
@@ -34,7 +34,7 @@ export async function makeSnapshot(
   const { SnapshotId: made } = snapshot;
   progress(`waiting until ${made} is completed`);
   for (let failures = 0; snapshot.State === "pending";) {
-    await sleep(againMs);
+    await sleep(pollMs);
     try {
       const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
       [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;

@@ -17,12 +17,12 @@ export function startVolumeData(cluster: DeployedCluster, host: string, ...args:
   return streamOn(cluster, host, command.map(shellWord).join(" "));
 }
 
-/** Runs it without input, and returns what it prints. */
+/** Runs the script `volume-data` without input, and returns its output. */
 export async function volumeData(cluster: DeployedCluster, host: string, ...args: string[]): Promise<string> {
   return (await text(outputOf(startVolumeData(cluster, host, ...args)))).trim();
 }
 
-/** Unpacks a tar archive beside the data of a volume. If either side fails, nothing of it stays. */
+/** Unpacks a tar archive beside the data of a volume. If reading or unpacking fails, the partial data is removed. */
 export async function unpack(
   cluster: DeployedCluster,
   { host, folder }: DeployedVolume,
@@ -36,7 +36,7 @@ export async function unpack(
   }
 }
 
-/** Makes what was unpacked the data of a volume that no task uses, and prints how to delete the old data. */
+/** Switches a volume to the unpacked data, and prints how to delete the old data. No task may be using the volume. */
 export async function switchData(cluster: DeployedCluster, volume: DeployedVolume): Promise<void> {
   const old = await volumeData(cluster, volume.host, "switch", volume.folder);
   if (old === "") return;

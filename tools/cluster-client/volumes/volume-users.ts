@@ -1,6 +1,6 @@
 import { progress } from "../../terminal/print";
 import { launcherScript } from "../launcher-directory";
-import { declaredCopies } from "../replicas";
+import { declaredReplicas } from "../replicas";
 import type { DeployedCluster } from "../deployed-cluster";
 import { onLaunchers } from "../service-control";
 import type { DeployedVolume } from "./deployed-volumes";
@@ -9,10 +9,10 @@ import { volumeData } from "./volume-data";
 /** The deployed services that use one of these volumes. */
 export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): string[] {
   const names = volumes.map(({ name }) => name);
-  const copies = declaredCopies(cluster).filter((copy) =>
-    copy.volumes?.some(({ name }) => names.includes(name)),
+  const replicas = declaredReplicas(cluster).filter((replica) =>
+    replica.volumes?.some(({ name }) => names.includes(name)),
   );
-  return [...new Set(copies.map(({ service }) => service))];
+  return [...new Set(replicas.map(({ service }) => service))];
 }
 
 /** @throws Error if a master cannot be reached, because it may start the service again */

@@ -3,14 +3,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HEARTBEAT, sentAlerts, TEST } from "../../cluster-client/monitoring/alertmanager";
 import type { AskService } from "../../cluster-client/monitoring/ask-service";
 
-/** How long the channels may take, in seconds. The second copy of Alertmanager waits 15 for the first. */
+/** How long the channels may take, in seconds. The second replica of Alertmanager waits 15 for the first. */
 const WAIT_SEC = 45;
-const AGAIN_MS = 2_000;
+const POLL_MS = 2_000;
 
 /** Receivers of Alertmanager that get no messages for people. */
 const SILENT = ["heartbeat", "nobody"];
 
-/** How a channel has taken the test message. */
+/** Result of the test message on a channel. */
 export type Delivery = "sent" | "failed" | "no answer";
 
 /** Requests to each channel so far, those that have failed, and whether other channels of its kind count too. */
@@ -38,7 +38,7 @@ export async function sendTest(ask: AskService, channels: readonly string[]): Pr
   const before = counts(ask, channels);
   const [startsAt, endsAt] = [-300, 120].map((offset) => new Date(Date.now() + offset * 1000).toISOString());
   const alert = {
-    // It has the name of the cluster, and the link to the page.
+    // The heartbeat's labels have the name of the cluster, and the link to the page.
     labels: { ...heartbeat?.labels, alertname: TEST, who: "test", test: randomUUID() },
     annotations: { summary: "This is a test", since: "now", affects: "Nothing", next: "nothing to do" },
     // An alert that is older than its group's wait is sent at once.
@@ -47,7 +47,7 @@ export async function sendTest(ask: AskService, channels: readonly string[]): Pr
   ask({ path: "/api/v2/alerts", body: [alert], toAll: true });
   const deadline = Date.now() + WAIT_SEC * 1000;
   for (;;) {
-    await sleep(AGAIN_MS);
+    await sleep(POLL_MS);
     const found = deliveries(before, counts(ask, channels));
     if (![...found.values()].includes("no answer") || Date.now() > deadline) return found;
   }
@@ -65,7 +65,7 @@ function deliveries(before: Counts, after: Counts): Map<string, Delivery> {
   );
 }
 
-/** Reads them from the metrics of all copies. */
+/** Reads the request counts from the metrics of all replicas. */
 function counts(ask: AskService, channels: readonly string[]): Counts {
   const text = ask({ path: "/metrics", toAll: true }).join("\n");
   const isShared = !text.includes("receiver_name=");

@@ -17,7 +17,7 @@ export interface ClusterEvent {
   readonly reason?: string;
 }
 
-/** Reads a line that a master has printed; undefined if it is no event. Its texts lose all that could control a terminal. */
+/** Reads a line that a master has printed; undefined if it is no event. Control characters are removed from its texts. */
 export function readEvent(line: string): ClusterEvent | undefined {
   const plain = (_key: string, value: unknown) =>
     typeof value === "string" ? value.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ") : value;

@@ -8,7 +8,7 @@ import { WHERE_TO_RUN } from "../../command-line/help";
 import { pastTime } from "../../command-line/parsers";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { streamOn } from "../../cluster-client/ssh/stream";
-import { copiesOf } from "../../cluster-client/replicas";
+import { replicasOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { localTime } from "../../terminal/past-time";
@@ -24,8 +24,10 @@ interface EventsOptions {
   readonly json?: boolean;
 }
 
-/** How long a new event waits for a master that knows its reason, and how long a master is left alone after it failed, in milliseconds. */
+/** How long a new event is held back, in case another master knows its reason, in milliseconds. */
 const HOLD_MS = 1_000;
+
+/** Delay before reconnecting to a master, in milliseconds. */
 const RETRY_MS = 5_000;
 
 const HELP = `
@@ -68,13 +70,13 @@ async function events(
   { follow, since, json }: EventsOptions,
 ): Promise<void> {
   // the name becomes a part of a command
-  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service)) copiesOf(cluster, service);
+  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service)) replicasOf(cluster, service);
   const command = launcherScript("events", ...(service === undefined ? [] : [service]));
   const merged = await askMasters(cluster, command);
   const past = merged.take();
   // a service that was removed has events, a misspelt one has none
   if (service !== undefined && past.length === 0 && !(await jobNames(cluster)).includes(service))
-    copiesOf(cluster, service);
+    replicasOf(cluster, service);
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time }: ClusterEvent) => time >= (since ?? 0);
   const show = (some: readonly ClusterEvent[]) => {
@@ -126,7 +128,7 @@ async function followMasters(
   show(merged.take());
 }
 
-/** A master that reboots answers again, and then sends what it has recorded meanwhile. */
+/** Follows one master, and reconnects if it reboots. It then sends the events that it recorded meanwhile. */
 async function followMaster(
   cluster: DeployedCluster,
   master: string,

@@ -12,10 +12,10 @@ interface Merged {
   readonly times: Map<string, number>;
 }
 
-/** The events of all masters as one history, in which each comes once. */
+/** The events of all masters as one history, without duplicates. */
 export class MergedEvents {
   private readonly byKey = new Map<string, Merged[]>();
-  /** What `take` has not returned yet, with the time at which it came, in milliseconds. */
+  /** Events that `take` has not returned yet, with their time of arrival in milliseconds. */
   private readonly fresh = new Map<Merged, number>();
 
   /** Adds an event of a master, which may send it again after a new connection. */
@@ -42,13 +42,13 @@ export class MergedEvents {
   }
 }
 
-/** A master that does not know how a task has ended cannot tell that it has failed. */
+/** `failed` has the same key as `ended`, because a master may not know how a task ended. */
 function keyOf({ kind, framework, task, machine, reason, time }: ClusterEvent): string {
   if (framework !== undefined) return `${kind === "failed" ? "ended" : kind} ${framework}`;
   return [kind, task, machine, reason, kind === "leader" ? time : ""].join(" ");
 }
 
-/** The record that a master sends again, or else the nearest one of another master. */
+/** Finds an earlier record of an event: one that this master has sent before, or else another master's that is nearest in time. */
 function sameAmong(similar: readonly Merged[], master: string, { time }: ClusterEvent): Merged | undefined {
   const distance = ({ event }: Merged) => Math.abs(event.time - time);
   const near = similar.filter((one) => distance(one) <= APART_SEC);
@@ -58,7 +58,7 @@ function sameAmong(similar: readonly Merged[], master: string, { time }: Cluster
   );
 }
 
-/** The record that says more, with the earlier time. */
+/** Merges two records of an event: the more detailed one, with the earlier time. */
 function combined(one: ClusterEvent, other: ClusterEvent): ClusterEvent {
   const worth = ({ reason, state }: ClusterEvent) =>
     (reason === undefined ? 0 : 2) + (state === undefined ? 0 : 1);

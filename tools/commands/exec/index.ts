@@ -9,12 +9,12 @@ import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell
 import { printOutput } from "../../cluster-client/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
 import {
-  askCopies,
-  copiesAmong,
-  copyName,
-  type CopyStatus,
-  declaredOf,
-  runningCopy,
+  askReplicas,
+  replicasAmong,
+  replicaName,
+  type ReplicaStatus,
+  readDefinition,
+  runningReplica,
 } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
@@ -23,7 +23,7 @@ const SCRIPT = path.join(__dirname, "bin/enter-task");
 
 const SHELL = ["/bin/sh", "-c", "if command -v bash >/dev/null; then exec bash; else exec /bin/sh; fi"];
 
-/** Filter of jq for the names of a task's variables, without its secrets. */
+/** A jq filter for the names of a task's variables, without its secrets. */
 const VARIABLES = '[.command.environment.variables[]? | select(.type != "SECRET").name]';
 
 const HELP = `
@@ -38,20 +38,20 @@ Exit codes:
 
 export const command: Command = new Command("exec")
   .description("Open a shell in a running container, or run a command there.")
-  .argument("<service|copy>", "like web, or web-2 for one of its copies")
+  .argument("<service|replica>", "like web, or web-2 for one of its replicas")
   .argument("[command...]", "put -- before a command with options")
   .addHelpText("after", HELP)
   .action(async (name: string, command: string[]) => exec(await cluster(), name, command));
 
 async function exec(cluster: DeployedCluster, name: string, command: readonly string[]): Promise<void> {
-  const { copy, task } = runningCopy(copiesNamed(askCopies(cluster), name), name);
+  const { replica, task } = runningReplica(replicasNamed(askReplicas(cluster), name), name);
   const host = await findHost(cluster, task.agent);
   if (host === undefined) {
     throw new Error(
-      `${copyName(copy)} runs on ${task.agent}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
+      `${replicaName(replica)} runs on ${task.agent}, which accepts no login or is not in the stack's outputs, like agents that AWS manages`,
     );
   }
-  const declared = declaredOf(cluster, copy, VARIABLES) as string[];
+  const declared = readDefinition(cluster, replica, VARIABLES) as string[];
   // a terminal would change the line ends of output that goes to a file
   const hasTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const terminal = hasTerminal ? (process.env.TERM ?? "xterm") : "";
@@ -70,8 +70,8 @@ async function exec(cluster: DeployedCluster, name: string, command: readonly st
   }
 }
 
-/** The copies of a service, or else the copy of this name. */
-function copiesNamed(all: readonly CopyStatus[], name: string): CopyStatus[] {
-  const named = all.filter((copy) => copyName(copy) === name);
-  return named.length > 0 && !all.some(({ service }) => service === name) ? named : copiesAmong(all, name);
+/** The replicas of a service, or else the replica of this name. */
+function replicasNamed(all: readonly ReplicaStatus[], name: string): ReplicaStatus[] {
+  const named = all.filter((replica) => replicaName(replica) === name);
+  return named.length > 0 && !all.some(({ service }) => service === name) ? named : replicasAmong(all, name);
 }

@@ -26,7 +26,7 @@ Exit codes:
   2  the services could not be checked`;
 
 /** Interval at which unhealthy services are asked again, in milliseconds. */
-const AGAIN_MS = 3_000;
+const POLL_MS = 3_000;
 
 const seconds = numberParser("a whole number of seconds", /^\d{1,5}$/);
 
@@ -41,13 +41,13 @@ async function health(cluster: DeployedCluster, timeoutSec: number): Promise<voi
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
   const agent = firstToAnswer(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();
-  const sick = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
-  for (const deadline = Date.now() + timeoutSec * 1000; ; await sleep(AGAIN_MS)) {
-    const asked = sick();
+  const unhealthy = () => addresses.filter(({ service }) => found.get(service)?.trouble !== "");
+  for (const deadline = Date.now() + timeoutSec * 1000; ; await sleep(POLL_MS)) {
+    const asked = unhealthy();
     const args = asked.map(({ url }) => url);
     const answers = runScript(cluster, agent, { file: ASK_HEALTH, args });
     for (const one of healthOf(asked, answers)) found.set(one.service, one);
-    if (sick().length === 0 || Date.now() + AGAIN_MS > deadline) break;
+    if (unhealthy().length === 0 || Date.now() + POLL_MS > deadline) break;
   }
-  printReport({ lines: healthLines([...found.values()]), ok: sick().length === 0 });
+  printReport({ lines: healthLines([...found.values()]), ok: unhealthy().length === 0 });
 }

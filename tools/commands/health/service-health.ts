@@ -1,4 +1,5 @@
 import { serviceHost } from "../../cluster-client/nodes";
+import { plural } from "../../terminal/plural";
 import { textTable } from "../../terminal/text-table";
 
 /** A service with a health check over HTTP, and the URL of that check. */
@@ -53,13 +54,17 @@ export function healthOf(addresses: readonly HealthAddress[], answers: string): 
 /** Table for people, at most 80 columns wide: the health of each service, and how many are healthy. */
 export function healthLines(services: readonly ServiceHealth[]): string[] {
   const widest = Math.max(...services.map(({ service }) => service.length), "service".length);
-  const room = 80 - widest - "  health  ".length;
+  const room = 80 - widest - "  unhealthy  ".length;
   const rows = services.flatMap(({ service, trouble }) => {
     const [first = "", ...others] = folded(trouble, room);
-    return [[service, trouble === "" ? "well" : "sick", first], ...others.map((line) => ["", "", line])];
+    return [
+      [service, trouble === "" ? "healthy" : "unhealthy", first],
+      ...others.map((line) => ["", "", line]),
+    ];
   });
-  const well = services.filter(({ trouble }) => trouble === "").length;
-  return [...textTable(["service", "health", "because"], rows), "", `${well} of ${services.length} are well`];
+  const healthy = services.filter(({ trouble }) => trouble === "").length;
+  const sum = `${healthy} of ${plural(services.length, "service is", "services are")} healthy`;
+  return [...textTable(["service", "health", "because"], rows), "", sum];
 }
 
 /** Wraps a text at this width; a longer word gets a line of its own. */

@@ -7,7 +7,7 @@ import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
-import { copiesOf } from "../../cluster-client/replicas";
+import { replicasOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs } from "../../cluster-client/jobs";
 import { warn } from "../../terminal/print";
@@ -29,7 +29,7 @@ interface LogsOptions {
 export const command: Command = new Command("logs")
   .description(
     "Print the last lines of a service's output, and of what the launcher knows of its tasks. " +
-      "With --since or --until, print all that its copies wrote in that time, also those that have ended.",
+      "With --since or --until, print all that its replicas wrote in that time, also those that have ended.",
   )
   .argument("<service>", "or a job, for the output of its last run")
   .option("-f, --follow", "keep printing the output of its tasks until Ctrl-C")
@@ -58,7 +58,7 @@ async function logs(
     const command = launcherScript("job-log", service, String(lines), String(runs ?? 1));
     return printLog({ ...cluster, masters: [master] }, command, follow);
   }
-  copiesOf(cluster, service);
+  replicasOf(cluster, service);
   if (runs !== undefined)
     throw new Error(`--runs is for jobs, and ${service} is a service; for its earlier output, use --since`);
   const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));

@@ -1,6 +1,6 @@
 import { COMMAND } from "../../terminal/command-name";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import { copiesOf } from "../../cluster-client/replicas";
+import { replicasOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { localTime } from "../../terminal/past-time";
@@ -13,7 +13,7 @@ export interface Period {
 }
 
 /**
- * Prints what all copies of a service wrote in a period, also those that have ended, in the order of time.
+ * Prints what all replicas of a service wrote in a period, also those that have ended, in the order of time.
  *
  * @throws Error if the service is unknown, or no agent has kept logs
  */
@@ -24,7 +24,7 @@ export async function keptLogs(
 ): Promise<void> {
   if (since >= until) throw new Error("--since must be before --until, and not in the future");
   // the name becomes a part of a command
-  if (!/^[a-z0-9-]+$/.test(service)) copiesOf(cluster, service);
+  if (!/^[a-z0-9-]+$/.test(service)) replicasOf(cluster, service);
   const command = `sudo /opt/cdktf-mesos/bin/kept-logs ${service} ${since} ${until}`;
   const runs = await onEach(cluster, cluster.agents, command);
   const failed = runs.filter(({ status }) => status !== 0).map(reason);
@@ -33,7 +33,7 @@ export async function keptLogs(
   const lines = mergeByTime(runs.map(({ stdout }) => stdout));
   if (lines.length > 0) return print(lines.join("\n"));
   // a service that was removed has logs, a misspelt one has none
-  if (!(await jobNames(cluster)).includes(service)) copiesOf(cluster, service);
+  if (!(await jobNames(cluster)).includes(service)) replicasOf(cluster, service);
   warn(`${service} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
 }
 

@@ -72,7 +72,7 @@ async function readState(stack: StackFolder): Promise<State> {
   return JSON.parse(await stack.read("show", "-json")) as State;
 }
 
-/** Divides the machines with a cluster's name into those that are lost, and those for which nothing tells it. */
+/** Splits the unknown machines with a cluster's name into lost ones, and those that may belong to another cluster. */
 export function unknownMachines(
   { region, groups }: Pick<DeployedClusters, "region" | "groups">,
   machines: readonly AwsMachine[],

@@ -3,7 +3,7 @@ import { deployedProject } from "../../cluster-client/chosen-cluster";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
-import { askCopies, type CopyStatus } from "../../cluster-client/replicas";
+import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { hostOf } from "../../cluster-client/nodes";
 import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
@@ -16,7 +16,7 @@ import { makingRoom } from "./make-room";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 
-/** Interval at which an agent hears that its task is still to be held, in milliseconds. */
+/** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
 const ALIVE_MS = 10_000;
 
 export const command: Command = new Command("move-data")
@@ -34,9 +34,9 @@ export const command: Command = new Command("move-data")
  * @throws Error if a step fails; a task whose data was not copied goes on
  */
 async function moveData(project: DeployedProject): Promise<void> {
-  const copies = askCopies(await project.cluster());
+  const replicas = askReplicas(await project.cluster());
   const tasks = declareVolumes(project).filter(({ name }) =>
-    copies.some(({ service, volumes }) => service === name && volumes === undefined),
+    replicas.some(({ service, volumes }) => service === name && volumes === undefined),
   );
   if (tasks.length === 0) {
     print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
@@ -72,9 +72,9 @@ async function deploy(folder: StackFolder, options: readonly string[] = []): Pro
   await applyKeepingMachines(folder, options);
 }
 
-/** Copies the data of a task while that stands still, and stops its service. */
+/** Copies the data of a task while it is frozen, and stops its service. */
 async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTask): Promise<void> {
-  const running = runningTask(askCopies(cluster), name);
+  const running = runningTask(askReplicas(cluster), name);
   if (running === undefined) return;
   const host = await hostOf(cluster, running.agent);
   const hold = startVolumeData(cluster, host, "hold", running.task);
@@ -87,7 +87,7 @@ async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTas
       await unpack(cluster, volume, outputOf(startVolumeData(cluster, host, "pack-container", pid, path)));
       await switchData(cluster, volume);
     }
-    // rejects if the task was let go meanwhile
+    // rejects if the task has resumed meanwhile
     await Promise.race([hold.ended, Promise.resolve()]);
     await pause(cluster, name);
     hold.input.write("kill\n");
@@ -100,15 +100,15 @@ async function moveTask(cluster: DeployedCluster, { name, volumes }: DeclaredTas
 
 /** The task with the data of a service; undefined if there is none, as after an earlier run has stopped it. */
 export function runningTask(
-  all: readonly CopyStatus[],
+  all: readonly ReplicaStatus[],
   service: string,
 ): { readonly task: string; readonly agent: string } | undefined {
-  const copies = all.filter((copy) => copy.service === service);
-  if (copies.some(({ volumes }) => volumes !== undefined)) return undefined;
-  const tasks = copies.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
+  const replicas = all.filter((replica) => replica.service === service);
+  if (replicas.some(({ volumes }) => volumes !== undefined)) return undefined;
+  const tasks = replicas.flatMap(({ task, mesos }) => mesos.map((one) => ({ task, ...one })));
   if (tasks.length <= 1) return tasks[0];
   throw new Error(
-    `${service} must have one task whose data is moved, got ${tasks.length}; deploy it with one copy first`,
+    `${service} must have one task whose data is moved, got ${tasks.length}; deploy it with one replica first`,
   );
 }
 

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { askCopies } from "../../cluster-client/replicas";
+import { askReplicas } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askRouters, type RouteState, routeStates } from "../../cluster-client/routes";
 import { CLUSTER_HELP } from "../../command-line/help";
@@ -35,13 +35,13 @@ function open({ shopUrls }: DeployedCluster): void {
  * @throws Error if there are neither
  */
 async function openRoutes(cluster: DeployedCluster): Promise<void> {
-  const copies = askCopies(cluster);
-  const routes = routeStates(await askRouters(cluster, copies));
+  const replicas = askReplicas(cluster);
+  const routes = routeStates(await askRouters(cluster, replicas));
   const urls =
     routes.length > 0 ? routeUrls(routes, cluster.shopUrls) : cluster.hasFront ? cluster.shopUrls : [];
   if (urls.length === 0) {
     throw new Error(
-      copies.some(({ routed }) => routed)
+      replicas.some(({ routed }) => routed)
         ? "no agent could be asked for its routes; run this with the stack that creates the cluster, and see that an agent is up"
         : "no task has a route; give one 'routes' and the cluster 'router', and deploy",
     );

@@ -1,7 +1,7 @@
 import { COMMAND, IS_NEUTRAL } from "../../terminal/command-name";
 import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
-import { askCopies } from "../../cluster-client/replicas";
+import { askReplicas } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { nodeNames, serviceHost } from "../../cluster-client/nodes";
 import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
@@ -12,7 +12,7 @@ const [PAGE_TASK, STANDBY_TASK] = ["monitoring", "monitoring-standby"];
 
 const PROMETHEUS_PORT = 9090;
 
-/** A connection that has lasted this long has worked, so another one is worth a try, in milliseconds. */
+/** Reconnect only if the last connection lasted this long, which shows that it worked. In milliseconds. */
 const WORKED_MS = 15_000;
 
 /**
@@ -30,7 +30,7 @@ export async function openMonitoring(cluster: DeployedCluster, port: number): Pr
   }
 }
 
-/** Tells the page the names of the machines, which Mesos and Prometheus do not know. */
+/** A query string that gives the page the names of the machines, which Mesos and Prometheus do not know. */
 function namesQuery(cluster: DeployedCluster): string {
   const names = [...nodeNames(cluster).values()];
   const pairs = cluster.nodeAddresses?.map((address, index) => `${address}=${names[index]}`);
@@ -46,7 +46,7 @@ function servingTask(cluster: DeployedCluster): string {
   if (task === STANDBY_TASK)
     progress(`${PAGE_TASK} does not answer; ${task} has the page too, with less history`);
   if (task !== undefined) return task;
-  if (askCopies(cluster).some(({ service }) => service === PAGE_TASK)) {
+  if (askReplicas(cluster).some(({ service }) => service === PAGE_TASK)) {
     throw new Error(
       `monitoring does not run; to see why, run: npx ${COMMAND} status; to start it: npx ${COMMAND} start monitoring`,
     );

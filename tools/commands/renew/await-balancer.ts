@@ -10,7 +10,7 @@ import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
  */
 const BALANCER_SEC = 180;
 
-/** Waits until the network load balancer of a project uses an agent that has come, if it has one. Before that, no other may go. */
+/** Waits until the network load balancer of a project uses a new agent, if it has a balancer. Until then, no other agent may be removed. */
 export async function awaitBalancer(
   project: string,
   say: (line: string) => void,

@@ -6,8 +6,9 @@ import { CLUSTER_HELP } from "../../command-line/help";
 import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
-import { askCopies, copyName, type CopyStatus, isWell } from "../../cluster-client/replicas";
+import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { plural } from "../../terminal/plural";
 import { print } from "../../terminal/print";
 import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
@@ -23,7 +24,7 @@ import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
 /** Options of the `renew` command. */
 interface RenewOptions {
-  /** Only tell which machines would be replaced or rebooted. */
+  /** Only list which machines would be replaced or rebooted. */
   readonly dryRun?: boolean;
   /** Replace the only master of a cluster, too. */
   readonly accept?: boolean;
@@ -31,9 +32,9 @@ interface RenewOptions {
   readonly between?: TimeWindow;
 }
 
-/** How long the services may take to be well again after each machine, in seconds. */
-const WELL_SEC = 900;
-const AGAIN_MS = 3_000;
+/** How long the services may take to be healthy again after each machine, in seconds. */
+const HEALTHY_SEC = 900;
+const POLL_MS = 3_000;
 
 export const command: Command = new Command("renew")
   .description(
@@ -56,10 +57,10 @@ export const command: Command = new Command("renew")
 
 /**
  * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots
- * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are well.
+ * those that need it for updates, one after another. After each one it waits until the cluster is ready and all services are healthy.
  * After an interruption, the next call goes on with those that are left.
  *
- * @throws Error if Terraform fails, a machine or a service is not well in time, or the time window has closed
+ * @throws Error if Terraform fails, a machine or a service is not healthy in time, or the time window has closed
  */
 async function renew(project: DeployedProject, options: RenewOptions): Promise<void> {
   const deployed = await project.cluster();
@@ -77,13 +78,13 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
   if (todo.length + found.length + waiting.length + stack.groups.length === 0) print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;
-  const copies = await untilWell(project);
+  const replicas = await untilHealthy(project);
   await replaceAll(project, stack, todo, options);
   await changeAll(project, hosts, options);
-  // those that were replaced need none any more
+  // ask again, because replaced machines need no reboot
   await rebootAll(project, await waitingMachines(await project.cluster()), options);
-  if (sendsAlerts(copies)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
-  print("done; all services are well");
+  if (sendsAlerts(replicas)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
+  print("done; all services are healthy");
   if (stack.hasFormerSubnets)
     print("the stack has subnets that are empty now; to remove them, run cdktf deploy");
 }
@@ -112,10 +113,10 @@ async function replaceAll(
     requireTime(between, left);
     const next = nextMachines(left);
     left = left.filter((machine) => !next.includes(machine));
-    print(`replacing ${next.map(({ name }) => name).join(" and ")}; then ${left.length} are left`);
+    print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${leftAfter(left.length)}`);
     await replaceMachines(project, stack, next);
     if (!next.every(isMaster)) await awaitBalancer(project.folder, print);
-    await untilWell(project);
+    await untilHealthy(project);
   }
 }
 
@@ -126,9 +127,9 @@ async function changeAll(
 ): Promise<void> {
   for (const [index, host] of hosts.entries()) {
     requireTime(between, hosts.slice(index));
-    print(`changing ${host.name} in place; then ${hosts.length - index - 1} are left`);
+    print(`changing ${host.name} in place; ${leftAfter(hosts.length - index - 1)}`);
     await renewHost(new StackFolder(project.folder, project.stack), host);
-    await untilWell(project);
+    await untilHealthy(project);
   }
 }
 
@@ -139,12 +140,16 @@ async function rebootAll(
 ): Promise<void> {
   for (const [index, machine] of waiting.entries()) {
     requireTime(between, waiting.slice(index));
-    print(`rebooting ${machine.name}; then ${waiting.length - index - 1} are left`);
+    print(`rebooting ${machine.name}; ${leftAfter(waiting.length - index - 1)}`);
     const cluster = await project.cluster();
     await reboot(cluster, machine);
     if (cluster.agents.includes(machine.host)) await awaitBalancer(project.folder, print);
-    await untilWell(project);
+    await untilHealthy(project);
   }
+}
+
+function leftAfter(machines: number): string {
+  return `then ${plural(machines, "is", "are")} left`;
 }
 
 /** @throws Error if the window is closed */
@@ -155,36 +160,36 @@ function requireTime(window: TimeWindow | undefined, left: readonly { readonly n
 }
 
 /**
- * Comes before and after each machine, so it also keeps the cluster from rebooting one by itself, and from sending alerts.
+ * Waits until all replicas are healthy. It runs before and after each machine, so it also holds back nightly reboots and alerts.
  *
- * @returns the copies
+ * @returns the replicas
  */
-async function untilWell({ cluster }: DeployedProject): Promise<readonly CopyStatus[]> {
+async function untilHealthy({ cluster }: DeployedProject): Promise<readonly ReplicaStatus[]> {
   const deployed = await cluster();
   await holdReboots(deployed, print);
-  const deadline = Date.now() + WELL_SEC * 1000;
+  const deadline = Date.now() + HEALTHY_SEC * 1000;
   for (;;) {
-    const { copies, sick } = unwell(deployed);
-    if (sick.length === 0) {
-      if (sendsAlerts(copies)) silenceRenewal(deployed, MACHINE_SEC);
-      return copies;
+    const { replicas, unhealthy } = checkReplicas(deployed);
+    if (unhealthy.length === 0) {
+      if (sendsAlerts(replicas)) silenceRenewal(deployed, MACHINE_SEC);
+      return replicas;
     }
     if (Date.now() > deadline) {
       throw new Error(
-        `all services must be well within ${WELL_SEC} s before the next machine goes, got ` +
-          `${sick.join(", ")}; see ${COMMAND} status, and run renew again`,
+        `all services must be healthy within ${HEALTHY_SEC} s before the next machine goes, got ` +
+          `${unhealthy.join(", ")}; see ${COMMAND} status, and run renew again`,
       );
     }
-    await sleep(AGAIN_MS);
+    await sleep(POLL_MS);
   }
 }
 
-/** All copies, and the names of those that are not well, or why nobody knows. While masters change, none may lead. */
-function unwell(cluster: DeployedCluster): { copies: CopyStatus[]; sick: string[] } {
+/** All replicas, and the names of those that are not healthy, or the error if no master answers. That is normal while masters change. */
+function checkReplicas(cluster: DeployedCluster): { replicas: ReplicaStatus[]; unhealthy: string[] } {
   try {
-    const copies = askCopies(cluster);
-    return { copies, sick: copies.filter((copy) => !isWell(copy)).map(copyName) };
+    const replicas = askReplicas(cluster);
+    return { replicas, unhealthy: replicas.filter((replica) => !isHealthy(replica)).map(replicaName) };
   } catch (error) {
-    return { copies: [], sick: [(error as Error).message] };
+    return { replicas: [], unhealthy: [(error as Error).message] };
   }
 }

@@ -15,7 +15,7 @@ export interface WaitingMachine {
 
 /** How long a machine may take to be a healthy node again, in seconds. */
 const REBOOT_SEC = 600;
-const AGAIN_MS = 2_000;
+const POLL_MS = 2_000;
 
 const BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
 
@@ -64,12 +64,12 @@ export async function reboot(cluster: DeployedCluster, { host, name }: WaitingMa
           `see: ${COMMAND} ssh ${name}`,
       );
     }
-    await sleep(AGAIN_MS);
+    await sleep(POLL_MS);
   }
 }
 
 /**
- * Has the tasks of an agent get their successors first. If no master can do that, they start elsewhere when the agent has left.
+ * Starts an agent's tasks elsewhere before it reboots. If no master can do that, they move once the agent has left.
  *
  * @param agent its address in Mesos, which need not be the one for SSH
  */
@@ -89,7 +89,7 @@ function statusAfterReboot(boot: string): string {
   return `if ${isSameBoot}; then ${REBOOT}; echo 'waiting  reboot  not done yet'; exit 1; fi; sudo /opt/cdktf-mesos/bin/node-status`;
 }
 
-/** Whether a check has failed that waiting does not cure. */
+/** Whether a check has failed permanently. */
 function hasFailed({ stdout }: RemoteRun): boolean {
   return /^failed /m.test(stdout);
 }

@@ -1,4 +1,4 @@
-import type { CopyStatus } from "../../cluster-client/replicas";
+import type { ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { alertmanagerOf, ALERTS_TASK } from "../../cluster-client/monitoring/alertmanager";
 import { ALL, silence } from "../../cluster-client/monitoring/silences";
@@ -10,9 +10,9 @@ export const MACHINE_SEC = 1_800;
 /** How long alerts take to end after the last machine, in seconds. */
 export const AFTERMATH_SEC = 240;
 
-/** Whether a cluster with these copies sends alerts. */
-export function sendsAlerts(copies: readonly CopyStatus[]): boolean {
-  return copies.some(({ service }) => service === ALERTS_TASK);
+/** Whether a cluster with these replicas sends alerts. */
+export function sendsAlerts(replicas: readonly ReplicaStatus[]): boolean {
+  return replicas.some(({ service }) => service === ALERTS_TASK);
 }
 
 /** Silences all alerts from now on: machines and services that `renew` stops are no incident. A failure does not stop the renewal. */

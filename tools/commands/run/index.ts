@@ -68,7 +68,7 @@ export const command: Command = new Command("run")
     return runJob(await cluster(), name);
   });
 
-/** This is no parser of the option, because commander would print the value in its errors. */
+/** Parses `--env`. Commander must not do this, because its errors would print the value, which may be secret. */
 function variable(text: string): [string, string] {
   const [, name, given] = /^([!-<>-~]+)(?:=(.*))?$/s.exec(text) ?? [];
   if (name === undefined)

@@ -10,7 +10,7 @@ import { askJobs } from "../../cluster-client/jobs";
 /**
  * Runs a job now, and prints its output. The exit code is 1 if the run fails. It goes on if this command is interrupted.
  *
- * @throws Error that lists the jobs if this is none of them, or if no master stays until the end
+ * @throws Error that lists the jobs if this is none of them, or if the connection to every master is lost before the run ends
  */
 export async function runJob(cluster: DeployedCluster, name: string): Promise<void> {
   const { jobs, master = "" } = await askJobs(cluster);

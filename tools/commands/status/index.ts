@@ -4,9 +4,9 @@ import { cluster } from "../../cluster-client/chosen-cluster";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
 import { onMaster } from "../../cluster-client/ssh/run";
-import { askCopies, type CopyStatus, isWell } from "../../cluster-client/replicas";
+import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs, isJobWell, jobRemarks, jobTable } from "../../cluster-client/jobs";
+import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
 import { printReport, type Report, warn } from "../../terminal/print";
 import { launcherRemarks, machineRemarks } from "./machine-problems";
 import { askUsage, usageLines } from "./usage";
@@ -25,6 +25,7 @@ import {
   volumeRemarks,
   volumeTable,
 } from "../../cluster-client/volumes/volume-states";
+import { SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
 
 /** Options of the `status` command. */
 interface StatusOptions {
@@ -32,21 +33,26 @@ interface StatusOptions {
   readonly watch?: boolean;
   /** Prints only the jobs. */
   readonly jobs?: boolean;
-  /** Prints only the CPUs and memory that each copy uses. */
+  /** Prints only the CPUs and memory that each replica uses. */
   readonly usage?: boolean;
 }
 
 /** Interval between updates with `--watch`, in milliseconds. */
 const WATCH_MS = 2_000;
 
+const WORDS = process.stdout.isTTY ? TERMINAL_WORDS : SCRIPT_WORDS;
+
 const JSON_HELP = `
---json prints an array with these fields for each copy:
+In a pipe or a file, the table has the words that scripts rely on: copy, well,
+sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
+
+--json prints an array with these fields for each replica:
   task, service, image, restarts
   unit             active, inactive (stopped) or failed (Mesos refuses it)
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   mesos            its tasks, each with framework, state, declared, healthy,
-                   agent, reachable, address, and well if all is in order
+                   agent, reachable, address, and well (true if all is in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
   routes           its routes, with their responses and times
   volumes          each with name, path, state (ok, no-disk, no-data, no-answer
@@ -64,12 +70,12 @@ Times are in seconds since 1970.`;
 
 export const command: Command = new Command("status")
   .description(
-    "Show the state, health, agent, address, restarts and image of each copy of each service, and the volumes, routes and jobs.",
+    "Show the state, health, agent, address, restarts and image of each replica of each service, and the volumes, routes and jobs.",
   )
   .option("--json", "print JSON, for programs")
   .option("--jobs", "show only the jobs; JSON has them only with this option")
   .addOption(
-    new Option("--usage", "show the CPUs and memory that each copy uses, beside its limits").conflicts(
+    new Option("--usage", "show the CPUs and memory that each replica uses, beside its limits").conflicts(
       "jobs",
     ),
   )
@@ -78,7 +84,7 @@ export const command: Command = new Command("status")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (options: StatusOptions) => status(await cluster(), options));
 
-/** Prints the status of all copies and jobs. The exit code is 0 if all copies are healthy and no job has failed or is late, otherwise 1. */
+/** Prints the status of all replicas and jobs. The exit code is 0 if all replicas are healthy and no job has failed or is late, otherwise 1. */
 async function status(cluster: DeployedCluster, options: StatusOptions): Promise<void> {
   const { json, watch, jobs, usage } = options;
   const report = jobs === true ? jobReport : usage === true ? usageReport : fullReport;
@@ -96,10 +102,10 @@ async function status(cluster: DeployedCluster, options: StatusOptions): Promise
 }
 
 async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const copies = askCopies(cluster);
+  const replicas = askReplicas(cluster);
   const [volumes, routers, { jobs }, machines, reboots] = await Promise.all([
     askVolumes(cluster),
-    askRouters(cluster, copies),
+    askRouters(cluster, replicas),
     askJobs(cluster),
     json ? [] : machineRemarks(cluster),
     json ? [] : rebootRemarks(cluster),
@@ -107,7 +113,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   const routes = routeStates(routers);
   const remarks = [
     ...machines,
-    ...launcherRemarks(copies, machines),
+    ...launcherRemarks(replicas, machines),
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
     ...jobRemarks(jobs),
@@ -116,9 +122,9 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   ];
   return {
     lines: json
-      ? [JSON.stringify(copies.map((copy) => withStates(copy, volumes, routes)))]
-      : statusLines(copies, remarks, volumeTable(volumes), routeTable(routes), jobTable(jobs)),
-    ok: copies.length + jobs.length > 0 && copies.every(isWell) && jobs.every(isJobWell),
+      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes)))]
+      : statusLines(WORDS, replicas, remarks, volumeTable(volumes), routeTable(routes), jobTable(jobs)),
+    ok: replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy),
   };
 }
 
@@ -127,21 +133,32 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
   // fails with the reason if no master answers
   if (jobs.length === 0) onMaster(cluster, "true");
   const lines = jobs.length === 0 ? ["the cluster has no jobs"] : [...jobTable(jobs), ...jobRemarks(jobs)];
-  return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobWell) };
+  return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobHealthy) };
 }
 
 async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Report> {
-  const copies = askCopies(cluster);
-  const usages = await askUsage(cluster, copies);
-  return { lines: json ? [JSON.stringify(usages)] : usageLines(usages), ok: copies.every(isWell) };
+  const replicas = askReplicas(cluster);
+  const usages = await askUsage(cluster, replicas);
+  return {
+    lines: json ? [JSON.stringify(usages)] : usageLines(WORDS, usages),
+    ok: replicas.every(isHealthy),
+  };
 }
 
-function withStates(copy: CopyStatus, seen: readonly SeenVolume[], routes: readonly RouteState[]): object {
-  const volumes = copy.volumes?.map((one) => ({
+function withStates(
+  replica: ReplicaStatus,
+  seen: readonly SeenVolume[],
+  routes: readonly RouteState[],
+): object {
+  const volumes = replica.volumes?.map((one) => ({
     ...one,
     ...seen.find(({ name }) => name === one.name)?.seen,
   }));
-  return { ...copy, volumes, routes: copy.routed && routes.filter(({ task }) => task === copy.service) };
+  return {
+    ...replica,
+    volumes,
+    routes: replica.routed && routes.filter(({ task }) => task === replica.service),
+  };
 }
 
 function outdatedLines({ outdated }: DeployedCluster): string[] {

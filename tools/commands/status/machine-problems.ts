@@ -1,7 +1,7 @@
 import { COMMAND } from "../../terminal/command-name";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
-import type { CopyStatus } from "../../cluster-client/replicas";
+import type { ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { nodeNames } from "../../cluster-client/nodes";
 import { FULL } from "../../cluster-client/volumes/volume-states";
@@ -16,9 +16,9 @@ const ASK =
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   "done; df -P / /var/log /var/lib/mesos";
 
-/** The report of `status` on machines: masters that do not answer, units that do not run, and full disks. It is empty if all is well. */
+/** Remarks of `status` on machines: masters that do not answer, units that do not run, and full disks. */
 export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
-  // outputs that a program writes by hand describe machines of which we know nothing
+  // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return [];
   const names = nodeNames(cluster);
   const runs = await onEach(cluster, [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)], ASK);
@@ -27,15 +27,18 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
     if (run.status === SSH_COULD_NOT_CONNECT)
       // Mesos reports lost agents
       return cluster.masters.includes(run.host) ? [silentMaster(name, run, cluster.masters.length)] : [];
-    // the remarks on volumes have the disk that holds their folders
+    // the remarks on volumes already cover a disk with folder volumes
     const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
     return [...unitRemarks(name, run), ...(hasFolders === true ? [] : diskRemarks(name, run))];
   });
 }
 
-/** Says that the master which has reported on the copies does not run its launcher, unless the remarks on machines do. */
-export function launcherRemarks(copies: readonly CopyStatus[], onMachines: readonly string[]): string[] {
-  if (!copies.some((copy) => copy.launcher_down) || onMachines.some((one) => one.includes("mesos-launcher")))
+/** A remark if the launcher is down on the master that answered, unless the remarks on machines already report that. */
+export function launcherRemarks(replicas: readonly ReplicaStatus[], onMachines: readonly string[]): string[] {
+  if (
+    !replicas.some((replica) => replica.launcher_down) ||
+    onMachines.some((one) => one.includes("mesos-launcher"))
+  )
     return [];
   return [
     "the launcher does not run on the first master that answers, and no task starts while that master leads; " +

@@ -1,32 +1,40 @@
 import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
-import { copyName, type CopyStatus, isStopped, isWell, type TaskStatus } from "../../cluster-client/replicas";
+import {
+  replicaName,
+  type ReplicaStatus,
+  isStopped,
+  isHealthy,
+  type TaskStatus,
+} from "../../cluster-client/replicas";
+import type { StatusWords } from "./words";
 
 /** Maximum width of the table, in columns. */
 const TABLE_WIDTH = 80;
 
 /**
- * Table for people: the copies of all services, and remarks on them. The last line, which scripts read, is how many are healthy.
+ * The table of all replicas, with remarks below it. Scripts read the last line, which is the number of healthy replicas.
  *
- * @param definitions as a master reports them: during an update, a copy has several, and the newest counts
+ * @param definitions as a master reports them: during an update, a replica has several, and the newest counts
  * @param others more remarks
  * @param tables the lines of more tables
  */
 export function statusLines(
-  definitions: readonly CopyStatus[],
+  words: StatusWords,
+  definitions: readonly ReplicaStatus[],
   others: readonly string[] = [],
   ...tables: (readonly string[])[]
 ): string[] {
-  const head = ["copy", "state", "health", "agent", "address", "restarts"];
+  const head = [words.replica, "state", "health", "agent", "address", "restarts"];
   const sorted = [...definitions].sort((one, other) =>
     one.task.localeCompare(other.task, "en", { numeric: true }),
   );
-  const copies = [...new Map(sorted.map((copy) => [copyName(copy), copy])).values()];
-  const well = copies.filter(isWell).length;
-  const rows = copies.flatMap((copy) =>
-    rowsOf(copy).map((cells, index) => ({
+  const replicas = [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
+  const lastLine = words.lastLine(replicas.filter(isHealthy).length, replicas.length);
+  const rows = replicas.flatMap((replica) =>
+    rowsOf(words, replica).map((cells, index) => ({
       cells,
-      image: shortImage(copy.service, copy.mesos[index]?.image ?? copy.image),
+      image: shortImage(replica.service, replica.mesos[index]?.image ?? replica.image),
     })),
   );
   const rest = Math.max(
@@ -40,25 +48,25 @@ export function statusLines(
     [...head, "image"],
     rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
   );
-  const remarks = [...absenceLines(copies), ...silenceLines(copies), ...others];
+  const remarks = [...absenceLines(words, replicas), ...unreachableLines(replicas), ...others];
   const parts = [table, ...tables, remarks].filter((lines) => lines.length > 0);
-  return [...parts.flatMap((lines) => [...lines, ""]), `${well} of ${copies.length} are well`];
+  return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
 }
 
-/** Why copies run nowhere: a line for each reason. */
-function absenceLines(copies: readonly CopyStatus[]): string[] {
+/** Why replicas run nowhere: a line for each reason. */
+function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): string[] {
   const names = new Map<string, string[]>();
-  for (const copy of copies.filter((one) => one.mesos.length === 0 && !isStopped(one))) {
-    const why = copy.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
-    names.set(why, [...(names.get(why) ?? []), copyName(copy)]);
+  for (const replica of replicas.filter((one) => one.mesos.length === 0 && !isStopped(one))) {
+    const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
+    names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
 }
 
 /** Agents that do not answer Mesos. */
-function silenceLines(copies: readonly CopyStatus[]): string[] {
-  const silent = copies.flatMap(({ mesos }) => mesos.filter(({ reachable }) => reachable === false));
-  const tasks = copies.some(({ volumes }) => volumes) ? "tasks without volumes" : "tasks";
+function unreachableLines(replicas: readonly ReplicaStatus[]): string[] {
+  const silent = replicas.flatMap(({ mesos }) => mesos.filter(({ reachable }) => reachable === false));
+  const tasks = replicas.some(({ volumes }) => volumes) ? "tasks without volumes" : "tasks";
   return [...new Set(silent.map(({ agent }) => agent))]
     .sort()
     .map(
@@ -66,28 +74,32 @@ function silenceLines(copies: readonly CopyStatus[]): string[] {
     );
 }
 
-function rowsOf(copy: CopyStatus): string[][] {
-  const { state, last_state: lastState, restarts, mesos } = copy;
-  const name = copyName(copy);
+function rowsOf(words: StatusWords, replica: ReplicaStatus): string[][] {
+  const { restarts, mesos } = replica;
+  const name = replicaName(replica);
   if (mesos.length === 0) {
-    const what = isStopped(copy) ? "stopped" : `not (${plain(lastState ?? state) || "never"})`;
+    const what = isStopped(replica) ? "stopped" : words.notRunning(lastStateOf(replica));
     return [[name, what, "-", "-", "-", String(restarts)]];
   }
   return mesos.map((one) => [
     name,
     stateOf(one),
-    healthOf(one),
+    healthOf(words, one),
     one.agent,
     one.address ?? "-",
     String(restarts),
   ]);
 }
 
-function healthOf(task: TaskStatus): string {
+function lastStateOf({ state, last_state: lastState }: ReplicaStatus): string {
+  return plain(lastState ?? state);
+}
+
+function healthOf(words: StatusWords, task: TaskStatus): string {
   const { healthy, declared, reachable, state, well } = task;
   if (reachable === false) return "-";
-  if (typeof healthy === "boolean") return healthy ? "well" : "sick";
-  return state === "TASK_RUNNING" && declared === true && well === false ? "starts" : "-";
+  if (typeof healthy === "boolean") return healthy ? words.healthy : words.unhealthy;
+  return state === "TASK_RUNNING" && declared === true && well === false ? words.starting : "-";
 }
 
 function stateOf({ declared, reachable, state }: TaskStatus): string {

@@ -4,8 +4,9 @@ import { progress } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { textTable } from "../../terminal/text-table";
 import { onEach } from "../../cluster-client/ssh/run";
-import { copyName, type CopyStatus } from "../../cluster-client/replicas";
+import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import type { StatusWords } from "./words";
 
 const MEASURE_TASKS = path.join(__dirname, "bin/measure-tasks");
 
@@ -24,29 +25,31 @@ export interface TaskUsage {
   readonly memory_reserved_bytes: number;
 }
 
-/** A copy with the usage of its task, if that runs and its agent answers. */
-export type CopyUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
+/** A replica with the usage of its task, if that runs and its agent answers. In `--json`, its name is in the field `copy`. */
+export type ReplicaUsage = Partial<TaskUsage> & { readonly copy: string; readonly restarts: number };
 
 /** Has all agents measure their tasks for two seconds. */
 export async function askUsage(
   cluster: DeployedCluster,
-  copies: readonly CopyStatus[],
-): Promise<CopyUsage[]> {
+  replicas: readonly ReplicaStatus[],
+): Promise<ReplicaUsage[]> {
   // in base64, as some login shells take no line breaks
   const command = `echo ${shellWord(readFileSync(MEASURE_TASKS, "base64"))} | base64 --decode | sudo bash`;
   const runs = await onEach(cluster, cluster.agents, command);
   for (const { host, stderr } of runs.filter(({ status }) => status !== 0))
     progress(`the tasks of ${host} could not be measured: ${stderr}`);
-  return usageOf(copies, runs.map(({ stdout }) => stdout).join("\n"));
+  return usageOf(replicas, runs.map(({ stdout }) => stdout).join("\n"));
 }
 
 /** @param output that of `measure-tasks` on the agents */
-export function usageOf(copies: readonly CopyStatus[], output: string): CopyUsage[] {
+export function usageOf(replicas: readonly ReplicaStatus[], output: string): ReplicaUsage[] {
   const lines = output.split("\n").filter((line) => line.startsWith("{"));
   const measured = lines.map((line) => JSON.parse(line) as TaskUsage);
-  const names = [...new Set(copies.map(copyName))];
+  const names = [...new Set(replicas.map(replicaName))];
   return names.map((name) => {
-    const { mesos, restarts } = copies.filter((copy) => copyName(copy) === name).at(-1) as CopyStatus;
+    const { mesos, restarts } = replicas
+      .filter((replica) => replicaName(replica) === name)
+      .at(-1) as ReplicaStatus;
     return {
       copy: name,
       restarts,
@@ -55,8 +58,8 @@ export function usageOf(copies: readonly CopyStatus[], output: string): CopyUsag
   });
 }
 
-/** Table for people, and which copies should get other limits. The rules are the same as on the monitoring page. */
-export function usageLines(usages: readonly CopyUsage[]): string[] {
+/** The table of usage, and remarks on replicas that need other limits. The rules are the same as on the monitoring page. */
+export function usageLines(words: StatusWords, usages: readonly ReplicaUsage[]): string[] {
   const beside = (
     used: number | null | undefined,
     reserved: number | undefined,
@@ -74,12 +77,12 @@ export function usageLines(usages: readonly CopyUsage[]): string[] {
     return names.length === 0 ? [] : [`${names.join(", ")}: ${remark}`];
   });
   return [
-    ...textTable(["copy", "CPUs", "MiB of memory", "restarts"], rows),
+    ...textTable([words.replica, "CPUs", "MiB of memory", "restarts"], rows),
     ...(remarks.length > 0 ? ["", ...remarks] : []),
   ];
 }
 
-const REMARKS: readonly [applies: (usage: CopyUsage) => boolean, remark: string][] = [
+const REMARKS: readonly [applies: (usage: ReplicaUsage) => boolean, remark: string][] = [
   [
     ({ memory_bytes: used, memory_reserved_bytes: reserved = 0 }) =>
       (used ?? 0) >= 0.9 * (reserved + EXECUTOR),

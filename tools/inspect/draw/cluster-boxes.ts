@@ -49,8 +49,8 @@ export function clusterArrows(cluster: Cluster): Arrow[] {
   ];
 }
 
-function taskBox(cluster: Cluster, { name, copies }: Task): Box {
-  return { id: taskId(cluster, name), lines: [name, ...(copies === 1 ? [] : [`${copies} copies`])] };
+function taskBox(cluster: Cluster, { name, copies: replicas }: Task): Box {
+  return { id: taskId(cluster, name), lines: [name, ...(replicas === 1 ? [] : [`${replicas} replicas`])] };
 }
 
 /** `3 agents`, `3 to 13 agents`, or `agents` if their number is unknown. */

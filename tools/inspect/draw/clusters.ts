@@ -12,6 +12,7 @@ export interface AgentKind {
 /** A task of a cluster. */
 export interface Task {
   readonly name: string;
+  /** Number of replicas. Synthesized stacks of all releases use this name. */
   readonly copies: number;
   /** Group of agents that runs it. */
   readonly group?: string;

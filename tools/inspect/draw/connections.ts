@@ -17,7 +17,7 @@ export interface Connections {
   readonly arrows: readonly Arrow[];
 }
 
-/** Who can connect to the machines, without what the machines of a cluster do among themselves and what they download. */
+/** Who can connect to the machines. Traffic within a cluster and downloads are left out. */
 export function connectionsOf(known: Template, places: readonly Place[]): Connections {
   const reaches = reachability(known).filter((reach) => reach.outside !== "to");
   const placeOf = (party: string) => places.find((place) => place.party === party);

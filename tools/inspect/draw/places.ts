@@ -25,7 +25,7 @@ export interface Place {
   readonly isPrivate: boolean;
 }
 
-/** Types from which it is computed who reaches whom. Others, such as databases, appear by their security groups. */
+/** Resource types that reachability is computed from. Others, such as databases, appear by their security groups. */
 const KNOWN =
   /^aws_(?:instance|network_interface|lb|(?:default_)?security_group|security_group_rule|vpc_security_group_(?:in|e)gress_rule|subnet|route|route_table|route_table_association|main_route_table_association|default_route_table|eip|eip_association)$/;
 

@@ -1,3 +1,4 @@
+import { plural } from "../../terminal/plural";
 import { bearable, type ClusterLoss, type Loss, type LostMaster } from "./master-losses";
 
 /** Whether a cluster loses so many masters at once that no majority remains. */
@@ -14,7 +15,7 @@ export function refusal({ cluster, masters, lost }: ClusterLoss): string[] {
   const spare = bearable(masters);
   const limit = spare === 0 ? "none" : `at most ${spare}`;
   return [
-    `the plan takes down ${lost.length} of ${masters} masters of ${cluster} at once, but ${limit} may be down:`,
+    `the plan takes down ${lost.length} of ${plural(masters, "master")} of ${cluster} at once, but ${limit} may be down:`,
     ...lost.map(({ address, name, loss, because }) => `  ${address} (${name}) is ${loss}${reasons(because)}`),
     ...(masters === 1 ? [lostWith(lost[0] as LostMaster)] : [majorityLost(lost)]),
     "",

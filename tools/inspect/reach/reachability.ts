@@ -21,7 +21,7 @@ export interface Reach {
 /**
  * Finds out who can reach whom in a synthesized stack, from its security groups, routes and public addresses.
  *
- * A machine reaches another one if its security groups let out what the other's let in. Anything that the stack does not
+ * A machine reaches another one if both its outbound rules and the other's inbound rules allow it. Anything that the stack does not
  * define, like the routes of an imported subnet, counts as open. The programs that listen on the machines are not considered.
  *
  * @throws Error if a resource uses security groups in a way that is not known here

@@ -4,7 +4,7 @@ import { refreshAdvice } from "../../../../tools/cluster-client/machines/scaling
 
 const DECLARED = { instance_type: "m7i.large", ami: "ami-2", user_data_base64: "new" };
 
-/** A plan that replaces machines, of which each was as told. */
+/** A plan that replaces machines, each with the given old values. */
 function plan(machines: Readonly<Record<string, Values>>): Plan {
   return {
     resource_changes: Object.entries(machines).map(([name, before]) => {
@@ -24,7 +24,7 @@ function plan(machines: Readonly<Record<string, Values>>): Plan {
 const names = (machines: readonly { readonly name: string }[]) => machines.map(({ name }) => name);
 
 describe("machines that are out of date", () => {
-  it("differ in type, image or what they boot with, and are told in the order in which they are replaced", () => {
+  it("differ in type, image or what they boot with, and are listed in the order in which they are replaced", () => {
     const found = outdatedMachines(
       plan({
         "master-2": { ami: "ami-1" },

@@ -51,7 +51,7 @@ describe("readOutputs", () => {
     expect(() => readOutputs(project, "mesos")).toThrow(new Error(`${got}deploy it`));
   });
 
-  it("leads from a new clone to a state in S3, without a deploy", () => {
+  it("explains how a new clone reaches a state in S3, without a deploy", () => {
     rmSync(join(project, "cdktf.out"), { recursive: true });
     process.env.TERRAFORM_BINARY_NAME = "false";
     expect(() => readOutputs(project, "mesos")).toThrow(

@@ -22,8 +22,8 @@ const DEFINITIONS = ["carts", "user"].map((name) =>
 );
 
 /**
- * A folder whose ssh reaches all machines but these, tells the definitions of tasks where it is asked for them, and
- * runs there all else; services answer what curl prints.
+ * A folder whose ssh reaches all machines but these, prints the task definitions when asked for them, and
+ * runs any other command locally. The services' answers are what curl prints.
  */
 function project(name: string, { gone, curl }: { gone: string; curl: string }) {
   const folder = join(directory, name);
@@ -56,26 +56,27 @@ async function health(folder: string, ...args: string[]) {
 }
 
 describe("the command sock-shop health", () => {
-  it("asks the next agent where one is gone, tells one line a service, and ends by what it found", async () => {
+  it("skips an agent that is gone, prints a line for each service, and sets the exit code", async () => {
     // some services answer after 10 seconds while their database is away
     const patient = '[[ $* == *"--max-time 15 "* ]] || exit 28';
-    const well = `${patient}; printf '{"health":[{"service":"x","status":"OK"}]}\\n200\\t'`;
-    const sick = `[[ $* != *//user.* ]] || { printf '\\n000\\tno such host'; exit 6; }; ${well}`;
+    const healthy = `${patient}; printf '{"health":[{"service":"x","status":"OK"}]}\\n200\\t'`;
+    const unhealthy = `[[ $* != *//user.* ]] || { printf '\\n000\\tno such host'; exit 6; }; ${healthy}`;
     const [all, one, none] = await Promise.all([
-      health(project("all", { gone: "7", curl: well })),
-      health(project("one", { gone: "9", curl: sick }), "--timeout", "0"),
-      health(project("none", { gone: "[78]", curl: well })),
+      health(project("all", { gone: "7", curl: healthy })),
+      health(project("one", { gone: "9", curl: unhealthy }), "--timeout", "0"),
+      health(project("none", { gone: "[78]", curl: healthy })),
     ]);
 
     expect(all).toEqual({
       code: 0,
-      stdout: "service  health  because\ncarts    well\nuser     well\n\n2 of 2 are well\n",
+      stdout:
+        "service  health   because\ncarts    healthy\nuser     healthy\n\n2 of 2 services are healthy\n",
       stderr: "",
     });
     expect(one).toEqual({
       code: 1,
       stdout:
-        "service  health  because\ncarts    well\nuser     sick    no answer: no such host\n\n1 of 2 are well\n",
+        "service  health     because\ncarts    healthy\nuser     unhealthy  no answer: no such host\n\n1 of 2 services are healthy\n",
       stderr: "",
     });
     expect(none).toEqual({
@@ -85,14 +86,17 @@ describe("the command sock-shop health", () => {
     });
   });
 
-  it("asks again who was sick, and nobody else, until all are well", async () => {
-    const well = `printf '{}\\n200\\t'`;
-    // each is asked by a process of its own; the first time user is sick
-    const curl = `echo "\${*: -1}" >>asked; [[ $* != *//user.* || $(grep -c //user. asked) -gt 1 ]] || exit 7; ${well}`;
+  it("checks only the unhealthy services again, until all are healthy", async () => {
+    const healthy = `printf '{}\\n200\\t'`;
+    // each is asked by a process of its own; the first time user is unhealthy
+    const curl = `echo "\${*: -1}" >>asked; [[ $* != *//user.* || $(grep -c //user. asked) -gt 1 ]] || exit 7; ${healthy}`;
     const folder = project("again", { gone: "9", curl });
     const { code, stdout } = await health(folder, "--timeout", "30");
 
-    expect({ code, last: stdout.trimEnd().split("\n").at(-1) }).toEqual({ code: 0, last: "2 of 2 are well" });
+    expect({ code, last: stdout.trimEnd().split("\n").at(-1) }).toEqual({
+      code: 0,
+      last: "2 of 2 services are healthy",
+    });
     const asked = readFileSync(join(folder, "asked"), "utf8").trimEnd().split("\n");
     expect(asked.map((url) => /\w+(?=\.mesos)/.exec(url)?.[0]).sort()).toEqual(["carts", "user", "user"]);
   });

@@ -44,11 +44,11 @@ describe("healthOf", () => {
     ["an error", ["503", "", "{}"], "answered 503"],
     ["no answer", ["000", "Could not resolve host: x", ""], "no answer: Could not resolve host: x"],
     ["no answer, and no reason", ["000", "", ""], "no answer: unknown cause"],
-  ])("makes of %s %j -> %j", (_what, fields, trouble) => {
+  ])("reads %s %j as %j", (_what, fields, trouble) => {
     expect(of(...fields)).toBe(trouble);
   });
 
-  it("is sick of whom nothing was said", () => {
+  it("counts a service without an answer as unhealthy", () => {
     expect(healthOf([{ service: "user", url: url("user") }], "")).toEqual([
       { service: "user", trouble: "no answer: unknown cause" },
     ]);
@@ -56,7 +56,7 @@ describe("healthOf", () => {
 });
 
 describe("healthLines", () => {
-  it("fit 80 columns, whatever is told of a service", () => {
+  it("fit 80 columns, however long the reason is", () => {
     const trouble =
       "no answer: Failed to connect to queue-master.mesos-executeinstance.weave.local port 80 after 3 ms";
 
@@ -67,14 +67,14 @@ describe("healthLines", () => {
         { service: "user", trouble: "x".repeat(99) },
       ]),
     ).toEqual([
-      "service       health  because",
-      "carts         well",
-      "queue-master  sick    no answer: Failed to connect to",
-      "                      queue-master.mesos-executeinstance.weave.local port 80",
-      "                      after 3 ms",
-      `user          sick    ${"x".repeat(99)}`,
+      "service       health     because",
+      "carts         healthy",
+      "queue-master  unhealthy  no answer: Failed to connect to",
+      "                         queue-master.mesos-executeinstance.weave.local port 80",
+      "                         after 3 ms",
+      `user          unhealthy  ${"x".repeat(99)}`,
       "",
-      "1 of 3 are well",
+      "1 of 3 services are healthy",
     ]);
   });
 });

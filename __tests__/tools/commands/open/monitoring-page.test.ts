@@ -25,7 +25,7 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
   const folder = mkdtempSync(join(directory, "project-"));
   const program = (file: string, text: string) =>
     writeFileSync(join(folder, file), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
-  const copies = Object.entries(services).map(([service, state]) => ({
+  const replicas = Object.entries(services).map(([service, state]) => ({
     ...{ task: `${service}-1`, service },
     mesos: [{ state, agent: "10.0.16.4" }],
   }));
@@ -34,7 +34,7 @@ function openMonitoring(services: Readonly<Record<string, string>>, ...args: str
     .filter((service) => services[service] === "TASK_RUNNING")
     .map((service) => `if [[ $* == *' ${service}.mesos'*/-/healthy* ]]; then echo '200 b2s='; fi\n`);
   // No master answers if there is a standby.
-  const master = "monitoring-standby" in services ? "exit 255" : `echo '${JSON.stringify(copies)}'`;
+  const master = "monitoring-standby" in services ? "exit 255" : `echo '${JSON.stringify(replicas)}'`;
   program(
     "ssh",
     `${BEGINS}\nif [[ $* == */bin/status* ]]; then ${master}; fi\nif [[ $* == *'bash -s'* ]]; then cat >/dev/null; fi\n${answers.join("")}` +

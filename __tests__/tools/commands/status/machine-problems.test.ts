@@ -1,5 +1,5 @@
 import { onEach, type RemoteRun } from "../../../../tools/cluster-client/ssh/run";
-import type { CopyStatus } from "../../../../tools/cluster-client/replicas";
+import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
 import { launcherRemarks, machineRemarks } from "../../../../tools/commands/status/machine-problems";
 
@@ -74,11 +74,11 @@ describe("the remarks of status on machines", () => {
 });
 
 it("status says once that the launcher does not run", async () => {
-  const down = [{ launcher_down: true }] as CopyStatus[];
+  const down = [{ launcher_down: true }] as ReplicaStatus[];
   const onMachines = await remarks({ m1: { stdout: "down mesos-launcher\n" } });
 
   expect(onMachines).toEqual([expect.stringContaining("master-1 does not run mesos-launcher")]);
   expect(launcherRemarks(down, onMachines)).toEqual([]);
   expect(launcherRemarks(down, [])).toEqual([expect.stringContaining("the launcher does not run")]);
-  expect(launcherRemarks([{}] as CopyStatus[], [])).toEqual([]);
+  expect(launcherRemarks([{}] as ReplicaStatus[], [])).toEqual([]);
 });

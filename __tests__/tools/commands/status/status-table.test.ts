@@ -1,16 +1,17 @@
-import { type CopyStatus, isWell } from "../../../../tools/cluster-client/replicas";
+import { type ReplicaStatus, isHealthy } from "../../../../tools/cluster-client/replicas";
 import { statusLines } from "../../../../tools/commands/status/status-table";
+import { TERMINAL_WORDS } from "../../../../tools/commands/status/words";
 
-type Task = CopyStatus["mesos"][number];
+type Task = ReplicaStatus["mesos"][number];
 
 const RUNNING: Task = { framework: "F-1", state: "TASK_RUNNING", agent: "10.0.1.5", declared: true };
 
-function copy(...mesos: readonly Task[]): CopyStatus {
+function replica(...mesos: readonly Task[]): ReplicaStatus {
   const task = { task: "web-1-20260101000000", service: "web", image: "web:1" };
   return { ...task, unit: "active", restarts: 0, state: "TASK_RUNNING", mesos };
 }
 
-describe("a copy is well", () => {
+describe("a replica is healthy", () => {
   it.each<[string, boolean, readonly Task[]]>([
     ["if the master says so of its only task", true, [{ ...RUNNING, well: true }]],
     ["not while another task of it runs too", false, [{ ...RUNNING, well: true }, RUNNING]],
@@ -19,17 +20,19 @@ describe("a copy is well", () => {
     ["if the master of an earlier release knows of no trouble", true, [{ ...RUNNING, healthy: null }]],
     ["not if the master of an earlier release finds it unhealthy", false, [{ ...RUNNING, healthy: false }]],
   ])("%s", (_when, expected, mesos) => {
-    expect(isWell(copy(...mesos))).toBe(expected);
+    expect(isHealthy(replica(...mesos))).toBe(expected);
   });
 });
 
-it("shows a copy once, with its newest definition, and that it has not been healthy yet", () => {
-  const starting = copy({ ...RUNNING, healthy: null, well: false });
+it("shows a replica once, with its newest definition, and that it has not been healthy yet", () => {
+  const starting = replica({ ...RUNNING, healthy: null, well: false });
 
-  expect(statusLines([starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }])).toEqual([
-    "copy   state    health  agent     address  restarts  image",
-    "web-1  running  starts  10.0.1.5  -        0         :1",
+  expect(
+    statusLines(TERMINAL_WORDS, [starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }]),
+  ).toEqual([
+    "replica  state    health    agent     address  restarts  image",
+    "web-1    running  starting  10.0.1.5  -        0         :1",
     "",
-    "0 of 1 are well",
+    "0 of 1 replica is healthy",
   ]);
 });

@@ -1,21 +1,22 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { CopyStatus } from "../../../../tools/cluster-client/replicas";
+import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import { usageLines, usageOf } from "../../../../tools/commands/status/usage";
+import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../tools/commands/status/words";
 import { AGENT_STATE, statistics } from "../../../rootfs/measured-agent";
 import { NodeSandbox } from "../../../rootfs/node-sandbox";
 
 const MEASURE_TASKS = join(__dirname, "../../../../tools/commands/status/bin/measure-tasks");
 
-const copy = (name: string, framework?: string) =>
+const replica = (name: string, framework?: string) =>
   ({
     task: `${name}-20261221120000`,
     restarts: 3,
     mesos: framework ? [{ framework }] : [],
-  }) as unknown as CopyStatus;
+  }) as unknown as ReplicaStatus;
 
-it("status --usage has the agents measure each copy, and says which needs other limits", async () => {
+it("status --usage has the agents measure each replica, and says which needs other limits", async () => {
   const agent = new NodeSandbox("agent");
   agent.settings();
   agent.write("measure-tasks", readFileSync(MEASURE_TASKS, "utf8"));
@@ -37,11 +38,18 @@ it("status --usage has the agents measure each copy, and says which needs other 
     memory_bytes: 2 ** 29,
     memory_reserved_bytes: 2 ** 29,
   };
-  const copies = [copy("my-web-2", "F-1"), copy("db-2", "F-2"), copy("java-1", "F-9"), copy("stopped-1")];
+  const replicas = [
+    replica("my-web-2", "F-1"),
+    replica("db-2", "F-2"),
+    replica("java-1", "F-9"),
+    replica("stopped-1"),
+  ];
 
   expect(stderr).toBe("");
-  expect(usageLines(usageOf(copies, stdout + JSON.stringify(other)))).toEqual([
-    "copy       CPUs          MiB of memory  restarts",
+  expect(usageOf(replicas, stdout).at(-1)).toEqual({ copy: "stopped-1", restarts: expect.any(Number) });
+  expect(usageLines(SCRIPT_WORDS, [])).toEqual(["copy  CPUs  MiB of memory  restarts"]);
+  expect(usageLines(TERMINAL_WORDS, usageOf(replicas, stdout + JSON.stringify(other)))).toEqual([
+    "replica    CPUs          MiB of memory  restarts",
     "my-web-2   0.25 of 0.50  50 of 512      3",
     "db-2       ? of 0.50     ? of 512       3",
     "java-1     0.01 of 1.00  512 of 512     3",

@@ -42,7 +42,7 @@ describe("drawStacks", () => {
         n6["db"]
       end
       n7["group Burst: 0 to 10 agents"]
-      n8["web<br/>3 copies"]
+      n8["web<br/>3 replicas"]
     end
   end
   n1 -->|"SSH"| n4

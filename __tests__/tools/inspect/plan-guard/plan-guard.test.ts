@@ -94,7 +94,7 @@ describe("a plan", () => {
 
   it("is told what goes with the only master", () => {
     expect(refusals(plan(1, { 1: ASKED }))).toEqual([
-      "the plan takes down 1 of 1 masters of demo at once, but none may be down:",
+      "the plan takes down 1 of 1 master of demo at once, but none may be down:",
       "  aws_instance.master-1 (demo-master-1) is replaced",
       "This deletes ZooKeeper's data, Mesos' registry and all running services, including what databases store in their sandboxes. The next deploy starts the services again.",
       "",
@@ -167,11 +167,11 @@ describe("cdktf-mesos-tools plan-guard", () => {
     expect(guard(JSON.stringify(plan(3, { 1: ASKED })))).toMatchObject({ status: 0, stderr: "" });
     expect(guard(risky)).toMatchObject({
       status: 1,
-      stderr: expect.stringMatching(/^plan-guard: the plan takes down 1 of 1 masters of demo at once/),
+      stderr: expect.stringMatching(/^plan-guard: the plan takes down 1 of 1 master of demo at once/),
     });
     expect(guard(risky, "--accept")).toMatchObject({
       status: 0,
-      stderr: expect.stringMatching(/^plan-guard: the plan takes down 1 of 1 masters of demo at once/),
+      stderr: expect.stringMatching(/^plan-guard: the plan takes down 1 of 1 master of demo at once/),
     });
     expect(guard("no plan")).toMatchObject({
       status: 2,

@@ -48,8 +48,8 @@ const web = {
 };
 // For HTTPS, add your domain to the route: host: "www.example.com"
 const routes = [{ port: 3000, healthPath: "/health" }];
-const copies = { replicas: 2, spread: true, startTimeoutSec: 180 };
-new MesosTask(stack, "Web", { ...web, ...copies, taskName: "web", routes });
+const scaling = { replicas: 2, spread: true, startTimeoutSec: 180 };
+new MesosTask(stack, "Web", { ...web, ...scaling, taskName: "web", routes });
 const nightly = { command: ["node", "nightly.js"], schedule: "03:00", timeZone: "UTC" };
 new MesosJob(stack, "Nightly", { ...web, ...nightly, jobName: "nightly" });
 app.synth();

@@ -7,7 +7,7 @@ pool.on("error", (error) => console.error(`lost a connection to the database: ${
 
 let hasTable = false;
 
-/** Creates the table at the first call. The lock makes copies that do so at the same time take turns. */
+/** Creates the table at the first call. The lock keeps two replicas from doing so at the same time. */
 async function createTable() {
   if (hasTable) return;
   await pool.query(`

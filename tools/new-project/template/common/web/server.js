@@ -8,7 +8,7 @@ const MAX_BYTES = 10_000;
 /** GET / lists the notes, and POST / adds one: curl --data text=hello URL */
 async function answer(request, response) {
   const { pathname } = new URL(request.url, "http://localhost");
-  // It does not ask the database: the cluster restarts unhealthy copies, which would not bring a database back.
+  // It does not ask the database: the cluster restarts unhealthy replicas, which would not bring a database back.
   if (pathname === "/health") return response.end("ok\n");
   if (pathname !== "/") return response.writeHead(404).end("not found\n");
   await createTable();
@@ -40,5 +40,5 @@ const server = createServer((request, response) => {
 });
 
 server.listen(PORT, () => console.log(`listening on port ${PORT}`));
-// An update ends the old copy with SIGTERM. It answers its open requests first.
+// An update ends the old replica with SIGTERM. It answers its open requests first.
 process.once("SIGTERM", () => server.close(() => pool.end()));
