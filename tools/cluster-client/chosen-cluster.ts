@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { program } from "commander";
+import { stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
+import { provideTerraform } from "../terraform/provide-terraform";
+import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
 import { jobNames } from "./jobs";
+import { defaultStack } from "./outputs/default-stack";
 import { UnknownService } from "./replicas";
 import { startKeyAgent } from "./ssh/key-agent";
 import { otherKeyFiles } from "./ssh/login";
-import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
-import { defaultStack } from "./outputs/default-stack";
-import { stackNames } from "../stacks/stack-files";
-import { provideTerraform } from "../terraform/provide-terraform";
 
 /** The options that choose a cluster, and the key for it. */
 interface Choice {

@@ -1,10 +1,10 @@
 import { stackFolder } from "../stacks/stack-files";
 import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
 import { chooseCluster, type MachineOutput } from "./outputs/cluster-outputs";
-import type { Bastion } from "./ssh/bastion";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
+import type { Bastion } from "./ssh/bastion";
 import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */

@@ -1,6 +1,6 @@
+import type { DeployedCluster } from "./deployed-cluster";
 import { launcherScript } from "./launcher-directory";
 import { onEach } from "./ssh/run";
-import type { DeployedCluster } from "./deployed-cluster";
 
 /** A service or a job, with the image that it should run now. */
 export interface ImageUser {

@@ -1,9 +1,9 @@
-import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import { COMMAND } from "../terminal/command-name";
-import { textTable } from "../terminal/text-table";
-import { onEach } from "./ssh/run";
-import type { DeployedCluster } from "./deployed-cluster";
 import { localTime } from "../terminal/past-time";
+import { textTable } from "../terminal/text-table";
+import type { DeployedCluster } from "./deployed-cluster";
+import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
+import { onEach } from "./ssh/run";
 
 /** A job as a master reports it. Times are in seconds since 1970. */
 export interface JobState {

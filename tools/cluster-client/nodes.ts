@@ -1,5 +1,5 @@
-import { onEach } from "./ssh/run";
 import type { DeployedCluster } from "./deployed-cluster";
+import { onEach } from "./ssh/run";
 
 /**
  * Shell command that prints the address at which other hosts of the cluster know this one. Our own nodes have noted theirs; on others, it

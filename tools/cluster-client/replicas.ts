@@ -1,8 +1,8 @@
-import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
-import { onMaster } from "./ssh/run";
 import type { DeployedCluster } from "./deployed-cluster";
+import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
+import { onMaster } from "./ssh/run";
 
 /** Status of one replica of a service, as a master reports it. */
 export interface ReplicaStatus {

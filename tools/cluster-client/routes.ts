@@ -1,8 +1,8 @@
 import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
-import { onEach } from "./ssh/run";
-import type { ReplicaStatus } from "./replicas";
 import type { DeployedCluster } from "./deployed-cluster";
+import type { ReplicaStatus } from "./replicas";
+import { onEach } from "./ssh/run";
 
 /** A route as routers report it. The fields have the same names in `status --json`. */
 export interface RouteState {

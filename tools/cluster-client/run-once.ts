@@ -2,13 +2,13 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { LAUNCHER_DIRECTORY } from "./launcher-directory";
 import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
+import type { DeployedCluster } from "./deployed-cluster";
+import { LAUNCHER_DIRECTORY } from "./launcher-directory";
 import { loginShellLine } from "./ssh/login-shell";
 import { scriptCommand } from "./ssh/run";
 import { sshArgs } from "./ssh/ssh-args";
-import type { DeployedCluster } from "./deployed-cluster";
 
 const SCRIPT = path.join(__dirname, "bin/run-once");
 

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { print, warn } from "../terminal/print";
+import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import type { ReplicaStatus } from "./replicas";
 import { loginShellLine } from "./ssh/login-shell";
 import { onEach, onMaster } from "./ssh/run";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "./ssh/ssh-args";
-import type { DeployedCluster } from "./deployed-cluster";
 
 /** How long a service may take to become healthy, including the pull of its image, in seconds. */
 const HEALTHY_SEC = 900;

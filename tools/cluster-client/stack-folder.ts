@@ -4,10 +4,10 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
-import { print } from "../terminal/print";
-import { Narrator, printLastLines } from "../terraform/narrator";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import { variableFiles } from "../stacks/variable-files";
+import { print } from "../terminal/print";
+import { Narrator, printLastLines } from "../terraform/narrator";
 import { terraformProgram } from "../terraform/provide-terraform";
 
 /** Terraform in the folder of a synthesized stack. */

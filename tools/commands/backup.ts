@@ -1,15 +1,15 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { CLUSTER_HELP } from "../command-line/help";
-import { IS_NEUTRAL } from "../terminal/command-name";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { onEach } from "../cluster-client/ssh/run";
 import { Interrupted, outputOf } from "../cluster-client/ssh/stream";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { startVolumeData } from "../cluster-client/volumes/volume-data";
 import { VOLUMES } from "../cluster-client/volumes/volume-states";
+import { CLUSTER_HELP } from "../command-line/help";
+import { IS_NEUTRAL } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 
 export const command: Command = new Command("backup")

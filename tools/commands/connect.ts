@@ -1,10 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { serviceHost } from "../cluster-client/nodes";
-import { CLUSTER_HELP } from "../command-line/help";
-import { portNumber } from "../command-line/parsers";
-import { COMMAND } from "../terminal/command-name";
-import { forwardPort } from "../cluster-client/ssh/forward-port";
 import {
   askReplicas,
   replicasAmong,
@@ -12,7 +9,10 @@ import {
   readDefinition,
   runningReplica,
 } from "../cluster-client/replicas";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { forwardPort } from "../cluster-client/ssh/forward-port";
+import { CLUSTER_HELP } from "../command-line/help";
+import { portNumber } from "../command-line/parsers";
+import { COMMAND } from "../terminal/command-name";
 
 /** Only root may listen below this port. */
 const FIRST_FREE_PORT = 1024;

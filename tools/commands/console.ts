@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { PRIVATE_ADDRESS } from "../cluster-client/nodes";
 import { onMaster } from "../cluster-client/ssh/run";
 import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../cluster-client/ssh/ssh-until-interrupted";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { PRIVATE_ADDRESS } from "../cluster-client/nodes";
 import { CLUSTER_HELP } from "../command-line/help";
 import { portNumber } from "../command-line/parsers";
 import { print } from "../terminal/print";

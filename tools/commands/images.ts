@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { askImages, type FolderImage, NO_IMAGES } from "../cluster-client/image-versions";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { askImages, type FolderImage, NO_IMAGES } from "../cluster-client/image-versions";
 
 export const command: Command = new Command("images")
   .description("List the versions of your images from folders, and the services and jobs that use them.")

@@ -2,9 +2,9 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { numberParser } from "../command-line/parsers";
+import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { DEFAULT_SYSTEM, type SystemName, SYSTEMS } from "../simulation/lab/systems";
 import { TOOLS_COMMAND } from "../terminal/command-name";
-import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { print } from "../terminal/print";
 
 const require = createRequire(__filename);

@@ -1,12 +1,12 @@
 import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { numberParser, wholeNumber } from "../command-line/parsers";
-import { abortOnInterrupt } from "../terminal/interrupt";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { numberParser, wholeNumber } from "../command-line/parsers";
 import { LOAD_TEST_IMAGE } from "../sock-shop/load-test-task";
 import { misses, reportLines, type Thresholds } from "../sock-shop/report";
 import { type Load, runLoad } from "../sock-shop/run-load";
 import { runOnCluster } from "../sock-shop/run-on-cluster";
+import { abortOnInterrupt } from "../terminal/interrupt";
 import { print, progress } from "../terminal/print";
 
 /** Options of `load-test`. */

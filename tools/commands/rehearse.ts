@@ -1,10 +1,10 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
+import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { requireProject } from "../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/show-visit";
 import { TOOLS_COMMAND } from "../terminal/command-name";
-import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { print, progress } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
 

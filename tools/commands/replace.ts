@@ -1,17 +1,17 @@
 import { Command } from "commander";
 import { deployedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
+import { MachineStack } from "../cluster-client/machines/machine-stack";
+import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
 import { replaceMachines } from "../cluster-client/machines/replace-machines";
+import { StackFolder } from "../cluster-client/stack-folder";
+import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { CLUSTER_HELP } from "../command-line/help";
-import { print } from "../terminal/print";
-import { CLUSTER_TAG, tagOf } from "../terraform/plan";
 import { readStack, stackFolder } from "../stacks/stack-files";
 import { resourcesOf, type Template } from "../stacks/template";
 import { COMMAND } from "../terminal/command-name";
-import { StackFolder } from "../cluster-client/stack-folder";
-import { finishCarrying } from "../cluster-client/volumes/carry-folders";
-import { MachineStack } from "../cluster-client/machines/machine-stack";
-import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
+import { print } from "../terminal/print";
+import { CLUSTER_TAG, tagOf } from "../terraform/plan";
 
 export const command: Command = new Command("replace")
   .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { replicasOf, replicaName, type ReplicaStatus } from "../cluster-client/replicas";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
 import { print } from "../terminal/print";

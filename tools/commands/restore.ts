@@ -1,18 +1,18 @@
 import { Command } from "commander";
 import { deployedProject } from "../cluster-client/chosen-cluster";
-import { becomesHealthy, printDependents } from "../cluster-client/service-control";
-import { CLUSTER_HELP } from "../command-line/help";
-import { COMMAND } from "../terminal/command-name";
-import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
 import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
-import { print, progress } from "../terminal/print";
+import { replicasOf } from "../cluster-client/replicas";
+import { becomesHealthy, printDependents } from "../cluster-client/service-control";
 import { StackFolder } from "../cluster-client/stack-folder";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { switchData, unpack } from "../cluster-client/volumes/volume-data";
 import { startUsers, stopUsers, usersOf } from "../cluster-client/volumes/volume-users";
+import { CLUSTER_HELP } from "../command-line/help";
+import { COMMAND } from "../terminal/command-name";
+import { print, progress } from "../terminal/print";
 
 /** Options of the `restore` command. */
 interface RestoreOptions {

@@ -1,12 +1,12 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-versions";
 import { launcherScript } from "../cluster-client/launcher-directory";
+import { replicasOf, isStopped } from "../cluster-client/replicas";
+import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
 import { print, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
-import { replicasOf, isStopped } from "../cluster-client/replicas";
-import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
-import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-versions";
 
 export const command: Command = new Command("rollback")
   .description(

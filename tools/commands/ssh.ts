@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { hostOf } from "../cluster-client/nodes";
+import { sshArgs } from "../cluster-client/ssh/ssh-args";
 import { WHERE_TO_RUN } from "../command-line/help";
 
 const HELP = `${WHERE_TO_RUN}

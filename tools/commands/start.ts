@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, resume } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
 import { print } from "../terminal/print";

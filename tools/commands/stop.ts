@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
-import { launcherScript } from "../cluster-client/launcher-directory";
-import { CLUSTER_HELP } from "../command-line/help";
-import { replicasOf } from "../cluster-client/replicas";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { launcherScript } from "../cluster-client/launcher-directory";
+import { replicasOf } from "../cluster-client/replicas";
 import { onLaunchers } from "../cluster-client/service-control";
+import { CLUSTER_HELP } from "../command-line/help";
 import { print, warn } from "../terminal/print";
 
 export const command: Command = new Command("stop")

@@ -18,7 +18,7 @@ export interface Thresholds {
 }
 
 /** Percentiles of the response time that are reported. */
-export const PERCENTILES = [50, 90, 95, 99] as const;
+const PERCENTILES = [50, 90, 95, 99] as const;
 export type Percentile = (typeof PERCENTILES)[number];
 
 /** The response time within which `of100` percent of the answers came; 0 if there were none. */

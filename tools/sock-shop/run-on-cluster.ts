@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { firstToAnswer } from "../cluster-client/ssh/run";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { startRunOnce } from "../cluster-client/run-once";
+import { firstToAnswer } from "../cluster-client/ssh/run";
 import { type LoadTestTask, loadTestTask } from "./load-test-task";
 import { verdictOf } from "./locust-verdict";
 

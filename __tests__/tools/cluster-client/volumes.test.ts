@@ -176,7 +176,7 @@ it("restic stores nothing of an archive that breaks off", () => {
     "restic",
     `[[ $1 == version ]] || { trap 'exit 1' INT; while read -r _; do :; done; touch '${box.path("stored")}'; }`,
   );
-  const code = `const { outputOf, streamOf } = require("./connection/stream");
+  const code = `const { outputOf, streamOf } = require("./ssh/stream");
     const ssh = streamOf("ssh", require("child_process").spawn("sh", ["-c", "echo part; sleep 0.3; echo broken >&2; exit 255"]));
     return new (require("./volumes/restic").Restic)("repository").store({ cluster: "shop", name: "a" }, outputOf(ssh))`;
 

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { COMMAND } from "../../terminal/command-name";
+import type { DeployedCluster } from "../deployed-cluster";
 import { onEach, type RemoteRun } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
-import type { DeployedCluster } from "../deployed-cluster";
 
 const BIN = "/opt/cdktf-mesos/bin";
 

@@ -1,6 +1,6 @@
 import { COMMAND } from "../../terminal/command-name";
-import { firstToAnswer } from "../ssh/run";
 import type { DeployedCluster } from "../deployed-cluster";
+import { firstToAnswer } from "../ssh/run";
 import { type AskService, serviceThrough } from "./ask-service";
 
 /** The task that sends the messages, the same as in `lib/monitoring/names.ts`. */

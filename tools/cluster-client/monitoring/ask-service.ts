@@ -1,7 +1,7 @@
 import * as path from "node:path";
+import type { DeployedCluster } from "../deployed-cluster";
 import { serviceHost } from "../nodes";
 import { runScript } from "../ssh/run";
-import type { DeployedCluster } from "../deployed-cluster";
 
 const ASK_REPLICAS = path.join(__dirname, "../bin/ask-replicas");
 

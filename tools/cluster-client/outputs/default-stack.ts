@@ -1,13 +1,8 @@
+import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { hasDeclared } from "./cluster-outputs";
 
 const DEFAULT_STACK = "mesos";
-
-/** A cluster as the comment of a synthesized stack lists it. */
-interface Summary {
-  readonly name: string;
-  readonly isImported: boolean;
-}
 
 /**
  * The stack with the cluster if the user names none: the project's only one, that of this library's app, or the only one that creates
@@ -22,11 +17,7 @@ export function defaultStack(project: string, cluster?: string): string {
   const stacks = new Map(names.map((name) => [name, readStack(stackFolder(project, name))]));
   if (cluster === undefined && hasDeclared(stacks.get(DEFAULT_STACK)?.output ?? {})) return DEFAULT_STACK;
   const all = [...stacks].flatMap(([stack, template]) =>
-    Object.entries(template["//"]?.mesos ?? {}).map(([path, summary]) => ({
-      ...(summary as Summary),
-      stack,
-      path,
-    })),
+    clusterSummaries(template).map(([path, summary]) => ({ ...summary, stack, path })),
   );
   const named = all.filter(({ name, path }) => cluster === undefined || [name, path].includes(cluster));
   const created = named.filter(({ isImported }) => !isImported);

@@ -4,8 +4,8 @@ import { text } from "node:stream/consumers";
 import { COMMAND } from "../../terminal/command-name";
 import { print } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
-import { feed, outputOf, type Stream, streamOn } from "../ssh/stream";
 import type { DeployedCluster } from "../deployed-cluster";
+import { feed, outputOf, type Stream, streamOn } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 
 const SCRIPT = path.join(__dirname, "../bin/volume-data");

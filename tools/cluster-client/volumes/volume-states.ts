@@ -1,8 +1,8 @@
 import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
+import type { DeployedCluster } from "../deployed-cluster";
 import { onEach } from "../ssh/run";
 import { SSH_COULD_NOT_CONNECT } from "../ssh/ssh-args";
-import type { DeployedCluster } from "../deployed-cluster";
 import type { DeployedVolume } from "./deployed-volumes";
 
 /** The script for volumes on their agents. */

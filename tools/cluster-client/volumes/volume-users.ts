@@ -1,7 +1,7 @@
 import { progress } from "../../terminal/print";
+import type { DeployedCluster } from "../deployed-cluster";
 import { launcherScript } from "../launcher-directory";
 import { declaredReplicas } from "../replicas";
-import type { DeployedCluster } from "../deployed-cluster";
 import { onLaunchers } from "../service-control";
 import type { DeployedVolume } from "./deployed-volumes";
 import { volumeData } from "./volume-data";

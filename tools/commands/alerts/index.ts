@@ -1,8 +1,5 @@
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { COMMAND } from "../../terminal/command-name";
-import { printReport, type Report } from "../../terminal/print";
-import { textTable } from "../../terminal/text-table";
 import {
   alertmanagerOf,
   ALERTS_TASK,
@@ -12,6 +9,9 @@ import {
 } from "../../cluster-client/monitoring/alertmanager";
 import type { AskService } from "../../cluster-client/monitoring/ask-service";
 import { silenceLine, silences } from "../../cluster-client/monitoring/silences";
+import { COMMAND } from "../../terminal/command-name";
+import { printReport, type Report } from "../../terminal/print";
+import { textTable } from "../../terminal/text-table";
 import { channelsOf, sendTest } from "./test-message";
 
 const HELP = `

@@ -3,11 +3,8 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { COMMAND } from "../../terminal/command-name";
-import { shellWord } from "../../terminal/shell-word";
-import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell";
-import { printOutput } from "../../cluster-client/ssh/print-output";
-import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { findHost } from "../../cluster-client/nodes";
 import {
   askReplicas,
   replicasAmong,
@@ -16,8 +13,11 @@ import {
   readDefinition,
   runningReplica,
 } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { findHost } from "../../cluster-client/nodes";
+import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell";
+import { printOutput } from "../../cluster-client/ssh/print-output";
+import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
+import { COMMAND } from "../../terminal/command-name";
+import { shellWord } from "../../terminal/shell-word";
 
 const SCRIPT = path.join(__dirname, "bin/enter-task");
 

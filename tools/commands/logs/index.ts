@@ -1,15 +1,15 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { askJobs } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { CLUSTER_HELP } from "../../command-line/help";
-import { pastTime, wholeNumber } from "../../command-line/parsers";
+import { replicasOf } from "../../cluster-client/replicas";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
-import { replicasOf } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs } from "../../cluster-client/jobs";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { pastTime, wholeNumber } from "../../command-line/parsers";
 import { warn } from "../../terminal/print";
 import { keptLogs } from "./search-by-time";
 

@@ -1,8 +1,8 @@
-import { COMMAND } from "../../terminal/command-name";
-import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import { replicasOf } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
+import { replicasOf } from "../../cluster-client/replicas";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { COMMAND } from "../../terminal/command-name";
 import { localTime } from "../../terminal/past-time";
 import { print, warn } from "../../terminal/print";
 

@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import { stackOf } from "../../cluster-client/chosen-cluster";
-import { printReport } from "../../terminal/print";
-import { CLUSTER_TAG } from "../../terraform/plan";
-import { textTable } from "../../terminal/text-table";
 import { StackFolder } from "../../cluster-client/stack-folder";
+import { printReport } from "../../terminal/print";
+import { textTable } from "../../terminal/text-table";
+import { CLUSTER_TAG } from "../../terraform/plan";
 import { type AwsMachine, machinesWithTag } from "./aws-machines";
 import { type DeployedClusters, deployedClusters, knownMachines, type State } from "./deployed-clusters";
 
@@ -33,7 +33,7 @@ export const command: Command = new Command("lost-machines")
   });
 
 /** Machines of one region that a state does not list. */
-export interface UnknownMachines {
+interface UnknownMachines {
   readonly region: string;
   /** Machines of the stack's clusters. */
   readonly lost: readonly AwsMachine[];
@@ -46,7 +46,7 @@ export interface UnknownMachines {
  *
  * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
  */
-export async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> {
+async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> {
   await stack.read("init", "-input=false");
   const clusters = deployedClusters(await readState(stack));
   const [first] = clusters;
@@ -73,7 +73,7 @@ async function readState(stack: StackFolder): Promise<State> {
 }
 
 /** Splits the unknown machines with a cluster's name into lost ones, and those that may belong to another cluster. */
-export function unknownMachines(
+function unknownMachines(
   { region, groups }: Pick<DeployedClusters, "region" | "groups">,
   machines: readonly AwsMachine[],
   known: ReadonlySet<string>,

@@ -1,9 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
-import { synthesize } from "../../stacks/synthesize";
 import { readCdktfJson } from "../../stacks/cdktf-json";
+import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
+import { synthesize } from "../../stacks/synthesize";
 import { resourcesOf, type Template } from "../../stacks/template";
 import { progress } from "../../terminal/print";
 
@@ -12,12 +13,6 @@ export interface DeclaredTask {
   readonly name: string;
   readonly stack: string;
   readonly volumes: readonly { readonly name: string; readonly path: string }[];
-}
-
-interface Summary {
-  readonly name: string;
-  readonly isImported: boolean;
-  readonly tasks?: readonly Partial<DeclaredTask>[];
 }
 
 /** The tasks with volumes on the cluster. In the app, it first switches on those of the shop if there are none. */
@@ -41,13 +36,13 @@ export function declareVolumes(project: DeployedProject): DeclaredTask[] {
 
 function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
   const summaries = (stack: string) =>
-    Object.values(readStack(stackFolder(folder, stack))["//"]?.mesos ?? {}) as Summary[];
+    clusterSummaries(readStack(stackFolder(folder, stack))).map(([, summary]) => summary);
   const clusters = summaries(home).map(({ name }) => name);
   return stackNames(folder).flatMap((stack) =>
     summaries(stack)
       .filter(({ name, isImported }) => clusters.includes(name) && (isImported || stack === home))
       .flatMap(({ tasks = [] }) => tasks)
-      .flatMap(({ name = "", volumes }) => (volumes === undefined ? [] : [{ name, stack, volumes }])),
+      .flatMap(({ name, volumes }) => (volumes === undefined ? [] : [{ name, stack, volumes }])),
   );
 }
 

@@ -1,20 +1,20 @@
 import { Command } from "commander";
 import { deployedProject } from "../../cluster-client/chosen-cluster";
+import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
+import { hostOf } from "../../cluster-client/nodes";
+import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
+import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
+import { StackFolder } from "../../cluster-client/stack-folder";
+import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
+import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
+import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { readStack, stackFolder } from "../../stacks/stack-files";
-import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
-import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
-import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
-import { hostOf } from "../../cluster-client/nodes";
-import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
-import { StackFolder } from "../../cluster-client/stack-folder";
 import { IS_NEUTRAL } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
 import { type DeclaredTask, declareVolumes, offersIn } from "./declared-volumes";
-import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { makingRoom } from "./make-room";
-import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
-import { pause } from "../../cluster-client/volumes/volume-users";
 
 /** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
 const ALIVE_MS = 10_000;

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { launcherScript } from "../../cluster-client/launcher-directory";
-import { COMMAND } from "../../terminal/command-name";
-import { askReplicas, replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { onLaunchers } from "../../cluster-client/service-control";
+import { launcherScript } from "../../cluster-client/launcher-directory";
 import { hostOf } from "../../cluster-client/nodes";
+import { askReplicas, replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
+import { onLaunchers } from "../../cluster-client/service-control";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
+import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 
 const POLL_MS = 10_000;

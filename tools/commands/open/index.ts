@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { askReplicas } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { askReplicas } from "../../cluster-client/replicas";
 import { askRouters, type RouteState, routeStates } from "../../cluster-client/routes";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";

@@ -1,10 +1,10 @@
-import { COMMAND, IS_NEUTRAL } from "../../terminal/command-name";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
+import { nodeNames, serviceHost } from "../../cluster-client/nodes";
+import { askReplicas } from "../../cluster-client/replicas";
 import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
-import { askReplicas } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { nodeNames, serviceHost } from "../../cluster-client/nodes";
-import { serviceThrough } from "../../cluster-client/monitoring/ask-service";
+import { COMMAND, IS_NEUTRAL } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 
 /** The tasks that serve the page, the same as in `lib/monitoring/names.ts`. Only the first one has the whole history. */

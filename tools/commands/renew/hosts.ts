@@ -1,10 +1,10 @@
-import type { Plan } from "../../terraform/plan";
-import { blocksOf, listOf, resourcesOf, type Template } from "../../stacks/template";
-import { onEach } from "../../cluster-client/ssh/run";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { nodeNames } from "../../cluster-client/nodes";
-import type { StackFolder } from "../../cluster-client/stack-folder";
 import { withPlan } from "../../cluster-client/machines/machine-stack";
+import { nodeNames } from "../../cluster-client/nodes";
+import { onEach } from "../../cluster-client/ssh/run";
+import type { StackFolder } from "../../cluster-client/stack-folder";
+import { blocksOf, listOf, resourcesOf, type Template } from "../../stacks/template";
+import type { Plan } from "../../terraform/plan";
 
 /** A host of your own whose files or settings differ from what its stack declares. */
 export interface OutdatedHost {

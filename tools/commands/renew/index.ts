@@ -1,25 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { deployedProject } from "../../cluster-client/chosen-cluster";
+import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { MachineStack } from "../../cluster-client/machines/machine-stack";
+import { holdReboots } from "../../cluster-client/machines/night-reboots";
+import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
 import { replaceMachines } from "../../cluster-client/machines/replace-machines";
+import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
+import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
+import { StackFolder } from "../../cluster-client/stack-folder";
+import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { parser } from "../../command-line/parsers";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { COMMAND } from "../../terminal/command-name";
-import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
-import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { plural } from "../../terminal/plural";
 import { print } from "../../terminal/print";
-import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
-import { holdReboots } from "../../cluster-client/machines/night-reboots";
-import { StackFolder } from "../../cluster-client/stack-folder";
-import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
 import { awaitBalancer } from "./await-balancer";
 import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
-import { MachineStack } from "../../cluster-client/machines/machine-stack";
-import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
 import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
-import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
+import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
 import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
 /** Options of the `renew` command. */

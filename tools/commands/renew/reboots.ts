@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { launcherScript } from "../../cluster-client/launcher-directory";
+import { nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
-import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
 
 /** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
 export interface WaitingMachine {

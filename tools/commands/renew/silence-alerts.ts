@@ -1,7 +1,7 @@
-import type { ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { alertmanagerOf, ALERTS_TASK } from "../../cluster-client/monitoring/alertmanager";
 import { ALL, silence } from "../../cluster-client/monitoring/silences";
+import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { print, progress } from "../../terminal/print";
 
 /** How long the renewal of one machine is silenced, in seconds. If `renew` is interrupted, messages come again after that. */

@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
+import { jobNames } from "../../cluster-client/jobs";
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
-import { jobNames } from "../../cluster-client/jobs";
-import { runJob } from "./run-job";
 import { type ImageRun, runImage } from "./run-image";
+import { runJob } from "./run-job";
 
 const HELP = `
 The first argument is an image if it has ":" or "/", or if a command follows.

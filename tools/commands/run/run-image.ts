@@ -1,10 +1,10 @@
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
-import { COMMAND } from "../../terminal/command-name";
+import { startRunOnce } from "../../cluster-client/run-once";
 import { outputLine } from "../../cluster-client/ssh/login-shell";
 import { printOutput } from "../../cluster-client/ssh/print-output";
 import { onEach } from "../../cluster-client/ssh/run";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { startRunOnce } from "../../cluster-client/run-once";
+import { COMMAND } from "../../terminal/command-name";
 
 /** A command to run once, in a container of its own. */
 export interface ImageRun {
@@ -44,7 +44,7 @@ export async function runImage(cluster: DeployedCluster, run: ImageRun): Promise
 }
 
 /** The definition for Mesos, as the launcher would make it for a task. */
-export function imageTask(id: string, run: ImageRun): object {
+function imageTask(id: string, run: ImageRun): object {
   const { image, command, cpus, memory, variables, user = "", timeLimit } = run;
   const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } });
   // with this variable, agents start a task as Docker does: see launcher/model/docker-rules.ts

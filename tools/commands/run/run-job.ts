@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { askJobs } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { COMMAND } from "../../terminal/command-name";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs } from "../../cluster-client/jobs";
+import { COMMAND } from "../../terminal/command-name";
 
 /**
  * Runs a job now, and prints its output. The exit code is 1 if the run fails. It goes on if this command is interrupted.

@@ -1,16 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
-import { CLUSTER_HELP } from "../../command-line/help";
-import { COMMAND } from "../../terminal/command-name";
-import { onMaster } from "../../cluster-client/ssh/run";
-import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
-import { printReport, type Report, warn } from "../../terminal/print";
-import { launcherRemarks, machineRemarks } from "./machine-problems";
-import { askUsage, usageLines } from "./usage";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
+import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import {
   askRouters,
   routeRemarks,
@@ -18,13 +12,19 @@ import {
   routeStates,
   routeTable,
 } from "../../cluster-client/routes";
-import { statusLines } from "./status-table";
+import { onMaster } from "../../cluster-client/ssh/run";
 import {
   askVolumes,
   type SeenVolume,
   volumeRemarks,
   volumeTable,
 } from "../../cluster-client/volumes/volume-states";
+import { CLUSTER_HELP } from "../../command-line/help";
+import { COMMAND } from "../../terminal/command-name";
+import { printReport, type Report, warn } from "../../terminal/print";
+import { launcherRemarks, machineRemarks } from "./machine-problems";
+import { statusLines } from "./status-table";
+import { askUsage, usageLines } from "./usage";
 import { SCRIPT_WORDS, TERMINAL_WORDS } from "./words";
 
 /** Options of the `status` command. */

@@ -1,10 +1,10 @@
-import { COMMAND } from "../../terminal/command-name";
-import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
-import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
-import type { ReplicaStatus } from "../../cluster-client/replicas";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { nodeNames } from "../../cluster-client/nodes";
+import type { ReplicaStatus } from "../../cluster-client/replicas";
+import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
+import { SSH_COULD_NOT_CONNECT } from "../../cluster-client/ssh/ssh-args";
 import { FULL } from "../../cluster-client/volumes/volume-states";
+import { COMMAND } from "../../terminal/command-name";
 
 /** On a large cluster, a login to every agent would take too long. */
 const ASKED_AGENTS = 20;

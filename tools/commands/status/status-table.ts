@@ -1,5 +1,3 @@
-import { COMMAND } from "../../terminal/command-name";
-import { textTable } from "../../terminal/text-table";
 import {
   replicaName,
   type ReplicaStatus,
@@ -7,6 +5,8 @@ import {
   isHealthy,
   type TaskStatus,
 } from "../../cluster-client/replicas";
+import { COMMAND } from "../../terminal/command-name";
+import { textTable } from "../../terminal/text-table";
 import type { StatusWords } from "./words";
 
 /** Maximum width of the table, in columns. */

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import * as path from "node:path";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
+import { onEach } from "../../cluster-client/ssh/run";
 import { progress } from "../../terminal/print";
 import { shellWord } from "../../terminal/shell-word";
 import { textTable } from "../../terminal/text-table";
-import { onEach } from "../../cluster-client/ssh/run";
-import { replicaName, type ReplicaStatus } from "../../cluster-client/replicas";
-import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import type { StatusWords } from "./words";
 
 const MEASURE_TASKS = path.join(__dirname, "bin/measure-tasks");

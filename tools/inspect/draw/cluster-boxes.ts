@@ -1,4 +1,6 @@
-import type { AgentKind, Cluster, Task } from "./clusters";
+import type { AgentKind, Task } from "../../stacks/cluster-summary";
+import { plural } from "../../terminal/plural";
+import type { Cluster } from "./clusters";
 import type { Arrow, Box } from "./drawing";
 
 /** Id of the box with a cluster's masters or agents. */
@@ -26,7 +28,7 @@ export function clusterBoxes(cluster: Cluster): Box[] {
     };
   });
   return [
-    { id: roleId(cluster, "masters"), lines: [counted(masters, "master")] },
+    { id: roleId(cluster, "masters"), lines: [plural(masters, "master")] },
     { id: roleId(cluster, "agents"), lines: [agentsText(agents)], inner: [...groups, ...tasksOf()] },
   ];
 }
@@ -65,10 +67,5 @@ function agentsText(kinds: readonly AgentKind[]): string {
     sum(kinds.map(({ count, maxCount = count }) => maxCount)),
   ];
   if (least === undefined || most === undefined) return "agents";
-  return least === most ? counted(least, "agent") : `${least} to ${counted(most, "agent")}`;
-}
-
-/** `1 master`, `3 masters` */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+  return least === most ? plural(least, "agent") : `${least} to ${plural(most, "agent")}`;
 }

@@ -1,5 +1,6 @@
 import { referenceOf, resourcesOf, type Template } from "../../stacks/template";
-import { clusterArrows, clusterBoxes, counted } from "./cluster-boxes";
+import { plural } from "../../terminal/plural";
+import { clusterArrows, clusterBoxes } from "./cluster-boxes";
 import { type Cluster, clustersOf } from "./clusters";
 import { connectionsOf, openPortsOf, outboundOf } from "./connections";
 import type { Arrow, Box, Drawing } from "./drawing";
@@ -40,7 +41,7 @@ function vpcParts(template: Template, vpc: string, places: readonly Place[], clu
   const here = places.filter((place) => place.vpc === vpc);
   const inside = clusters.filter((cluster) => here.some((place) => place.cluster === cluster));
   const gateways = natGateways(template, vpc);
-  const gateway = { id: `NAT of ${vpc}`, lines: [counted(gateways, "NAT gateway")] };
+  const gateway = { id: `NAT of ${vpc}`, lines: [plural(gateways, "NAT gateway")] };
   const users = here.filter(({ cluster, isPrivate }) => cluster !== undefined && isPrivate);
   const arrows: Arrow[] = users.map(({ boxId }) => ({ from: boxId, to: gateway.id, label: "downloads" }));
   const box: Box = {

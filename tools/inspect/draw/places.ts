@@ -5,8 +5,9 @@ import {
   type Template,
   type TemplateResource,
 } from "../../stacks/template";
+import { plural } from "../../terminal/plural";
 import { type Party, partiesOf, rulesOf } from "../reach";
-import { counted, roleId } from "./cluster-boxes";
+import { roleId } from "./cluster-boxes";
 import type { Cluster } from "./clusters";
 import type { Box } from "./drawing";
 
@@ -77,7 +78,7 @@ export function placesOf(all: Template, known: Template, clusters: readonly Clus
 function linesOf(party: Party, hosts: readonly TemplateResource[], groups: readonly TemplateResource[]) {
   const [first] = hosts;
   if (first === undefined) return groups.length === 0 ? [party.name] : groups.map(nameOf);
-  if (hosts.length > 1) return [counted(hosts.length, "machine"), nameOf(first), "…"];
+  if (hosts.length > 1) return [plural(hosts.length, "machine"), nameOf(first), "…"];
   return first.type === "aws_lb" ? ["load balancer", nameOf(first)] : [nameOf(first)];
 }
 
