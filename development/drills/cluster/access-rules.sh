@@ -34,14 +34,15 @@ execute() {
   timeout 10 mesos-execute "${flags[@]}" 2>&1 || true
 }
 
-# Starts a second agent, which knows no secret.
+# Starts a second agent, which knows no secret. With the usual launcher and runtime folder, it would end the containers of the first as orphans.
 stranger() {
   local master=$1 seconds=$2 directory
   directory=$(mktemp --directory)
   # shellcheck source=/dev/null # of the node
   source /etc/cdktf-mesos/facts.env
   timeout "$seconds" mesos-agent "--master=$master:5050" "--ip=$NODE_ADDRESS" --hostname=stranger --port=5059 \
-    "--work_dir=$directory" --no-systemd_enable_support "--resources=cpus:1;mem:64" 2>&1 || true
+    "--work_dir=$directory" "--runtime_dir=$directory/run" --launcher=posix \
+    --no-systemd_enable_support "--resources=cpus:1;mem:64" 2>&1 || true
   rm -rf "$directory"
 }
 

@@ -12,7 +12,7 @@ const CLOSED = ["5050/state", "5050/api/v1", "5050/teardown", "5050/master/flags
 /** Prints checksums of files and start times of services, which a second run of the boot command must not change. */
 const FOOTPRINT = `
 find /etc /opt/cdktf-mesos /var/lib/cdktf-mesos -xdev -type f ! -path '/var/lib/cdktf-mesos/verdict.json' \\
-  -exec sha256sum {} + | sort -k 2 | sha256sum
+  ! -path '/opt/cdktf-mesos/launcher/events/*' -exec sha256sum {} + | sort -k 2 | sha256sum
 for unit in weave zookeeper mesos-master mesos-dns mesos-agent; do
   systemctl show --property=Id,ExecMainStartTimestampMonotonic "$unit"
 done`;
@@ -49,12 +49,11 @@ export const CHECKS: readonly Drill[] = [
         if (stdout !== "401") throw new Error(`${address}:${where} must answer 401, got ${stdout}`);
       }
   }),
-  // Before the next one, whose task leaves an executor with a port on its agent for a moment.
   checkOnAws("listeners", "each machine listens on exactly the ports in the docs", listensAsDocumented),
   check(
     "may-not",
     "only the launcher can run tasks, end them and remove agents, and an unknown agent is refused",
-    refusesOthers,
+    (cluster) => cluster.whileTasksGoOn(() => refusesOthers(cluster)),
   ),
   checkOnAws("logins", "SSH accepts only keys", acceptsOnlyKeys),
   checkOnAws("metadata", "a machine reaches the metadata service, and its containers do not", hidesMetadata),

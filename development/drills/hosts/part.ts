@@ -55,9 +55,9 @@ function play(options: RunOptions): Promise<Run> {
     let lines: string[] = [];
     const title = `${plural(masters, "master")} and ${plural(agents, "agent")} in two networks become a cluster with all of Sock Shop`;
     if (await step(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
+      await takeAddresses(hosts);
       const cluster = new LabCluster(lab);
       await cluster.remember();
-      await takeAddresses(hosts);
       await step("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
       await step("the monitoring page shows orders, and within a minute that a database was stopped", () =>
         checkMonitoringPage(project, cluster),
