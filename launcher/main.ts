@@ -62,6 +62,6 @@ function crash(error: unknown): never {
   process.exit(1);
 }
 
-// Node 12 would only warn, and go on in an unknown state.
+// Node 12 would only warn, and continue in an unknown state.
 process.on("unhandledRejection", crash);
 main(process.argv.slice(2)).catch(crash);

@@ -61,7 +61,7 @@ export function readmeProgram(): string {
  * Checks the types of programs with TypeScript's strictest settings, all at once: reading the types of the AWS provider takes longest.
  *
  * @param written the programs, by names for files
- * @throws Error with what TypeScript says
+ * @throws Error with TypeScript's messages
  */
 export function checkTypes(project: string, written: Readonly<Record<string, string>>): void {
   const folder = join(project, "types");

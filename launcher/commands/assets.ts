@@ -1,4 +1,4 @@
-/** Has the Mesos master on this host serve files at `/assets`, where agents can reach them in every setup. It asks for no password there. */
+/** Serves files at `/assets` of the Mesos master on this host, which agents can reach in every setup. It asks for no password there. */
 import { dirname } from "path";
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";

@@ -31,21 +31,21 @@ export interface Context extends Host {
   printError(text: string): void;
   /** Reads standard input to its end, or until what has come matches a pattern. */
   input(until?: RegExp): Promise<string>;
-  /** Waits, and tells whether standard input is still open. Once it has ended, nobody reads the output any more. */
+  /** Waits, and returns whether standard input is still open. Once it is closed, the client no longer reads the output. */
   pause(seconds: number): Promise<boolean>;
 }
 
-/** The launcher's process on this host. The files are the truth, so commands also work while it does not run. */
+/** The launcher's process on this host. The files are the source of truth, so commands also work while it does not run. */
 export interface LauncherClient {
   /**
-   * What the leading master knows, from the launcher or else from Mesos.
+   * The leading master's state, from the launcher or else from Mesos.
    *
    * @param maxAgeSec with 0, the leader is asked after this call
    * @param service leaves out the tasks and frameworks of others, which is quicker on a large cluster
    */
   view(maxAgeSec: number, service?: string): Promise<View>;
   /**
-   * Has the launcher read the files of a service or job again, or those of all. Afterwards, it starts nothing that they do not declare.
+   * Makes the launcher reload the files of a service or job, or of all. Afterwards, it starts nothing that they do not declare.
    *
    * @param forget tasks that need not wait for their last failures
    */

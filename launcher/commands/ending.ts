@@ -1,18 +1,18 @@
-/** How commands end tasks. No task depends on a process, so it ends only when its framework is torn down. */
+/** Ends tasks for commands. No task depends on a process, so it ends only when its framework is torn down. */
 import { leads } from "../model/declared";
 import { isSettled, type Leader, type Task, type View } from "../model/view";
 import { leaveRoutes } from "../routes/leaving";
 import { type Context, Failure } from "./command";
 
-/** How many frameworks are torn down at the same time. */
+/** Number of frameworks that are torn down at the same time. */
 const AT_ONCE = 16;
-/** How long another host leaves the tasks to the one that leads, which would start them again until the command has run there too. */
+/** Time for which other hosts leave the tasks to the leading one, which would restart them until the command has run there too. */
 const LEADERS_TURN_SEC = 3;
 const QUICK_LOOK_SEC = 0.125;
 const SLOW_LOOK_SEC = 1;
 
 /**
- * Ends frameworks, whichever host leads, after the routers have left their tasks. A failure is only logged.
+ * Tears frameworks down, whichever host leads, after the routers have stopped using their tasks. A failure is only logged.
  *
  * @param what the service, job or task that they run
  */
@@ -29,9 +29,9 @@ export async function endFrameworks(
 }
 
 /**
- * Ends some tasks of a service if this host leads, and waits until they have left the view. It spares their successors.
+ * Ends some tasks of a service if this host leads, and waits until they have left the view. Their successors keep running.
  *
- * @returns the view by which it has decided, for which the leader was asked after this call
+ * @returns the view on which it decided, which was requested after this call
  */
 export async function endIfLeading(
   context: Context,
@@ -58,7 +58,7 @@ export function stillRuns(name: string, frameworks: readonly string[]): string {
 }
 
 /**
- * Ends all that runs of a service or job, and waits until it is gone.
+ * Ends all tasks of a service or job, and waits until they are gone.
  *
  * @returns the frameworks that are left, or undefined if no leading master answers
  */

@@ -7,7 +7,7 @@ import { REPORT_COMMANDS } from "./reports";
 import { ROUTE_COMMANDS } from "./routes";
 import { SERVICE_COMMANDS } from "./services";
 
-/** All entry points by their names in `bin`. None may ever go: stored destroy steps and older commands call them. */
+/** All entry points by their names in `bin`. Never remove one: stored destroy steps and older commands call them. */
 export const COMMANDS: Commands = {
   ...SERVICE_COMMANDS,
   ...JOB_COMMANDS,

@@ -1,8 +1,8 @@
-/** Which frameworks a launcher takes over, and which it ends because their task has ended. */
+/** Decides which frameworks a launcher takes over, and which it tears down because their task has ended. */
 import type { Periods } from "../model/periods";
 import type { Framework } from "../model/view";
 
-/** What a launcher knows of a framework besides the view. Times are seconds before the leader was asked for that view. */
+/** Facts about a framework that the view lacks. Times are in seconds before the view was requested. */
 export interface Custody {
   /** Whether its task belongs to a service or job of this host. */
   readonly isOwn: boolean;
@@ -10,13 +10,13 @@ export interface Custody {
   readonly isSettled: boolean;
   /** Whether a `mesos-execute` of an earlier process is left on this host. */
   readonly hasLeftovers: boolean;
-  /** Whether the view lists its task, whose end nobody has acknowledged if it is not live. */
+  /** Whether the view lists its task. A listed task that is not live has an unacknowledged last update. */
   readonly isListed: boolean;
-  /** For how long this launcher has been subscribed, if it is. */
+  /** Time since this launcher subscribed, if it is subscribed. */
   readonly heldSec?: number;
   /** How long ago its last subscription ended. */
   readonly lostSec: number;
-  /** For how long it has been without a connection. */
+  /** Time since it lost its connection. */
   readonly aloneSec: number;
 }
 
@@ -32,7 +32,7 @@ export function custodyOf(
   const { isOwn, leads, heldSec } = facts;
   // Without any task, it belongs to a mesos-execute that looks for an offer, or the agent of its task has not come back yet.
   if (framework.service === undefined && !(framework.isTakenOver && facts.isSettled)) return undefined;
-  // Mesos keeps a framework until somebody ends it. The last update has the reason why its task has ended.
+  // Mesos keeps a framework until it is torn down. Wait for the last update, which has the reason why the task ended.
   if (heldSec !== undefined) return !facts.isListed || heldSec >= LAST_UPDATE_SEC ? "end" : undefined;
   if (!leads || !(isOwn || (framework.isTakenOver && !framework.isConnected))) return undefined;
   return isOwn && facts.isListed && facts.lostSec > periods.TICK_SEC ? "take" : "end";
@@ -41,7 +41,7 @@ export function custodyOf(
 function isToBeTaken(framework: Framework, facts: Custody, periods: Periods): boolean {
   // An older view may show a framework that has been ended since, or lack the mark of a move.
   if (!facts.isOwn || facts.heldSec !== undefined || facts.lostSec <= 0) return false;
-  // Its task would end with the leftover, or with the machine of a master that no longer leads.
+  // Its task would die with the leftover process, or with the machine of a master that no longer leads.
   if (!framework.isTakenOver && (facts.leads || facts.hasLeftovers)) return true;
   // Two launchers may both lead for a moment, and must not take it from each other without a pause.
   if (framework.isConnected) return facts.leads && facts.lostSec >= periods.TICK_SEC;

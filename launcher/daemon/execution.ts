@@ -11,7 +11,7 @@ const UPDATE_END_SEC = 0.01;
 const LAST_UPDATE_END_SEC = 1;
 
 export interface ExecutionListener {
-  /** Called once: it no longer looks for an offer. */
+  /** Called once, when it stops looking for an offer. */
   result(result: LaunchResult): void;
   update(update: Update): void;
   /** The process has ended, normally because the launcher has taken its framework over. */
@@ -59,7 +59,7 @@ export class Execution {
       ...["--checkpoint", "--no-partition_aware"],
       ...(files.exists(secret) ? ["--principal=launcher", `--secret=file://${secret}`] : []),
     ];
-    // Nobody connects to it. By default, it would wait for a random time before it connects to the master.
+    // Nothing connects to it. By default, it would wait for a random time before it connects to the master.
     const environment = {
       ...tlsSettings(host),
       LIBPROCESS_IP: "127.0.0.1",
@@ -70,11 +70,11 @@ export class Execution {
     this.cancelLimit = this.limit(periods.MASTER_SEC, "no-master");
   }
 
-  /** Ends the process if it has no purpose any more. It would look for a lost leader, or wait for a lost task, forever. */
+  /** Ends the process once it is useless. Otherwise it would look for a lost leader, or wait for a lost task, forever. */
   public step({ leader, frameworks }: View): void {
     const { clock, periods } = this.host;
     if (leader !== undefined && leader.id !== this.request.leader.id) return this.giveUp("cancelled");
-    // The view may list the task before this has read that it is submitted.
+    // The view may list the task before we have read the output that reports its submission.
     if (frameworks.some(({ id, service }) => id === this.framework && service !== undefined)) {
       this.knownAt = clock.elapsed();
     } else if (this.knownAt === undefined) {
@@ -87,7 +87,7 @@ export class Execution {
     return this.host.clock.after(seconds, () => this.giveUpUnlessSubmitted(kind));
   }
 
-  /** After a pause of the launcher, its timers come before the unread output. The task may have run by then, and a job would run again. */
+  /** After the launcher was paused, timers fire before unread output arrives. The task may have run by then, and a job would run twice. */
   private giveUpUnlessSubmitted(kind: "no-master" | "no-offer" | "cancelled"): void {
     this.host.clock.after(UPDATE_END_SEC, () => this.isDecided || this.giveUp(kind));
   }

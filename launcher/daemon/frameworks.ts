@@ -7,7 +7,7 @@ import { custodyOf } from "./custody";
 import type { Update } from "./part";
 import type { Watcher } from "./watcher";
 
-/** So many subscriptions may wait for an answer. With TLS, a thousand at once would all run out of time. */
+/** Limit of subscriptions that wait for an answer. With TLS, a thousand at once would all time out. */
 const PENDING_MOST = 25;
 
 /** Times are by `Clock.elapsed`. */
@@ -69,7 +69,7 @@ export class Frameworks {
     for (const [id, at] of this.ending) if (askedAt > at) this.ending.delete(id);
   }
 
-  /** Subscribes in the place of whoever is, unless this launcher is. */
+  /** Subscribes to a framework and replaces its current subscriber, unless that is this launcher. */
   public take(framework: string, leader: Leader, isMoving = false): void {
     if (this.held.has(framework) || this.ending.has(framework)) return;
     const { clock, files, mesos, paths } = this.host;
@@ -93,7 +93,7 @@ export class Frameworks {
     this.pending++;
   }
 
-  /** Tears a framework down, and tells whether that is new. If Mesos does not answer, a call after the next view tries again. */
+  /** Tears a framework down, and returns false if that has begun already. If Mesos does not answer, a call after the next view retries. */
   public end(framework: string, leader: Leader): boolean {
     if (this.ending.has(framework)) return false;
     this.ending.set(framework, Infinity);
@@ -120,7 +120,7 @@ export class Frameworks {
       const acknowledge = { agent_id, task_id, uuid };
       await held.subscription.call({ type: "ACKNOWLEDGE", framework_id: { value: framework }, acknowledge });
     }
-    // An end that only the master has concluded is undone when the agent comes back, and this process may have been paused since.
+    // If only the master has declared the task ended, it comes back with its agent. This process may also have been paused since.
     if (isLive(state) || uuid === undefined) void this.watcher.refresh();
     else this.end(framework, held.leader);
   }
@@ -141,7 +141,7 @@ export class Frameworks {
     held.subscription.close();
     this.held.delete(framework);
     this.lostAt.set(framework, this.host.clock.elapsed());
-    // Somebody has ended or taken the framework, or the leader is gone. After a refusal, there is no hurry.
+    // The framework was torn down or taken over, or the leader is gone. After a refusal, there is no hurry.
     if (held.subscribedAt === undefined) this.pending--;
     else void this.watcher.refresh();
   }

@@ -4,22 +4,22 @@ import { Execution } from "./execution";
 import type { Frameworks } from "./frameworks";
 import type { Launcher, LaunchRequest, LaunchResult, RunResult, Update } from "./part";
 
-/** How long to wait for a command by hand that looks for an offer, before checking the request again. */
+/** Time to wait for a manual command that looks for an offer, before the request is checked again. */
 const LOCK_SEC = 60;
 
-/** How often a wait for the end of a task checks that the leader still knows it. */
+/** Interval at which a wait for the end of a task checks that the leader still knows it. */
 const LOOK_SEC = 1;
 
 type Process = Pick<Launcher, "view" | "leads" | "refresh"> & { publish(update: Update): void };
 
 /**
- * Starts tasks. Only one `mesos-execute` at a time looks for an offer: side by side, each would see only what the others leave of an
- * agent, find it too small, and wait forever. Commands by hand take the same lock.
+ * Starts tasks. Only one `mesos-execute` at a time looks for an offer: in parallel, each would see only the part of an agent that the
+ * others leave, find it too small, and wait forever. Manual commands take the same lock.
  */
 export class Launches {
   private readonly running = new Set<Execution>();
   private queue: Promise<unknown> = Promise.resolve();
-  /** Those who wait for the end of a task, by its framework. */
+  /** Callbacks that wait for the end of a task, by its framework. */
   private readonly awaited = new Map<string, (update: Update) => void>();
 
   constructor(
@@ -100,7 +100,7 @@ export class Launches {
         },
         update: (update) => {
           this.launcher.publish(update);
-          // Earlier, the master may not have the task yet, and would drop it in a takeover.
+          // Before that, the master may not have the task yet, and would drop it in a takeover.
           if (isLive(update.state)) this.frameworks.take(update.framework, request.leader);
         },
         ended: () => {

@@ -12,7 +12,7 @@ const GONE_SEC = 1;
  * starts until all are gone.
  */
 export class Leftovers {
-  /** From when on a view shows all that they have done, by `Clock.elapsed`. */
+  /** The time, by `Clock.elapsed`, after which a view shows everything that they have done. */
   private goneAt = Infinity;
 
   constructor(

@@ -1,4 +1,4 @@
-/** How the parts of the launcher's process work together: services, jobs, routes and events. */
+/** The interface between the launcher's process and its parts: services, jobs, routes and events. */
 import type { Service } from "../model/declared";
 import type { TaskId } from "../model/ids";
 import type { Leader, Task, View } from "../model/view";
@@ -19,9 +19,9 @@ export interface LaunchRequest {
   /** The definition as JSON, with the task's id and the values of its secrets. */
   readonly definition: string;
   readonly task: TaskId;
-  /** The leader by whose view the task is started. No other one gets it. */
+  /** The leader whose view led to this start. The task is sent to no other. */
   readonly leader: Leader;
-  /** Asked when the request's turn has come, which may take long, and at each step until the task is submitted. */
+  /** Called when the request reaches the front of the queue, which may take long, and at each step until the task is submitted. */
   isStillWanted(): boolean;
   /** Gets each line of `mesos-execute` that is not part of an update. */
   line?(text: string): void;
@@ -39,10 +39,10 @@ export type RunResult =
   | Exclude<LaunchResult, { kind: "submitted" }>
   /** It has ended with this update, in whatever state. */
   | { readonly kind: "finished"; readonly update: Update }
-  /** Its time is over, or it has vanished. Its framework is ended. */
+  /** It timed out or vanished. Its framework is torn down. */
   | { readonly kind: "late" };
 
-/** What the process offers to its parts. */
+/** The functions that the process offers to its parts. */
 export interface Launcher {
   readonly host: Host;
   /** The latest view. */
@@ -50,9 +50,9 @@ export interface Launcher {
   /** Whether this host may start and end tasks now: it leads by a recent view, and no `mesos-execute` of an earlier process is left. */
   readonly leads: boolean;
   readonly services: ReadonlyMap<string, Service>;
-  /** A view for which the leader was asked after this call. */
+  /** A view that was requested from the leader after this call. */
   refresh(): Promise<View>;
-  /** Has all parts take a step soon. */
+  /** Schedules a step of all parts. */
   wake(): void;
   /** Reads the files of a service or job again. */
   reload(name: string): void;
@@ -60,7 +60,7 @@ export interface Launcher {
   launch(request: LaunchRequest): Promise<LaunchResult>;
   /** The same, and waits until the task has ended. */
   runToEnd(request: LaunchRequest, limitSec: number): Promise<RunResult>;
-  /** Tells all parts why a task does not start, if Mesos never sees that. */
+  /** Reports to all parts why a task does not start, for reasons that Mesos never sees. */
   hinder(task: TaskId, why: string): void;
   /** Ends a task with its framework at once, unless that is under way. Call it at each step until the task has left the view. */
   end(task: Task, why: string): void;
@@ -75,7 +75,7 @@ export interface Part {
   step(): Haste | undefined;
   /** The files of a service or job have changed; of all, if there is no name. */
   reload?(name?: string): void;
-  /** Whether frameworks with tasks of this name are the part's business. Only those are taken over. */
+  /** Whether this part manages tasks of this name. Only their frameworks are taken over. */
   owns?(name: string): boolean;
   /** An update has come. It is acknowledged afterwards. */
   update?(update: Update): void;

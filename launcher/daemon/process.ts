@@ -8,13 +8,13 @@ import { Leftovers } from "./leftovers";
 import type { Haste, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
 import { Watcher } from "./watcher";
 
-/** How long the leader may take to answer, before its view is too old to act on. */
+/** Time limit for the leader's answer. After it, the view is too old to act on. */
 const ANSWER_SEC = 5;
 
 /** While the leader is missing or lacks agents, it is asked at least this often, in seconds. */
 const UNSETTLED_VIEW_SEC = 1;
 
-/** After each step, the process waits this many times as long before the next, so that a burst of events costs few steps. */
+/** After each step, the process pauses for this multiple of the step's duration, so that a burst of events costs few steps. */
 const REST = { factor: 3, mostSec: 0.2 };
 
 /** The launcher's process: it watches the leading master, holds the frameworks, and has its parts take a step after each event. */
@@ -25,7 +25,7 @@ export class LauncherProcess implements Launcher {
   private readonly launches: Launches;
   private readonly leftovers: Leftovers;
   private parts: readonly Part[] = [];
-  /** Whether the view says that this host leads. */
+  /** Whether this host leads, according to the view. */
   private isLeader = false;
   private next?: { readonly at: number; readonly cancel: () => void };
   private restsUntil = 0;
@@ -46,7 +46,7 @@ export class LauncherProcess implements Launcher {
 
   public start(parts: readonly Part[]): void {
     this.parts = parts;
-    // A moment later, commands can reach the process. One that changes a file until then cannot say so.
+    // Commands can reach the process only a moment later, so one that changes a file before then cannot notify it.
     this.host.clock.after(0, () => {
       this.reload();
       void this.refresh();
@@ -100,7 +100,7 @@ export class LauncherProcess implements Launcher {
     this.tell((part) => part.hindered?.(task, why));
   }
 
-  /** Passes an update on to all who care. */
+  /** Passes an update on to all listeners. */
   public publish(update: Update): void {
     this.tell((part) => part.update?.(update));
     this.launches.update(update);
@@ -136,7 +136,7 @@ export class LauncherProcess implements Launcher {
     const least = (key: keyof Haste, usual: number): number =>
       Math.min(usual, ...hastes.map((one) => one[key] ?? usual));
     this.watcher.keepYoungerThan(least("viewSec", periods.VIEW_SEC));
-    // Each view brings a step, so at rest there are no others.
+    // Each view triggers a step, so an idle launcher needs no others.
     const stepSec = least("stepSec", periods.TICK_SEC);
     this.stepWithin(stepSec < periods.VIEW_SEC ? stepSec : 2 * stepSec);
   }

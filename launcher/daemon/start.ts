@@ -7,7 +7,7 @@ import { ServiceRunner } from "../services/service-runner";
 import type { Host } from "../system/ports";
 import { LauncherProcess } from "./process";
 
-/** An answer of the leader that takes longer is not passed on to a command without asking again. */
+/** If the leader takes longer to answer, it is asked again before a command gets the view. */
 const SLOW_ANSWER_SEC = 2;
 
 /** Starts the launcher's process with all its parts, and returns what it offers to commands. */

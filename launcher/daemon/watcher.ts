@@ -1,10 +1,10 @@
 import { type View, viewOf } from "../model/view";
 import type { Host } from "../system/ports";
 
-/** After each answer, the leader gets this many times as long for other work, within these seconds. */
+/** The pause after each answer, as a multiple of the time it took, and its limits in seconds. It leaves the leader time for other work. */
 const REST = { factor: 4, least: 0.02, most: 1 };
 
-/** Asks the leading master for its state, once for all who need it. */
+/** Polls the leading master's state, and shares each answer among all callers. */
 export class Watcher {
   public view: View;
   /** When the leader was asked for that view, by `Clock.elapsed`. */
@@ -26,7 +26,7 @@ export class Watcher {
     return this.host.clock.elapsed() - this.askedAt;
   }
 
-  /** A view for which the leader is asked after this call. */
+  /** A view that is requested from the leader after this call. */
   public refresh(): Promise<View> {
     return new Promise((done) => {
       this.waiting.push(done);

@@ -1,4 +1,4 @@
-/** Has Mesos end the tasks of an agent, and forget the agent. */
+/** Drains an agent: Mesos ends its tasks and forgets it. */
 import { Failure } from "../commands/command";
 import { type AgentState, isLive, type MasterState } from "../model/mesos-json";
 import { viewOf } from "../model/view";
@@ -62,7 +62,7 @@ function isEmpty({ frameworks = [] }: MasterState, agent: string): boolean {
   return !frameworks.some(({ tasks = [] }) => tasks.some((task) => task.slave_id === agent));
 }
 
-/** Mesos counts a task until somebody acknowledges its end. Nobody does that for a framework that no launcher holds. */
+/** Mesos counts a task until its last update is acknowledged, which never happens for a framework that no launcher holds. */
 async function endAbandoned(host: Host, state: MasterState | undefined, agent: string): Promise<void> {
   const { leader, agents, frameworks, tasks } = viewOf(state, host.clock.now());
   const unheld = new Set(frameworks.filter(({ isConnected }) => !isConnected).map(({ id }) => id));
@@ -78,7 +78,7 @@ async function endAbandoned(host: Host, state: MasterState | undefined, agent: s
   }
 }
 
-/** The frameworks whose task has ended, as its agent knows. */
+/** The frameworks whose task has ended, according to its agent. */
 function endedFrameworks(state: AgentState | undefined): Set<string> {
   const all = [...(state?.frameworks ?? []), ...(state?.completed_frameworks ?? [])];
   const ended = all.filter(({ executors = [], completed_executors = [] }) =>

@@ -15,7 +15,7 @@ export interface Movable {
 
 type Placed = TaskJson & { readonly framework: string };
 
-/** What another agent has left, and the services that it runs. */
+/** The free resources of another agent, and the services that it runs. */
 interface Room {
   readonly free: Map<string, number>;
   readonly services: Set<string>;

@@ -1,6 +1,6 @@
 /**
- * Gives the tasks of an agent their successors before the agent goes. A label of its framework tells the leading launcher that a task
- * moves: it starts the replica again, and ends the old task once the new one has been healthy for a while.
+ * Starts successors for the tasks of an agent before the agent is removed or rebooted. A label on a task's framework marks it as moving.
+ * The leading launcher then starts the replica elsewhere, and ends the old task once the new one has been healthy for a while.
  */
 import type { Context } from "../commands/command";
 import { type Task, type View, viewOf } from "../model/view";
@@ -8,7 +8,7 @@ import { movableTasks } from "./movable";
 import { setMoving } from "./moving-mark";
 
 /**
- * Moves what can start first and has room elsewhere, and waits for that. The agent gets no offers afterwards.
+ * Moves the tasks that may start first and have room elsewhere, and waits for them. Afterwards, the agent's resources are not offered.
  *
  * @returns false if one of those tasks has got no healthy successor
  */
@@ -24,7 +24,7 @@ export async function moveTasks(context: Context, agent: string): Promise<boolea
   for (const { replica, framework } of moving)
     if (await setMoving(context, leader, framework, true))
       context.log(`${replica} goes on until its successor is healthy`);
-  // It waits also for those without an answer: a busy master may have marked them anyway.
+  // Also wait for marks that were not confirmed: a busy master may have set them anyway.
   return awaitSuccessors(context, new Set(moving.map(({ framework }) => framework)));
 }
 
@@ -56,7 +56,7 @@ function hasSuccessor({ tasks }: View, left: readonly Task[], frameworks: Readon
   return tasks.some((task) => task.isLive && replicas.has(task.replica) && !frameworks.has(task.framework));
 }
 
-/** A launcher that subscribes by a view from before the mark drops it. Returns whether any was missing. */
+/** A launcher that subscribes with a view from before the mark removes it. Returns whether any mark was missing. */
 async function markAgain(context: Context, { leader }: View, left: readonly Task[]): Promise<boolean> {
   const unmarked = left.filter(({ isMoving }) => !isMoving);
   if (leader !== undefined)
@@ -64,7 +64,7 @@ async function markAgain(context: Context, { leader }: View, left: readonly Task
   return unmarked.length > 0;
 }
 
-/** Lets the moving tasks of an agent stay, so that no more successors are tried. One whose successor is healthy is about to end anyway. */
+/** Cancels the moves from an agent, so that no more successors are tried. A task whose successor is healthy is about to end anyway. */
 export async function keepTasks(context: Context, { leader, tasks }: View, agent: string): Promise<void> {
   if (leader === undefined) return;
   const live = tasks.filter(({ isLive }) => isLive);

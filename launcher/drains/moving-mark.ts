@@ -6,7 +6,7 @@ const SUBSCRIBED_SEC = 5;
 
 /**
  * Marks a framework as moving, or removes the mark. Only a subscriber can change a framework, so this subscribes and leaves at once. The
- * task goes on, and the leading launcher takes the framework back.
+ * task keeps running, and the leading launcher takes the framework back.
  *
  * @returns whether the leader has confirmed it
  */

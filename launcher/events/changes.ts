@@ -1,4 +1,4 @@
-/** The events by which a view differs from what is known. */
+/** Derives events from the differences between a view and the recorded state. */
 import { reasonOf } from "../model/attempts";
 import { parseTaskId } from "../model/ids";
 import type { StatusV1 } from "../model/mesos-json";
@@ -29,7 +29,7 @@ export function agentEvents(
   });
 }
 
-/** What has happened to a live task, each with its time. That of its agent is the same on all masters. */
+/** The changes of a live task, each with its time. Times from its agent are the same on all masters. */
 export function changesOf(run: KnownRun, task: Task, now: number): [TaskEventKind, number][] {
   const changes: [TaskEventKind, number][] = [];
   if (task.state !== "TASK_RUNNING") return changes;
@@ -51,7 +51,7 @@ export function taskEvent(
 
 export const rounded = (time: number): number => Math.round(time * 1000) / 1000;
 
-/** As much as is known of the end of a task. */
+/** The known details of a task's end. */
 export interface End extends Partial<
   Pick<StatusV1, "state" | "reason" | "message" | "healthy" | "limitation">
 > {

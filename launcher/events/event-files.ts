@@ -1,6 +1,6 @@
 /**
  * The folder `events` has numbered files with a line of JSON for each event. The oldest is removed when a new one begins. `known.json`
- * has what all events before the newest file add up to.
+ * has the state after all events before the newest file.
  */
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
@@ -65,7 +65,7 @@ export class EventWriter {
     this.isTorn = text !== "" && !text.endsWith("\n");
   }
 
-  /** A full disk costs events, but must not stop the launcher. */
+  /** A full disk loses events, but must not stop the launcher. */
   public write(events: readonly ClusterEvent[]): void {
     if (events.length === 0) return;
     for (const event of events) this.known.add(event);

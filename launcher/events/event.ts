@@ -19,7 +19,7 @@ export type TaskEventKind = "started" | "healthy" | "unhealthy" | "moving" | "en
 
 const MOST_CHARACTERS = 300;
 
-/** One short line without control characters. Tasks and registries have a say in the messages of Mesos. */
+/** One short line without control characters. Mesos' messages can contain text from tasks and registries. */
 export function plainLine(text: string): string {
   const line = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, " ").trim();
   return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from "./event";
 
-/** What has been recorded of a task that has not ended. */
+/** The recorded state of a task that has not ended. */
 export interface KnownRun {
   readonly task: string;
   readonly machine?: string;
@@ -17,10 +17,10 @@ export interface KnownJson {
   readonly waiting: readonly [string, string][];
 }
 
-/** How many ended tasks, lost agents and waiting tasks are remembered. */
+/** Number of ended tasks, lost agents and waiting tasks that are remembered. */
 const MOST = 2_000;
 
-/** What the recorded events add up to. A process that reads them again knows the same, so it records nothing twice. */
+/** The state after all recorded events. A new process rebuilds it from them, so it records nothing twice. */
 export class Known {
   /** The address of the last leader, and the time of its election. */
   public leader: string;

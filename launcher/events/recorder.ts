@@ -9,7 +9,7 @@ import { type ClusterEvent, plainLine } from "./event";
 import { EventWriter } from "./event-files";
 import type { Known } from "./known";
 
-/** Records what starts, ends, moves or fails. Every master does, so that the history outlasts the loss of one. */
+/** Records starts, ends, moves and failures. Every master does, so that the history survives the loss of one. */
 export function eventsPart(launcher: Launcher): Part {
   return new Recorder(launcher);
 }
@@ -22,7 +22,7 @@ class Recorder implements Part {
   private activeAgents: readonly string[] = [];
   /** Why this launcher ends tasks, by framework. */
   private readonly endings = new Map<string, string>();
-  /** Tasks that run by an update, but not yet by a view, by framework. Only a view names the agent. */
+  /** Tasks that an update reports as running, but no view yet, by framework. Only a view names the agent. */
   private readonly starts = new Map<string, { readonly task: string; readonly time: number }>();
   private isAsking = false;
 
@@ -91,7 +91,7 @@ class Recorder implements Part {
     for (const [framework, { task, time }] of this.starts) {
       const run = runs.get(framework);
       if (run?.hasStarted) this.starts.delete(framework);
-      // A later view that does not list it means that it has ended.
+      // If a later view does not list it, it has ended.
       else if (run === undefined && time < view.askedAt) runs.set(framework, { task });
     }
     if (runs.size > live.size) this.endVanished(view, live, now);
@@ -107,7 +107,7 @@ class Recorder implements Part {
       if (why === undefined) unexplained.push(framework);
       else this.end(framework, endEvent(now, framework, run, { state: "TASK_KILLED", why }));
     }
-    // While a question is under way, they are left to the next view.
+    // While a request is pending, leave them to the next view.
     if (unexplained.length > 0 && !this.isAsking) void this.askWhy(unexplained, now);
   }
 

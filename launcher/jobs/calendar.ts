@@ -26,7 +26,7 @@ export async function checkSchedule(
 /**
  * The first time of a schedule after a given one, or undefined if there is none.
  *
- * @throws Error if a program fails, which says nothing about the schedule
+ * @throws Error if a program fails; the schedule may still be valid
  */
 export async function nextTime(
   processes: Processes,
@@ -43,7 +43,7 @@ export async function nextTime(
     if (next === null) return undefined;
     reading = Date.parse(`${next[1]}T${next[2]}Z`) / 1000;
     const instant = await instantOf(processes, zone, reading);
-    // When clocks have gone back, the next readings have been there before.
+    // After clocks were set back, the next readings have occurred once already.
     if (instant > after) return instant;
   }
 }
@@ -69,7 +69,10 @@ export function bounded(schedule: string): string {
   });
 }
 
-/** When the clocks of a zone show a reading. If they show it twice, the first time counts. If they skip it, it is as much later as they have jumped. */
+/**
+ * The moment at which the clocks of a zone show a reading. If they show it twice, the first counts. If they skip it, it is delayed by the
+ * length of the jump.
+ */
 async function instantOf(processes: Processes, zone: string, reading: number): Promise<number> {
   const before = await offsetAt(processes, zone, reading - DAY_SEC);
   const after = await offsetAt(processes, zone, reading + DAY_SEC);

@@ -39,7 +39,7 @@ export class Census {
     private readonly leader: Leader,
   ) {}
 
-  /** All that the agents have reported. A job that is installed later finds its runs here. */
+  /** All runs that the agents have reported. A job that is installed later finds its runs here. */
   public runs(): Run[] {
     return [...this.answers.values()].flat();
   }

@@ -9,18 +9,18 @@ import { dueNow } from "./plan";
 import type { Planner } from "./planner";
 import { type Run, runsIn } from "./runs";
 
-/** A run about which only its agent can tell. Its times are those of `Clock.elapsed`. */
+/** A run whose state only its agent knows. Its times are those of `Clock.elapsed`. */
 interface Doubt {
-  /** When the doubt arose, or the agent was last asked. */
+  /** When its state became unclear, or the agent was last asked. */
   since: number;
-  /** Since when nobody has known the run. */
+  /** Since when neither the leader nor the agent has listed the run. */
   missedSince?: number;
 }
 
 /** Keeps the records up to date while one master leads. */
 export class Follower {
   public readonly census: Census;
-  /** When the last question that the leader has answered was sent, by `Clock.elapsed`. */
+  /** When the last request that the leader has answered was sent, by `Clock.elapsed`. */
   public heardAt = -Infinity;
   /** The runs in the view at that time, as a text that changes with them. */
   private heardOf?: string;
@@ -36,7 +36,7 @@ export class Follower {
   }
 
   /**
-   * Learns what has happened up to a new view. The leader comes first, because it has a run before the agent does.
+   * Updates the records to a new view. It asks the leader first, because that has a run before the agent does.
    *
    * @param mustAsk whether to ask the leader even if the view shows no change
    */
@@ -112,7 +112,7 @@ function taskOf({ task }: Run, listed: ListedRuns): Task | undefined {
   return listed.of(task.service).find(({ id }) => id === task.id);
 }
 
-/** Whether its agent has a run, or is silent and not given up by Mesos. */
+/** Whether the agent still has the run, or does not answer while Mesos has not given it up. */
 function mayLive(run: Run, answer: readonly Run[] | undefined, listed: ListedRuns): boolean {
   const { agents, awaited } = listed.view;
   if (answer === undefined) return [agents, awaited].some((list) => list.some(({ id }) => id === run.agent));
@@ -123,7 +123,7 @@ function mayLive(run: Run, answer: readonly Run[] | undefined, listed: ListedRun
 
 type End = Pick<Run, "state" | "message">;
 
-/** @param overdueSec for how long its time limit has been over */
+/** @param overdueSec time since its time limit ran out */
 function endOfForgotten({ state }: Run, overdueSec: number, periods: Periods): End {
   if (overdueSec > periods.PULL_SEC + periods.UNLISTED_SEC)
     return { state: "TASK_UNKNOWN", message: "no agent remembers how it ended" };

@@ -11,11 +11,11 @@
 import type { Host } from "../system/ports";
 import { parseRuns, type Run } from "./runs";
 
-/** What the label of a job declares. */
+/** The settings in the label of a job. */
 export interface Settings {
   readonly tries: number;
   readonly limitSec: number;
-  /** For how long a run that was asked for may wait. */
+  /** Time for which a requested run may wait. */
   readonly startSec: number;
   readonly zone: string;
   /** Empty if it has none. */

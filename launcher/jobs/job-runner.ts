@@ -28,7 +28,7 @@ class JobRunner implements Part {
   private readonly starter: Starter;
   private follower?: Follower;
   private listed?: ListedRuns;
-  /** When this process first was free to start tasks. This and `lookedAt` are times of `Clock.elapsed`. */
+  /** When this process was first allowed to start tasks. This and `lookedAt` are times of `Clock.elapsed`. */
   private leadsSince?: number;
   private lookedAt = -Infinity;
   /** The last view that was followed, and whether an update has come since the last look. */
@@ -66,7 +66,7 @@ class JobRunner implements Part {
   public update(update: Update): void {
     const job = this.store.get(update.service);
     if (job === undefined || update.isFill) return;
-    // Any other end may be one that the master has only concluded. Its list of tasks shows who has reported it.
+    // Any other end may be only the master's assumption. Its list of tasks shows who reported it.
     if (update.state === "TASK_ERROR") this.starter.noteError(job, update);
     else this.hasNews = true;
   }
@@ -112,7 +112,7 @@ class JobRunner implements Part {
     return this.follower;
   }
 
-  /** Asks about one job after another, because each question starts a process. */
+  /** Asks about one job after another, because each request starts a process. */
   private askCalendar(jobs: readonly PlannedJob[]): void {
     const job = this.isAskingCalendar
       ? undefined
@@ -122,7 +122,7 @@ class JobRunner implements Part {
     this.inBackground(this.planner.ask(job).finally(() => (this.isAskingCalendar = false)));
   }
 
-  /** Follows a new view or an update, and returns the seconds until it can, if that is too soon after the last one. */
+  /** Processes a new view or an update. If the last one was too recent, it returns the seconds to wait instead. */
   private look(follower: Follower, listed: ListedRuns): number {
     const { clock, periods } = this.host;
     const isNew = listed.view !== this.followed;
@@ -156,7 +156,7 @@ class JobRunner implements Part {
     this.inBackground(this.starter.start(job, due.task, follower, mayStart));
   }
 
-  /** Takes runs for done that have long been due while another master leads. Otherwise this one would repeat them as soon as it leads. */
+  /** Marks runs as done that have long been due while another master leads. Otherwise this one would repeat them as soon as it leads. */
   private pass(follower: Follower, view: View): void {
     const before = this.planner.now() - this.host.periods.PASSED_SEC;
     // An old view means that this machine was paused, and may lead by now.

@@ -39,7 +39,7 @@ export class JobStore {
     for (const job of before.values()) this.save(job);
   }
 
-  /** Notes why a run could not be started, or that it could. */
+  /** Records why a run could not be started, or clears that reason. */
   public setRefusal(name: string, why: string | undefined): void {
     const { files, clock } = this.host;
     const job = this.read(name);
@@ -57,7 +57,7 @@ export class JobStore {
     const { files } = this.host;
     const runs = this.jobs.get(name)?.runs ?? [];
     if (runs[0] !== undefined && runs[0] !== lastBefore) this.host.log(describeRun(runs[0]));
-    // `remove-job` may be at work.
+    // `remove-job` may be running.
     if (files.exists(jobFile(this.host, name, "job")))
       files.write(jobFile(this.host, name, "runs"), runs.map(lineOf).join(""));
   }

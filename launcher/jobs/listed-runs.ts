@@ -17,7 +17,7 @@ export class ListedRuns {
     return this.byName.get(job) ?? [];
   }
 
-  /** Whether the leader hears what becomes of a task. Updates wait on its agent while its framework is not connected. */
+  /** Whether the leader gets the updates of a task. They wait on its agent while its framework is not connected. */
   public isWatched({ isLive, state, framework }: Task): boolean {
     return isLive && this.connected.has(framework) && !/^TASK_(UNREACHABLE|UNKNOWN)$/.test(state);
   }

@@ -1,4 +1,4 @@
-/** Which run of a job is next. All times are whole seconds since 1970. */
+/** Decides which run of a job is next. All times are whole seconds since 1970. */
 import { generationAt, secondsOf, type TaskId } from "../model/ids";
 import type { Periods } from "../model/periods";
 import type { Job } from "./job-files";

@@ -54,7 +54,7 @@ export function lineOf({ task, state, began, ended, hash, agent, framework, mess
   return `${[task.id, state, began, ended, hash, agent, framework, message].join("\t")}\n`;
 }
 
-/** A record, the newest run first, with news of a run. It is the same array if the record knows better. */
+/** Merges the new state of a run into a record, the newest run first. Returns the same array if the record is more up to date. */
 export function withRun(runs: readonly Run[], run: Run): readonly Run[] {
   const found = runs.findIndex(({ task }) => !isBefore(run.task, task));
   const index = found < 0 ? runs.length : found;
@@ -70,7 +70,7 @@ function isBefore(one: TaskId, other: TaskId): boolean {
   return (one.generation - other.generation || one.number - other.number) < 0;
 }
 
-/** An end stays, unless this master has only concluded it. */
+/** An end is final, unless this master has only assumed it. */
 function isNews(run: Run, known: Run): boolean {
   if (run.ended === 0) return known.ended === 0 && run.state !== known.state && run.state !== "TASK_STAGING";
   if (known.ended === 0) return true;

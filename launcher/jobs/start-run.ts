@@ -39,7 +39,7 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
     : outcomeOf(result);
 }
 
-/** A `mesos-execute` that waits for an offer in vain holds up all other starts. */
+/** A `mesos-execute` that gets no offer blocks all other starts. */
 async function checkRoom(launcher: Launcher, { resources }: TaskInfo): Promise<Outcome | undefined> {
   const fits = ({ agents }: View): boolean => agents.some((agent) => hasRoom(agent, resources));
   if (fits(launcher.view)) return undefined;
@@ -57,7 +57,7 @@ async function prepareVolumes(
   const { host } = launcher;
   const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, definition.resources);
   if (obstacle !== undefined) return refused(obstacle);
-  // Without the labels, nobody takes it for a run.
+  // Without the labels, it is not mistaken for a run.
   const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };
   const task: TaskId = { ...start.task, id: fillId(start.task), isFill: true };
   const result = await launcher.runToEnd(

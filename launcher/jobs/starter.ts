@@ -21,10 +21,10 @@ export class Starter {
   ) {}
 
   /**
-   * Whether no earlier start stands in the way. A `mesos-execute` may submit its run just as it is killed, so the leader must have been
+   * Whether no earlier start blocks this one. A `mesos-execute` may submit its run just as it is killed, so the leader must have been
    * asked a while after the last one ended.
    *
-   * @param leadsSince when those of earlier processes were gone
+   * @param leadsSince when the last `mesos-execute` of earlier processes ended
    */
   public isReady({ name, refusal }: Job, { heardAt }: Follower, leadsSince: number): boolean {
     const { AGAIN_SEC, GAP_SEC } = this.launcher.host.periods;
@@ -68,7 +68,7 @@ export class Starter {
     ]);
   }
 
-  /** Once its `mesos-execute` is at work, only the removal of the job stops a run: Mesos may have it already, and would kill it. */
+  /** Once its `mesos-execute` runs, only the removal of the job stops a run: Mesos may have it already, and would kill it. */
   private wish({ name, hash }: Job, task: TaskId, mayStart: () => boolean): Omit<Start, "task" | "leader"> {
     const { store, planner } = this;
     let isAtWork = false;

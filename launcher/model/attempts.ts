@@ -17,7 +17,7 @@ export interface Attempt {
   readonly status?: StatusV1;
 }
 
-/** The oldest come first. */
+/** Sorted, the oldest first. */
 export function attemptsIn(answer: GetTasks | undefined): Attempt[] {
   const attempts = ["tasks", "completed_tasks", "unreachable_tasks"].flatMap((list) =>
     (answer?.[list] ?? []).map(({ statuses = [], ...task }): Attempt => ({

@@ -5,14 +5,14 @@
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped by hand.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
- * - `NAME.amendment` and `NAME.routes`: what can change without a restart.
+ * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
  */
 import type { Host } from "../system/ports";
 import { labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import type { View } from "./view";
 
-/** What the rules need to know of a definition. The rest, with its secrets, stays on disk. */
+/** The parts of a definition that the rules need. The rest, with its secrets, stays on disk. */
 export interface Installed extends TaskId {
   /** `-` if the definition is damaged, which `mesos-execute` then reports. */
   readonly hash: string;

@@ -26,7 +26,7 @@ export function imageOf(definition: TaskInfo | undefined): string | undefined {
   return definition?.container?.mesos?.image?.docker?.name;
 }
 
-/** The names of the resources that stand for the volumes of a task. Only the agent with a volume offers its resource. */
+/** The names of the resources for the volumes of a task. Only the agent with a volume offers its resource. */
 export function volumeResources(resources: TaskInfo["resources"]): string[] {
   return resources.map(({ name }) => name).filter((name) => name.startsWith("volume-"));
 }

@@ -2,7 +2,7 @@
 import { imageOf, LABELS, type TaskInfo, USER_VARIABLE } from "./definition";
 
 /**
- * Gives a definition a user, unless it has one. An empty one stands for the user of the image.
+ * Gives a definition a user, unless it has one. An empty one means the user of the image.
  *
  * The label shows to other masters, and to people, which tasks have a user.
  */
@@ -22,7 +22,7 @@ export function runsAs(definition: TaskInfo, user: string): TaskInfo {
   };
 }
 
-/** Has agents ask the registry at each start if the image has the tag `latest`, or none. They ask for other tags only once. */
+/** Makes agents check the registry at each start if the image has the tag `latest`, or none. They pull other tags only once. */
 export function asksForLatest(definition: TaskInfo): TaskInfo {
   const { container } = definition;
   const mesos = container?.mesos;

@@ -1,9 +1,9 @@
-/** How the launcher subscribes in the place of a `mesos-execute`. */
+/** The call with which the launcher takes over the framework of a `mesos-execute`. */
 
 /** The name that `mesos-execute` gives its framework. It must stay: Mesos-DNS makes the domain of a task from it. */
 export const FRAMEWORK_NAME = "mesos-execute instance";
 
-/** For how long Mesos keeps a framework without a connection. With the 0 of `mesos-execute`, it ends the task at once. */
+/** Time for which Mesos keeps a disconnected framework. `mesos-execute` sets 0, so Mesos would end its task at once. */
 export const FAILOVER_SEC = 10 * 365 * 86400;
 
 /** Label of a framework whose task is to end once another one runs its replica. Mesos keeps it across a change of leader. */
@@ -20,7 +20,7 @@ export interface Takeover {
 }
 
 /**
- * The call that takes a framework over. Mesos sends an error to whoever was subscribed, on which a `mesos-execute` exits.
+ * The call that takes a framework over. Mesos sends an error to the previous subscriber, on which a `mesos-execute` exits.
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::_subscribe`
  */

@@ -1,4 +1,4 @@
-/** Where the launcher keeps its files, and where it finds those of the machine. */
+/** The paths of the launcher's files, and of the machine's files that it reads. */
 export interface Paths {
   /** The launcher's own folder, which outlasts a reboot. */
   readonly root: string;
@@ -9,14 +9,14 @@ export interface Paths {
   /** Locks, records and the control socket. A reboot empties it. */
   readonly run: string;
   readonly secrets: string;
-  /** What the machine knows of itself, if it is one of our nodes. */
+  /** The machine's own settings, if this library has set it up. */
   readonly facts: string;
   /** The files that this master shares with the routers. */
   readonly routes: string;
   /** The router's scripts and settings, if the cluster has one. */
   readonly router: string;
   readonly routerSettings: string;
-  /** On the first master, the machine that has its turn to reboot for updates. */
+  /** On the first master, the file that names the machine whose turn it is to reboot for updates. */
   readonly rebootTurn: string;
   /** The units of systemd. */
   readonly units: string;

@@ -1,7 +1,7 @@
 import type { Host } from "../system/ports";
 import { parseJson } from "./definition";
 
-/** What the launcher remembers of a definition, for its own next process and for reports. A reboot forgets it. */
+/** The state that the launcher keeps for a definition, for its next process and for reports. A reboot clears it. */
 export interface TaskRecord {
   /** The last decision, in words: `start`, `go`, or `wait` or `standby` and the reason. */
   readonly decision: string;
@@ -9,9 +9,9 @@ export interface TaskRecord {
   readonly state: string;
   /** The last states, each after its time, and below each its reason and message. */
   readonly history: readonly string[];
-  /** What `mesos-execute` and Mesos have said in the last try, and what the launcher has added. */
+  /** The messages of `mesos-execute`, Mesos and the launcher in the last try. */
   readonly output: readonly string[];
-  /** The same of the try before, until the last one has ended. */
+  /** The same for the try before, until the last one has ended. */
   readonly earlier: readonly string[];
   /** How often this master has tried to start the task. */
   readonly tries: number;
@@ -22,7 +22,7 @@ export interface TaskRecord {
   readonly refusal?: string;
   /** Whether Mesos has refused the definition, so that there are no more tries. */
   readonly isGivenUp: boolean;
-  /** What is left to do for the services that restart after this task, if this master has started it. */
+  /** The next step in restarting the services that follow this task, if this master has started it. */
   readonly restarts?: Restarts;
 }
 
@@ -54,7 +54,7 @@ export function readRecord(host: Reader, task: string): TaskRecord {
   return parseJson<TaskRecord>(host.files.read(recordFile(host, task))) ?? NEW_RECORD;
 }
 
-/** The record of a task that somebody starts again on purpose: it does not wait for its last failures. */
+/** The record of a task that is restarted on purpose: its last failures do not delay it. */
 export function withoutFailures(record: TaskRecord): TaskRecord {
   return { ...record, failures: 0, retryAt: 0, refusal: undefined, isGivenUp: false };
 }

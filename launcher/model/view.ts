@@ -12,18 +12,18 @@ import {
 } from "./mesos-json";
 import type { Periods } from "./periods";
 
-/** What the leading master knows, as far as the launcher cares. It is plain data, so that commands can get it from the launcher. */
+/** The part of the leading master's state that the launcher needs. It is plain data, so that commands can get it from the launcher. */
 export interface View {
   /** When the leader was asked, in seconds since 1970. */
   readonly askedAt: number;
-  /** Undefined if no leading master answered. The lists are then empty, which says nothing about what runs. */
+  /** Undefined if no leading master answered. The lists are then empty, although tasks may run. */
   readonly leader?: Leader;
   /** The registered agents. */
   readonly agents: readonly Agent[];
   /** The agents that have not registered with this leader yet. */
   readonly awaited: readonly Pick<Agent, "id" | "hostname">[];
   readonly frameworks: readonly Framework[];
-  /** The tasks with our kind of id that run or may run, and those whose end nobody has acknowledged yet. */
+  /** The tasks with our kind of id that run or may run, and those whose last update is not acknowledged yet. */
   readonly tasks: readonly Task[];
 }
 
@@ -33,7 +33,7 @@ export interface Leader {
   readonly address: string;
   readonly endpoint: string;
   readonly electedAt: number;
-  /** How many agents have not registered with it since, or 1 if it knows none at all. */
+  /** Number of agents that have not registered with it since, or 1 if it knows none at all. */
   readonly lacking: number;
 }
 
@@ -82,7 +82,7 @@ export interface Task extends TaskId {
   readonly route?: Route;
 }
 
-/** What routers need to know of a task with routes. */
+/** The state of a task with routes, as the routers need it. */
 export interface Route {
   /** 2 if it is healthy, 1 if its last check has failed or its agent does not answer, 0 if it cannot serve. */
   readonly rank: 0 | 1 | 2;

@@ -1,4 +1,4 @@
-/** Has the routers stop using tasks that are about to end, and gives their open requests time. Tasks without routes take no time. */
+/** Takes tasks that are about to end out of the routers, and lets their open requests finish. Tasks without routes do not wait. */
 import type { Context } from "../commands/command";
 import { groupBy, type Task, type View } from "../model/view";
 import type { Host } from "../system/ports";
@@ -24,7 +24,7 @@ export async function leaveRoutes(context: Context, isLeaving: (task: Task) => b
 }
 
 /**
- * In how many seconds the launcher's process may end a task; 0 if it may now.
+ * Seconds until the launcher's process may end a task; 0 if it may now.
  *
  * A task whose successor serves gets no mark: if the successor fails meanwhile, the routers must return to the task.
  */
@@ -33,7 +33,7 @@ export function secondsUntilLeft(host: Host, view: View, task: Task): number {
   if (lag === undefined) return 0;
   const now = host.clock.now();
   const marks = readMarks(host);
-  // If the clock of a successor's agent is ahead, nobody knows since when it has served.
+  // If the clock of a successor's agent is ahead, it is unknown since when it has served.
   const serves = (other: Task): boolean =>
     other.route?.rank === 2 && other.since <= now + 1 && timesOfMarks(marks, other.framework).length === 0;
   const successors = tasksOfReplica(view, task).filter(
@@ -60,7 +60,10 @@ function lagOf(host: Host): number | undefined {
 const mayServe = ({ route }: Task): boolean => route !== undefined && route.rank > 0;
 const drainOf = ({ route }: Task): number => route?.drainSec ?? 0;
 
-/** Since when any master has had a task leave. A mark does not count if it may expire too soon, or was set by a clock that is ahead. */
+/**
+ * The time since which any master has marked a task as leaving. A mark does not count if it may expire too soon, or was set by a clock that
+ * is ahead.
+ */
 function markedAt({ clock, periods }: Host, marks: string, { framework }: Task): number | undefined {
   const now = clock.now();
   const counts = (time: number): boolean => time > now - periods.LEAVING_SEC / 2 && time <= now + 1;

@@ -3,7 +3,7 @@
  * those of the other masters.
  *
  * Commands and the launcher's process set marks at the same time, and the process cannot wait for a lock. So each mark is also the name of
- * a file in `marks`, and whoever changes that folder makes `public/leaving` from it.
+ * a file in `marks`, and each writer rebuilds `public/leaving` from that folder.
  */
 import type { Host } from "../system/ports";
 import { readShared, writeShared } from "./router";

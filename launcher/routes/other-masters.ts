@@ -2,7 +2,7 @@ import type { Launcher } from "../daemon/part";
 import { hostOf } from "../model/mesos-json";
 import { writeShared } from "./router";
 
-/** Keeps the marks of the other masters in the file `others`. Each is asked by itself, as one that is switched off takes seconds. */
+/** Keeps the marks of the other masters in the file `others`. Each is asked separately, because one that is switched off takes seconds. */
 export class OtherMasters {
   private readonly answers = new Map<string, string>();
   private readonly asking = new Set<string>();
@@ -15,7 +15,7 @@ export class OtherMasters {
     const { host } = this.launcher;
     const others = host.mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
     const answers = others.map((endpoint) => this.answers.get(endpoint));
-    // Until all have been asked once, the file of an earlier process knows more.
+    // Until all have been asked once, the file of an earlier process is more complete.
     if (!answers.includes(undefined)) writeShared(host, "others", answers.join(""));
     if (host.clock.elapsed() - this.askedAt < tickSec / 2) return;
     this.askedAt = host.clock.elapsed();

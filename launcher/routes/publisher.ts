@@ -1,6 +1,6 @@
 /**
- * Tells the routers which replicas may get requests. Every master does, from its own view. So agents never ask for the state of the
- * cluster, only for a line that says whether anything has changed.
+ * Publishes which replicas may get requests. Every master does, from its own view. So agents never ask for the state of the cluster, only
+ * for one line that shows whether anything has changed.
  */
 import type { Haste, Launcher, Part } from "../daemon/part";
 import type { Host } from "../system/ports";
@@ -47,7 +47,7 @@ class Publisher implements Part {
     }
   }
 
-  /** Nobody tells the launcher when the router is installed, changed or removed, so each step looks. */
+  /** The launcher is not notified when the router is installed, changed or removed, so each step checks. */
   private publish(): Haste | undefined {
     const { host, current } = this;
     const router = this.hasHadRoutes() ? installedRouter(host) : undefined;
@@ -97,7 +97,7 @@ class Publisher implements Part {
     if (this.current !== undefined) this.launcher.wake();
   }
 
-  /** Tasks do not depend on routes, so the process goes on. */
+  /** Tasks do not depend on routes, so the process continues. */
   private fail(error: unknown): void {
     const { message } = error as Error;
     if (message !== this.lastError) this.host.log(`the routes cannot be published: ${message}`);

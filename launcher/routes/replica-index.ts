@@ -4,17 +4,17 @@ import { leavingFrameworks } from "./marks";
 import { readShared, share, writeShared } from "./router";
 import { servedLines } from "./served";
 
-/** How often a second all agents together ask for the index, at most. A request costs Mesos up to 3 ms, and all may be with one master. */
+/** Maximum requests per second for the index, from all agents together. A request costs Mesos up to 3 ms, and all may go to one master. */
 const REQUESTS_PER_SEC = 20;
 /** With more tasks than this, the leader is not asked more often than usual. */
 const FEW_TASKS = 50;
 
 /** The shared files `copies` and `index`, for one installation of the router. The more agents there are, the less often each one asks. */
 export class ReplicaIndex {
-  /** The seconds between two looks of this master. */
+  /** Seconds between two checks by this master. */
   public tickSec = 1;
   private lines?: readonly string[];
-  /** What the lines were made of. */
+  /** The inputs from which the lines were built. */
   private source?: { readonly view: View; readonly rest: string };
   /** The file `copies` in base64, and when it changed. */
   private news = { text: "", at: -Infinity };

@@ -49,7 +49,7 @@ function otherServiceOnPort80({ files, paths }: Host, name: string): string | un
   return undefined;
 }
 
-/** The caller has the lock of the service, so nobody else uses the folder. */
+/** The caller holds the lock of the service, so no other command uses the folder. */
 async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<string> {
   const { files, paths, processes } = host;
   const folder = `${paths.run}/${name}.routes-upload`;

@@ -13,12 +13,12 @@ export type Outcome =
   | { readonly kind: "submitted"; readonly framework: string }
   /** Its volumes are not free. */
   | { readonly kind: "blocked"; readonly why: string }
-  /** The next try waits for this long, besides what the record says. */
+  /** Delay of the next try, in addition to that in the record. */
   | { readonly kind: "over"; readonly pauseSec: number };
 
 const OVER: Outcome = { kind: "over", pauseSec: 0 };
 
-/** The executor of a task that has just ended is gone within moments. So often its agent is asked again, after these seconds each. */
+/** The executor of a task that has just ended is gone within moments. Its agent is asked again after each of these pauses, in seconds. */
 const SOON = { tries: 12, seconds: 0.25 };
 
 /** One try to start a task: its volumes are checked and filled, its secrets are fetched, and `mesos-execute` submits it. */

@@ -17,7 +17,7 @@ export interface Circumstances {
 
 /**
  * - `start`: launch the task
- * - `go`: it runs, and this host looks after it
+ * - `go`: it runs, and this host manages it
  * - `standby`: another host does
  * - `wait`: something must happen first
  */
@@ -78,7 +78,7 @@ export function planService(service: Service, tasks: readonly Task[], at: Circum
   return plan;
 }
 
-/** Tasks of replicas that a deploy has removed. Its command ends them, unless no leader knew them then, or another host led. */
+/** Tasks of replicas that a deploy has removed. The deploy's command ends them, unless no leader knew them then, or another host led. */
 function surplusOf({ wanted, installed }: Service, tasks: readonly Task[]): Task[] {
   const last = wanted[wanted.length - 1];
   if (last === undefined) return [];
@@ -136,7 +136,7 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   }
 
   if (later !== undefined) {
-    // Without a definition, this host would no longer end what is left.
+    // Without a definition, this host would no longer end the remaining tasks.
     if (!at.leads || live.every(isLater)) plan.retired.push(definition, ...earlier);
     return;
   }
@@ -145,7 +145,7 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   else for (const one of earlier) plan.decisions.set(one, decide(one, replica, at));
 }
 
-/** Of two tasks with one definition, which stays. All launchers compare the same values. */
+/** Decides which of two tasks with the same definition stays. All launchers compare the same values. */
 function isBetter(one: Task, other: Task): boolean {
   if (one.isMoving) return false;
   if (one.isHealthy !== other.isHealthy) return one.isHealthy;
@@ -162,16 +162,16 @@ function decide(
   { leader, leads, isSettled }: Circumstances,
 ): Decision {
   const { wanted, live, awaited } = replica;
-  // Without a leader, nobody knows which tasks run, so nothing may change.
+  // Without a leader it is unknown which tasks run, so nothing may change.
   if (leader === undefined) return "wait no leading master answers";
-  // Whoever launched it, one is enough. A task whose agent is about to go needs a successor, so it does not count.
+  // One task is enough, whichever master launched it. A task on a departing agent needs a successor, so it does not count.
   const same = live.find(({ hash, isMoving }) => hash === definition.hash && !isMoving);
   if (same !== undefined) return leads ? "go" : `standby ${same.id} runs`;
   const isWanted = definition.id === wanted.id;
   const others = live.filter(({ hash }) => hash !== definition.hash);
   const replaces = ({ hash, generation }: Task): boolean =>
     isWanted ? generation > wanted.declaredAt : hash === wanted.hash || generation > definition.generation;
-  // This definition retires in some seconds, unless that task fails.
+  // This definition is removed in a few seconds, unless that task fails.
   const justUp = others.find((task) => task.isHealthy && replaces(task));
   if (justUp !== undefined) return `wait ${justUp.id} has just come up`;
   if (isWanted && awaited !== undefined) return `wait ${awaited} must be updated first`;
@@ -180,7 +180,7 @@ function decide(
   if (other !== undefined) return `wait ${other.id} must end first`;
   // They may still run the replica.
   if (!isSettled) return `wait ${leader.lacking} agents have not come back to the new leader`;
-  // Its last update says whether the next try must wait.
+  // Its last update decides whether the next try must wait.
   if (replica.hasEnded) return "wait its last task has just ended";
   // One host alone starts tasks, so that no replica is started twice.
   return leads ? "start" : `standby ${leader.address} leads`;

@@ -4,9 +4,9 @@ import type { Task } from "../model/view";
 import { returnToRoutes, secondsUntilLeft } from "../routes/leaving";
 import type { Ending } from "./decide";
 
-/** Ends tasks once the routers have left them. */
+/** Ends tasks once the routers have stopped using them. */
 export class Endings {
-  /** Why tasks end whatever happens next, by their frameworks: the routers may have been told to avoid them. */
+  /** Tasks that must end whatever happens next, with the reason, by framework: the routers may already avoid them. */
   private readonly doomed = new Map<string, string>();
   /** When tasks that do not run yet were first seen, by `Clock.elapsed`. */
   private startingSince = new Map<string, number>();
@@ -24,7 +24,7 @@ export class Endings {
   }
 
   /**
-   * Ends what the rules have decided at this step or before.
+   * Ends the tasks that the rules have chosen, at this step or before.
    *
    * @param tasks all of this host's services
    * @returns the seconds until the next task can be ended
@@ -32,13 +32,13 @@ export class Endings {
   public step(tasks: readonly Task[], decided: readonly Ending[]): number {
     const { host, view, leads } = this.launcher;
     if (!leads) {
-      // Another host decides now, or it is unknown for a moment who does.
+      // Another host decides now, or it is briefly unknown which one does.
       if (this.doomed.size > 0 && view.leader !== undefined && !isLeader(host, view)) this.pardon();
       return Infinity;
     }
     this.doomStuck(tasks);
     const endings = decided.filter(({ task }) => !this.doomed.has(task.framework));
-    // The routers prefer a successor by themselves. If that fails before they have left this task, this one stays.
+    // The routers prefer a successor by themselves. If that fails before they have stopped using this task, this one stays.
     for (const { task, why } of endings) if (!hasSuccessor(task, tasks)) this.doom(task.framework, why);
     const listed = new Map(this.doomed.size === 0 ? [] : view.tasks.map((task) => [task.framework, task]));
     for (const [framework, why] of this.doomed) {
@@ -49,7 +49,7 @@ export class Endings {
     return endings.reduce((least, ending) => Math.min(least, this.endIfLeft(ending)), Infinity);
   }
 
-  /** Ends a task if the routers have left it, or returns the seconds until they have. */
+  /** Ends a task if the routers have stopped using it, or returns the seconds until they have. */
   public endIfLeft({ task, why }: Ending): number {
     const { host, view } = this.launcher;
     const seconds = secondsUntilLeft(host, view, task);

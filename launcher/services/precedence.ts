@@ -4,7 +4,7 @@
  */
 import type { Installed } from "../model/declared";
 
-/** A wanted replica that does not run, and would start if it had room. One that fails for another reason rests in between. */
+/** A wanted replica that does not run, and would start if it had room. One that fails for another reason pauses between its tries. */
 export interface Lacking {
   readonly definition: Installed;
   /** Whether it waits for the agent with its volumes. */

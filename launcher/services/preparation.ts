@@ -7,7 +7,7 @@ type Fetched = { readonly definition: string } | { readonly problem: string };
 const lastFetches = new WeakMap<Host, Promise<unknown>>();
 
 /**
- * A definition as JSON, with the current values of the secrets that AWS keeps, or why they cannot be had.
+ * A definition as JSON, with the current values of its secrets in AWS, or the reason why they cannot be read.
  *
  * @param name of the task or job, for messages
  */

@@ -54,7 +54,7 @@ export class Recorder {
     this.launcher.hinder(this.task, problem);
   }
 
-  /** Records an update, and tells whether it is news. Each comes up to three times, and those of `mesos-execute` may come late. */
+  /** Records an update, and returns whether it is new. Each arrives up to three times, and those of `mesos-execute` may be late. */
   public note(update: Update): boolean {
     const { last } = this;
     if (last?.framework === update.framework) {
@@ -76,7 +76,7 @@ export class Recorder {
     return true;
   }
 
-  /** Ends a try, and has the next one wait if this one has failed quickly. */
+  /** Ends a try, and delays the next one if this one has failed quickly. */
   public fail(failed: Failed): void {
     const { clock, periods } = this.launcher.host;
     const { line, ...wait } = backOff(this.record, failed, clock.now(), periods);

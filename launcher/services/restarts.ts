@@ -1,4 +1,4 @@
-/** Restarts the services that prepare another one only at their own start, each time that other one has started. */
+/** Some services prepare another one, but only when they start. This restarts these followers each time that other service has started. */
 import type { Installed } from "../model/declared";
 import type { Periods } from "../model/periods";
 import type { Restarts } from "../model/record";
@@ -12,7 +12,7 @@ export interface RestartFacts {
   readonly periods: Periods;
 }
 
-/** What is left to do. Followers stay in it until they have ended, which takes a while with routes. */
+/** The remaining work. Followers stay in it until they have ended, which takes a while with routes. */
 export function nextRestarts(
   { replica, hash, restarts: services }: Installed,
   restarts: Restarts,

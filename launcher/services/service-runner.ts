@@ -10,13 +10,13 @@ import { nextRestarts } from "./restarts";
 import { retire } from "./retirement";
 import { Slot } from "./slot";
 
-/** A try of which the view does not know yet. Each replica has one at most. */
+/** A try that the view does not show yet. Each replica has at most one. */
 interface Start {
   readonly slot: Slot;
   submitted?: { readonly framework: string; readonly leader?: string; readonly at: number };
 }
 
-/** How old the view of a host that does not lead may be during an update, in seconds. The leader hears of each change. */
+/** Maximum age of the view on a standby host during an update, in seconds. The leading host is notified of each change. */
 const CHANGING_VIEW_SEC = 1;
 
 /** Keeps the services running: it applies the rules of decide.ts at each step, and carries out what they decide. */
@@ -51,7 +51,7 @@ export class ServiceRunner implements Part {
     }
   }
 
-  /** Lets tasks start without a wait for their last failures. */
+  /** Lets tasks start without the delay for their last failures. */
   public forgetFailures(tasks: readonly string[]): void {
     for (const slot of tasks.map((task) => this.slots.get(task))) {
       slot?.recorder.set(withoutFailures(slot.recorder.record));
@@ -111,7 +111,7 @@ export class ServiceRunner implements Part {
     };
   }
 
-  /** The wanted replicas that do not run, and do not rest after a failure. */
+  /** The wanted replicas that do not run, and are not pausing after a failure. */
   private lacking(tasks: readonly Task[]): Lacking[] {
     const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
     const active = [...this.launcher.services.values()].filter(({ isPaused }) => !isPaused);

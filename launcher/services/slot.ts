@@ -7,10 +7,10 @@ import { restOf } from "./tries";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 
-/** How soon an agent is asked again whether the volumes are free, in seconds. */
+/** Seconds until an agent is asked again whether the volumes are free. */
 const VOLUMES_SEC = 1;
 
-/** What the process remembers of one installed definition between its steps. Times are by `Clock.elapsed`. */
+/** The state that the process keeps for one installed definition between steps. Times are by `Clock.elapsed`. */
 export class Slot {
   public readonly recorder: Recorder;
   /** Whether the rules want its task started, whatever the last try has shown. */
@@ -35,7 +35,7 @@ export class Slot {
   }
 
   /**
-   * Takes the decision of a step.
+   * Applies the decision of a step.
    *
    * @param first a replica that lacks room and goes before this one
    * @returns in how many seconds a try may begin
@@ -52,7 +52,7 @@ export class Slot {
     return this.mayStart ? Math.max(this.rest, this.pausedUntil - now, 0) : Infinity;
   }
 
-  /** Whether a try makes sense. One with volumes finds out what keeps it from their agent. */
+  /** Whether a try makes sense. A try with volumes finds out why it cannot run on their agent. */
   public hasRoom(): boolean {
     const { launcher, definition, recorder } = this;
     const isAtHome = launcher.view.agents.some(

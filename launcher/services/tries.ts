@@ -1,4 +1,4 @@
-/** How the record of a task changes with each try, and how long the next one waits. */
+/** Updates the record of a task with each try, and computes the delay of the next one. */
 import type { Update } from "../daemon/part";
 import type { Periods } from "../model/periods";
 import type { TaskRecord } from "../model/record";
@@ -9,7 +9,7 @@ const KEPT_LINES = 40;
 const FIRST_LINES = 3;
 
 /**
- * The next try finds the layer that the other image brought.
+ * The next try finds the layer that was pulled for the other image.
  *
  * @see https://github.com/apache/mesos/blob/master/src/slave/containerizer/mesos/provisioner/docker/registry_puller.cpp
  */
@@ -47,7 +47,7 @@ export function detailsOf({ message, reason, limitation }: Update): string[] {
   ];
 }
 
-/** Why a task that has ended so cannot start without a change by the user. The agent's curl says that an image is for another processor. */
+/** Why a task that ended like this cannot start until the user changes something. The agent's curl reports images for another processor. */
 export function refusalIn({ state, message = "" }: Update): string | undefined {
   if (state === "TASK_ERROR")
     return "Mesos refuses the definition (TASK_ERROR); correct the task and deploy again";
@@ -60,7 +60,7 @@ export interface Failed {
   readonly message?: string;
 }
 
-/** When the next try may begin after a task has ended, and a line that says so. Each quick failure in a row doubles the wait. */
+/** The time at which the next try may begin after a task has ended, and a line for the log. Each quick failure in a row doubles the wait. */
 export function backOff(
   { failures }: TaskRecord,
   { ranSec, message = "" }: Failed,

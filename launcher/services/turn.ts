@@ -1,6 +1,6 @@
 /**
- * The order in which an update changes the replicas of a service. Every launcher finds the same order by itself, so an update goes on
- * when its deploy is interrupted or another master leads.
+ * The order in which an update changes the replicas of a service. Every launcher computes the same order, so an update continues when its
+ * deploy is interrupted or another master leads.
  */
 import type { Service } from "../model/declared";
 import { groupBy, isSteady, type Task } from "../model/view";
@@ -48,7 +48,7 @@ export function stagesOf(
  * For each replica that may not change yet, one that must be done first.
  *
  * One replica changes alone until it has shown that the version works. After that, a tenth of all may, rounded up. Missing replicas
- * come before serving ones: to change them takes nothing away.
+ * come before serving ones, because changing them causes no downtime.
  */
 export function awaitedReplicas(stages: ReadonlyMap<string, Stage>): Map<string, string> {
   const inStage = (stage: Stage): string[] => [...stages.keys()].filter((one) => stages.get(one) === stage);

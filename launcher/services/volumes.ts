@@ -75,7 +75,7 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
   };
 }
 
-/** Why that task has refused a volume, if the message of its last update says so. `fill-volumes` explains the exit codes. */
+/** Why that task has refused a volume, from the message of its last update. `fill-volumes` explains the exit codes. */
 export function volumeRefusal({ container }: TaskInfo, message = ""): string | undefined {
   const code = Number(/^Command exited with status (\d+)$/.exec(message)?.[1]);
   const volume = code > 64 && code <= 128 ? container.volumes?.[(code - 65) % 32] : undefined;

@@ -51,7 +51,7 @@ export async function isAnswering(host: Host): Promise<boolean> {
   return (await send<boolean>(host, { kind: "reload" })) === true;
 }
 
-/** What commands do while the process does not run. It reads all files when it starts. */
+/** The fallback for commands while the process does not run. It reads all files when it starts. */
 export function withoutLauncher(host: Host): LauncherClient {
   return {
     async view(_, service) {

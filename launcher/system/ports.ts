@@ -48,7 +48,7 @@ export interface Files {
   /**
    * Takes the lock of a file, as `flock` does: it ends with this process at the latest.
    *
-   * @returns the function that releases it, or undefined if somebody else has held it for that long
+   * @returns the function that releases it, or undefined if another process has held it for that long
    */
   lock(path: string, waitSec: number): Promise<(() => void) | undefined>;
 }

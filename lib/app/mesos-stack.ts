@@ -45,7 +45,7 @@ import { addClusterOutputs, addOutput, SHOP_HTTPS_PORT, SHOP_PORT, SHOP_ROUTER }
 import type { StateLocation } from "./state/state-location";
 import { Variables } from "./variables/variables";
 
-/** What the stack `mesos` may have besides its settings. */
+/** Options of the stack `mesos` besides its settings. */
 export interface MesosStackOptions extends NetworkSettings {
   readonly groups?: GroupSettings;
   /** The most that the cluster may cost, in US dollars a month. */

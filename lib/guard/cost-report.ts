@@ -62,7 +62,7 @@ interface ShownRegion {
  * ```
  *
  * It counts instances, volumes, public addresses, load balancers and NAT gateways, at AWS's on-demand list prices. It does not
- * count traffic, logs and other services. Spot instances cost less than it says.
+ * count traffic, logs and other services. Spot instances cost less than reported.
  */
 export class CostReport extends Construct {
   private readonly stack: TerraformStack;

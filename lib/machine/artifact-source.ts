@@ -53,7 +53,7 @@ export class ArtifactSource {
 
   /** A package from another apt repository. */
   public static apt(props: AptPackage): ArtifactSource {
-    // A route without a key would be trusted, and nobody checks the types of a program in JavaScript.
+    // A route without a key would be trusted, and programs in JavaScript have no type check.
     const { packageName, version, url, keyUrl = "" } = props;
     const keyFingerprint = props.keyFingerprint.replace(/ /g, "").toUpperCase();
     return new ArtifactSource({ kind: "apt", package: packageName, version, url, keyUrl, keyFingerprint });

@@ -13,7 +13,7 @@ import { checkHostKeys } from "./ssh/host-keys";
 /** Stands for the masters in the name of an image. No registry has this name, and the scripts of masters and agents know it. */
 const MASTERS = "cdktf-mesos.local";
 
-/** An image, and the resource that builds it and brings it to the cluster. */
+/** An image, and the resource that builds it and uploads it to the cluster. */
 export interface DeployedImage {
   /** With its tag. */
   readonly image: string;
@@ -28,7 +28,7 @@ export interface ImageUsers {
   readonly jobs: NullResource[];
 }
 
-/** The place of an image, and the script that builds the image and brings it there. */
+/** The location of an image, and the script that builds the image and uploads it there. */
 interface Store {
   /** Name of the image, without a tag. */
   readonly url: string;

@@ -14,7 +14,7 @@ import { withLaunchers } from "./launcher-access";
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
 
-/** Trigger with the time of the plan, by which launchers tell a newer definition from an older one. */
+/** Trigger with the time of the plan, by which launchers distinguish a newer definition from an older one. */
 export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
 }

@@ -22,7 +22,7 @@ export interface LoadBalancerProps {
   /**
    * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
    *
-   * On a cluster with `router`, 80 leads to the routers. They then order no certificates, and `router.cidrs` opens no port.
+   * On a cluster with `router`, 80 forwards to the routers. They then order no certificates, and `router.cidrs` opens no port.
    */
   readonly port: number;
   /** Networks that may connect to the load balancer, like `["203.0.113.0/24"]`. */
@@ -30,7 +30,7 @@ export interface LoadBalancerProps {
   /**
    * Path for health checks. An agent gets requests as long as it answers this path with status 200.
    *
-   * @default - that of the routers if `port` leads to them, else "/"
+   * @default - that of the routers if `port` forwards to them, else "/"
    */
   readonly healthCheckPath?: string;
   /**

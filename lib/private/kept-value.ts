@@ -26,7 +26,7 @@ export function keepValue(
  *
  * @param attribute its name in Terraform
  * @param value expression for the value that it must have, in Terraform's language; in parentheses if it has operators
- * @param refusal error message; gets an expression for the live value. Without it, the plan goes on and ignores the other value.
+ * @param refusal error message; gets an expression for the live value. Without it, the plan continues and ignores the other value.
  */
 export function keepAttribute(
   resource: TerraformResource,

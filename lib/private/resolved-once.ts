@@ -17,7 +17,7 @@ class ResolvedOnce implements IResolvable {
 }
 
 /**
- * Spares cdktf the work of resolving a long expression three times, and for each provisioner anew.
+ * Keeps cdktf from resolving a long expression three times, and again for each provisioner.
  *
  * @param text an expression that is the whole value of an argument in a single stack
  */

@@ -3,7 +3,7 @@ import { moveTasks } from "../../drains/move";
 import { leaveRoutes } from "../../routes/leaving";
 import { type Context, Failure } from "../command";
 
-/** Moves the tasks of an agent that is about to reboot, as far as they can get their successors first. The agent stays in the cluster. */
+/** Moves those tasks of an agent that can start a successor first, before the agent reboots. The agent stays in the cluster. */
 export async function relieveAgent(context: Context, address: string): Promise<void> {
   const agents = await agentsAt(context, address);
   if (agents === undefined)

@@ -50,7 +50,7 @@ export class ImageStore {
     return missing;
   }
 
-  /** Reads a packed layer from standard input. A connection that breaks looks like its end, so it is compared with its digest. */
+  /** Reads a packed layer from standard input. A broken connection looks like the end of the input, so the digest is checked. */
   public async receive(digest: string): Promise<void> {
     await this.requireRoom();
     await this.withPart(async (part) => {
@@ -122,7 +122,7 @@ export class ImageStore {
     return isHere;
   }
 
-  /** Gets a file from the first master that has it, and puts it in its place once all that it needs is here. */
+  /** Downloads a file from the first master that has it, and moves it into place once all files that it refers to are here. */
   private async fetch(path: string, complete?: (part: string) => Promise<boolean>): Promise<boolean> {
     for (const master of this.host.mesos.masters()) {
       const isWhole = await this.withPart(async (part) => {
@@ -137,7 +137,7 @@ export class ImageStore {
     return false;
   }
 
-  /** By way of a part, so that a killed command leaves no draft among the blobs or the manifests. */
+  /** Writes a temporary file first, so that a killed command leaves no partial blob or manifest. */
   private put(path: string, text: string): Promise<void> {
     return this.withPart(async (part) => {
       this.host.files.write(part, text);

@@ -6,7 +6,7 @@ import { addVersions, formatVersions, parseVersions, readVersions, repositoryOf 
 
 const REGISTRY = "cdktf-mesos.local/";
 const IMAGE = "cdktf-mesos\\.local/[a-z0-9-]+:[0-9a-f]+";
-/** The last version stays this long although no task names it: its deploy may have failed before the first task. */
+/** Time for which the last version is kept although no task names it: its deploy may have failed before the first task. */
 const UNUSED_SEC = 30 * 86400;
 
 /** Keeps the images that deploys have built. */

@@ -7,7 +7,7 @@ import { isChangedAfter } from "../services/wanted";
 import { sha256 } from "../upload";
 import { isFolderImage } from "./versions";
 
-/** How many numbers of the resource `spread` an agent offers, as in spread.ts. */
+/** Size of the range of the resource `spread` that an agent offers, as in lib/mesos/placement/spread.ts. */
 const SPREAD_NUMBERS = 1_000_000;
 
 /**
@@ -56,7 +56,7 @@ async function setOfService(
 const isSpread = (resource: TaskInfo["resources"][number]): resource is Ranges => resource.name === "spread";
 
 /**
- * Launchers tell versions of a service apart by their hashes, so it gets another one. With `spread` it also needs another number of that
+ * Launchers distinguish versions of a service by hash, so it gets a new one. With `spread` it also needs another number of that
  * resource, or no new task could start beside an old one. A job keeps its hash, by which its runs are counted.
  */
 function withImage(

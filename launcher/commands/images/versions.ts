@@ -1,5 +1,5 @@
 /**
- * The earlier versions of images from folders, to which people can return.
+ * The earlier versions of images from folders, to which users can roll back.
  *
  * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
  * if it has served: a bad one never pushes a good one out.

@@ -8,7 +8,7 @@ export const JOBS_UNIT = "mesos-jobs.service";
 
 const MARKER = `# This unit runs nothing: ${LAUNCHER_UNIT} does its work.`;
 
-/** When a unit that still runs a script is stopped with these, no trap of the script runs, and its `mesos-execute` lives on. */
+/** With these settings, stopping a unit that still runs a script runs none of its traps, and its `mesos-execute` keeps running. */
 const IDLE = "ExecStart=/bin/true\nKillMode=process\nKillSignal=SIGKILL\n";
 
 /** Whether a unit's file is that of an earlier release, which runs a script. */
@@ -44,7 +44,7 @@ export function writeUnit({ files, paths }: Host, unit: string, text: string): b
   return before !== undefined && before !== text;
 }
 
-/** Stops the launcher's process and removes its units. Tasks go on. */
+/** Stops the launcher's process and removes its units. Tasks keep running. */
 export async function removeUnits(host: Host): Promise<void> {
   const { files, paths } = host;
   if (files.exists(`${paths.units}/${LAUNCHER_UNIT}`))

@@ -8,8 +8,8 @@ import { isTime, requireJob } from "./planned";
 /**
  * Asks for a run of a job, and prints its time.
  *
- * Ask one master without a time, and then the others with it: whichever leads starts the run, once. With `once`, a run of the installed
- * definition is enough that has succeeded or is not over, so a deploy goes on with the run of an interrupted one.
+ * Call it on one master without a time, and then on the others with that time: whichever leads starts the run, once. With `once`, an
+ * unfinished or successful run of the installed definition is enough, so a deploy continues the run of an interrupted one.
  */
 export const ASK_RUN: Command = {
   usage: "JOB [once | TIME]",
@@ -32,7 +32,7 @@ export const ASK_RUN: Command = {
   },
 };
 
-/** The time of a run of the installed definition that has succeeded or is not over. The schedule has no part in that. */
+/** The time of an unfinished or successful run of the installed definition, regardless of the schedule. */
 function earlierRun(host: Host, job: Job): number | undefined {
   const { running, due } = new Planner(host).plan(job);
   const earlier = job.runs.find(

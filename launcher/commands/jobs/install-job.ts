@@ -11,7 +11,7 @@ import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
 import { serveMetrics } from "./metrics-asset";
 import { isTime } from "./planned";
 
-/** Installs the uploaded definition of a job on this master. A run of the old definition goes on. */
+/** Installs the uploaded definition of a job on this master. A run of the old definition continues. */
 export const INSTALL_JOB: Command = {
   usage: "JOB DEFINITION GENERATION",
   accepts: (args) => args.length === 3 && isTime(args[2]),
@@ -34,7 +34,7 @@ async function install(context: Context, job: string, upload: Upload, generation
     throw new Failure(`${job}: the upload is not the definition of a job; deploy again`);
   const settings = parseSettings(label);
   if (settings.schedule !== "") await requireSchedule(context, job, settings);
-  // With the generation, a job that was removed and is declared again does not take the runs of the old one for its own.
+  // The generation keeps a job that was removed and declared again from adopting the runs of the old one.
   const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
   const adapted = asksForLatest(runsAs(uploaded, ""));
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];

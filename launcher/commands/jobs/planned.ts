@@ -1,4 +1,4 @@
-/** What commands read of jobs. They need only the files, so they also work while the launcher's process does not run. */
+/** Reads jobs for commands. They need only the files, so they also work while the launcher's process does not run. */
 import { type Job, readJob, statusFiles } from "../../jobs/job-files";
 import { dueNow, type Plan } from "../../jobs/plan";
 import type { Run } from "../../jobs/runs";
@@ -26,7 +26,7 @@ export function hindranceOf(host: Host, job: Job, plan: Plan): { why: string; se
   return why ? { why } : undefined;
 }
 
-/** Where the output of a run is. */
+/** The location of a run's output. */
 export function sandboxOf({ task, framework, agent }: Run) {
   return { task: task.id, framework, agent };
 }

@@ -43,7 +43,7 @@ class Wait {
     this.hopefulAt = context.clock.elapsed();
   }
 
-  /** Reports what is new, and fails if the run has no chance left. */
+  /** Reports changes, and fails if the run has no try left. */
   public async hasSucceeded(job: Job, plan: Plan): Promise<boolean> {
     const tries = triesSince(job.runs, this.time);
     const [run] = tries;
@@ -51,7 +51,7 @@ class Wait {
       this.explain(job, plan);
       return false;
     }
-    // A quick try can begin and end between two looks.
+    // A quick try can begin and end between two checks.
     for (const one of tries.reverse()) if (!this.reported.has(one.task.id)) await this.show(one, one !== run);
     if (run.ended === 0) return false;
     if (run.state === "TASK_FINISHED") return true;

@@ -1,4 +1,4 @@
-/** Why a replica runs nowhere. */
+/** Explains why a replica is not running. */
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
 import type { Ranges, Scalar } from "../../model/definition";
@@ -8,7 +8,7 @@ import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";
 
 export interface Absence {
-  /** How its task ended last, or the one that failed to fill its volumes. */
+  /** The last end of its task, or of the task that failed to fill its volumes. */
   readonly last_state: string | null;
   readonly why: string;
 }
@@ -22,7 +22,7 @@ export function absenceOf(
 ): Absence {
   const fills = (attempts.get(fillId(task)) ?? []).filter(({ state }) => state !== "TASK_FINISHED");
   const last = [...(attempts.get(task.id) ?? []), ...fills].sort((a, b) => a.changedAt - b.changedAt).pop();
-  // If the end of its framework has ended it, its last status is not the cause.
+  // If the teardown of its framework ended it, its last status is not the cause.
   const ending =
     last?.status !== undefined && last.status.state === last.state ? reasonOf(last.status) : undefined;
   const waits = decision.startsWith("wait ") ? decision.slice("wait ".length) : undefined;

@@ -1,6 +1,6 @@
 import { type Command, Failure } from "../command";
 
-/** Tells by its exit code whether this master leads. The leading master starts tasks, so it knows why one does not start. */
+/** Exits with 0 if this master leads. The leading master starts tasks, so it knows why one does not start. */
 export const isLeading: Command = {
   usage: "",
   accepts: () => true,

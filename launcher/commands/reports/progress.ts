@@ -1,17 +1,17 @@
-/** When a service counts as started. */
+/** Decides when a service counts as started. */
 import type { Wanted } from "../../model/declared";
 import type { Periods } from "../../model/periods";
 import { groupBy, isSettled, type Task, type View } from "../../model/view";
 
 export const NOT_RUNNING = "is not running";
 
-/** How far the tasks of a service are from what is wanted. */
+/** The difference between the tasks of a service and the wanted ones. */
 export interface Progress {
-  /** What is wrong, by replica. */
+  /** The problems, by replica. */
   readonly lacks: ReadonlyMap<string, string>;
-  /** Names what runs; empty while anything is lacking. */
+  /** Names the running tasks; empty while any is missing. */
   readonly runs: string;
-  /** When the last of it entered its state. */
+  /** When the last of them entered its state. */
   readonly since: number;
   /** Whether each wanted replica has a healthy task. */
   readonly isNear: boolean;

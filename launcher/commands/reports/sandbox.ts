@@ -14,7 +14,7 @@ export type Stream = (typeof STREAMS)[number];
 
 /** The most that Mesos returns at once, in bytes. */
 export const PART_BYTES = 65_536;
-/** How far from the end to look for the last lines of a service, in bytes. Health checks write 2 MB a day. */
+/** Bytes to search from the end for the last lines of a service. Health checks write 2 MB a day. */
 const FAR_BYTES = 256 * PART_BYTES;
 
 const logLine = (sources: string): RegExp =>
@@ -94,13 +94,13 @@ export class SandboxFile {
     }
   }
 
-  /** Why a health check failed last, if the last part before an offset says so. */
+  /** Why the last health check failed, if the last part before an offset shows it. */
   public async failedCheck(size: number): Promise<string | undefined> {
     const lines = (await this.linesBefore(size, PART_BYTES)) ?? [];
     return lines.flatMap((line) => / health_checker\.cpp:\d+\] (.* failed: .*)/.exec(line)?.[1] ?? []).pop();
   }
 
-  /** Leaves out the line that the beginning of the span cuts. */
+  /** Leaves out the partial line at the beginning of the span. */
   private async linesBefore(size: number, span: number): Promise<string[] | undefined> {
     const from = Math.max(0, size - span);
     return (await this.read(from, size))?.split("\n").slice(from > 0 ? 1 : 0);

@@ -130,7 +130,7 @@ function tasksByReplica(
   const tasks = view.tasks.flatMap((task): TaskStatus[] => {
     const framework = frameworks.get(task.framework);
     const json = framework?.tasks?.find(({ id }) => id === task.id);
-    // A task that Mesos lists as unreachable runs nowhere that it knows.
+    // Mesos does not know whether an unreachable task runs anywhere.
     if (framework === undefined || json === undefined || task.isFill) return [];
     const declared = (hashes.get(task.replica) ?? task.hash) === task.hash;
     const agent = agents.get(task.agent);

@@ -11,14 +11,14 @@ import { reportOn, unknownUser } from "./report";
 const QUEUED = "waits for its turn";
 
 /**
- * How often to look, and how old a view may be. A deploy waits for many services at once. Until all replicas are healthy, a late
+ * The polling interval, and the maximum age of a view. A deploy waits for many services at once. Until all replicas are healthy, a late
  * view costs no time, because they must then stay so for longer than this.
  */
 const FAR_SEC = 0.5;
 const NEAR_SEC = 0.2;
 
 /**
- * Waits until every replica of one service runs as this host wants it, whichever master launched it, or says why it does not.
+ * Waits until every replica of one service runs as this host wants it, whichever master launched it, or reports why it does not.
  * The time limit begins again with each further replica that does.
  */
 export const waitService: Command = {
@@ -75,7 +75,7 @@ class Wait {
         clock.now() - progress.since,
       );
       this.logChanges(lacks, isFirst ? "runs as declared" : "is TASK_RUNNING");
-      // There is nothing more to say about a service that ran from the start.
+      // A service that ran from the start needs no further message.
       if (verdict === "done" && !isFirst)
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
@@ -88,7 +88,7 @@ class Wait {
     }
   }
 
-  /** Tells apart the replicas to which the update has not come yet. */
+  /** Distinguishes the replicas that the update has not reached yet. */
   private withQueued(lacks: ReadonlyMap<string, string>, lacking: readonly Wanted[]): Map<string, string> {
     const marked = new Map(lacks);
     for (const { id, replica } of lacking.filter((one) => lacks.get(one.replica) === NOT_RUNNING))

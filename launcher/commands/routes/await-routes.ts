@@ -5,7 +5,7 @@ import { type Context, Failure } from "../command";
 
 /** Not 1, because the task itself runs: its previous version would not help. */
 const NOT_SERVED = 5;
-/** On a large cluster, some routers stand for all. */
+/** On a large cluster, only a sample of the routers is asked. */
 const ASKED_ROUTERS = 20;
 
 interface RouterStatus {

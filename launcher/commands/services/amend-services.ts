@@ -33,6 +33,6 @@ async function amendService(context: Context, name: string, text: string): Promi
     else context.log(`${file} is damaged and stays as it is; deploy with another value of 'repair'`);
   }
   if (installed.length > 0) await context.launcher.reload(name);
-  // Last, so that another try amends again what this one has not.
+  // Written last, so that a retry amends the definitions that this try missed.
   context.files.write(amendmentFile(context, name), `${text}\n`);
 }

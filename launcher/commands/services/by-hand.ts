@@ -1,4 +1,4 @@
-/** The commands by which people stop, start and restart a service. Each runs on all masters. */
+/** The commands with which users stop, start and restart a service. Each runs on all masters. */
 import { readService } from "../../model/declared";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";

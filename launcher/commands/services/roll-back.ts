@@ -30,8 +30,8 @@ export const previousVersion: Command = {
 };
 
 /**
- * Undoes the update of a service that a deploy has begun. The version on standard input, which `previous-version` has printed on any
- * master, is wanted again. Replicas that still run it continue.
+ * Undoes the update of a service that a deploy has begun. It restores the version on standard input, which `previous-version` has printed
+ * on any master. Replicas that still run that version continue.
  */
 export const rollBack: Command = {
   usage: "NAME GENERATION <DEFINITIONS",

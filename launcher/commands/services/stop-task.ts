@@ -28,7 +28,7 @@ export function logStopped(context: Context, tasks: readonly string[]): void {
   for (const task of tasks) context.printError(`stop-task: ${task} is stopped\n`);
 }
 
-/** @param selects says whether to end a task of the service, given whether it runs one of these definitions */
+/** @param selects decides whether to end a task of the service, given whether it runs one of these definitions */
 export async function stopTasks(
   context: Context,
   service: Service,

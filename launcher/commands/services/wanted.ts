@@ -1,4 +1,4 @@
-/** Changes what this host wants of a service. The caller holds the service's lock. */
+/** Changes which tasks of a service should run, on this host. The caller holds the service's lock. */
 import { type Installed, leads, readService, type Service } from "../../model/declared";
 import { isSettled, type Task, type View } from "../../model/view";
 import type { Context } from "../command";
@@ -23,12 +23,12 @@ export function taskFinder({ installed }: Service): (replica: string, hash: stri
 
 /** Whether a deploy with a later generation has changed the service, or it was removed. */
 export function isChangedAfter({ wanted, hasPrevious }: Service, generation: number): boolean {
-  // A launcher also gives up what it wants when other masters run something newer.
+  // A launcher also drops its wanted tasks when other masters run something newer.
   return wanted.length === 0 ? !hasPrevious : wanted.some(({ declaredAt }) => declaredAt > generation);
 }
 
 /**
- * Installs the wishes, and stops what is not needed any more. The caller has the launcher reload the service afterwards.
+ * Installs the wanted tasks, and stops those that are no longer needed. The caller then makes the launcher reload the service.
  *
  * @returns the tasks that it has stopped
  */
@@ -63,11 +63,11 @@ export async function installWanted(
   return stopped;
 }
 
-/** An earlier task stays until the update comes to its replica: if it serves, or if this host may have to start it again meanwhile. */
+/** An earlier task stays until the update reaches its replica, if it serves or if this host may have to restart it meanwhile. */
 function keptForNow(context: Context, service: Service, view: View): (task: Installed) => boolean {
   if (service.isPaused) return () => false;
   if (!isSettled(view, context.clock.now(), context.periods)) return () => true;
-  // The tasks of an agent that does not answer may well serve, as while its process restarts.
+  // The tasks of an agent that does not answer may still serve, for example while its process restarts.
   const silent = new Set(view.agents.filter(({ isReachable }) => !isReachable).map(({ id }) => id));
   const healthy = view.tasks.filter(
     ({ isHealthy, agent, isFill }) => (isHealthy || silent.has(agent)) && !isFill,
@@ -78,7 +78,7 @@ function keptForNow(context: Context, service: Service, view: View): (task: Inst
   return ({ id, replica, hash }) => serving.has(`${replica} ${hash}`) || spare.has(id);
 }
 
-/** Has the launcher start these tasks, also if the service was stopped by hand. They do not wait for their last failures. */
+/** Makes the launcher start these tasks, even if the service was stopped by hand. Their last failures do not delay them. */
 export async function startTasks(context: Context, name: string, tasks: readonly string[]): Promise<void> {
   context.files.remove(pausedFile(context, name));
   await context.launcher.reload(name, tasks);

@@ -31,7 +31,7 @@ export function commaText(value: unknown): string | undefined {
 }
 
 /**
- * Texts that hold a list. If somebody writes a list or an object instead, the error shows it as such a text.
+ * Texts that hold a list. If the user writes a list or an object instead, the error shows it as such a text.
  *
  * @param form how the text looks, for values that cannot be shown: `KEY=VALUE,KEY=VALUE`
  */

@@ -31,7 +31,7 @@ function plain<T>(
   return { rule, read, parse };
 }
 
-/** Texts, with a rule that says what they are. */
+/** Texts, with a rule that describes them. */
 export function text(rule: string): PlainKind<string> {
   return plain(
     rule,

@@ -30,7 +30,7 @@ interface ContextKey<T> {
 interface Setting<T> extends ContextKey<T> {
   readonly name: string;
   readonly kind: PlainKind<T>;
-  /** The value if it is set nowhere. An empty text or 0 stands for none. */
+  /** The value if it is set nowhere. An empty text or 0 means none. */
   readonly default: T;
   /** Whether it has no effect without `loadBalancer`. */
   readonly needsLoadBalancer?: true;

@@ -14,7 +14,7 @@ const VARIABLES = [
   "AWS_CONTAINER_CREDENTIALS_FULL_URI",
 ];
 
-/** Options of the backend that say where credentials are. */
+/** Options of the backend that locate credentials. */
 const OPTIONS = [
   "profile",
   "assume_role_with_web_identity",

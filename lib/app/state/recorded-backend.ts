@@ -13,7 +13,7 @@ export interface Backend {
   readonly config: Readonly<Record<string, unknown>>;
 }
 
-/** Options that say where a state is in S3. The others only say how Terraform connects to it. */
+/** Options that locate a state in S3. The others only affect how Terraform connects to it. */
 const S3_PLACE = ["bucket", "key", "workspace_key_prefix", "endpoints"];
 
 /**

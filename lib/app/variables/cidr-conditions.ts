@@ -4,7 +4,7 @@ import type { TerraformVariableValidationConfig } from "cdktf";
 interface CidrProblem {
   /** Condition about the text `cidr`. */
   readonly found: string;
-  /** The problem and its fix. `WRONG` stands for the texts of this kind. */
+  /** The problem and its fix. `WRONG` is a placeholder for the texts of this kind. */
   readonly message: string;
 }
 

@@ -8,7 +8,7 @@ import { AWS_KEYS } from "./aws-keys";
 import { cidrConditions, networksIn, sshConditions } from "./cidr-conditions";
 import { keyFileConditions } from "./key-file-conditions";
 
-/** Who may reach the shop on hosts of your own if `shop_cidrs` is not set. */
+/** Networks that may reach the shop on hosts of your own if `shop_cidrs` is not set. */
 const PRIVATE_NETWORKS = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"];
 
 /**
@@ -23,9 +23,9 @@ export class Variables {
   public readonly keyName: string;
   public readonly privateKeyFile: string;
   public readonly sshPort: number;
-  /** How long Terraform tries to log in to a machine, in seconds. */
+  /** Time limit for Terraform to log in to a machine, in seconds. */
   public readonly sshTimeoutSec: number;
-  /** How long a service may take to start, in seconds. */
+  /** Time limit for the start of a service, in seconds. */
   public readonly taskTimeoutSec: number;
   public readonly adminCidrs: string[];
   /** `shop_cidrs`; if that is not set, `admin_cidrs` on AWS, and all private networks on hosts of your own. */

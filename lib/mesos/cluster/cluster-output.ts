@@ -51,7 +51,7 @@ export class ClusterOutput extends Construct {
       description: "Addresses of the cluster, for the command cdktf-mesos",
       value: Lazy.anyValue({ produce }),
       sensitive: true,
-      // the hash tells clusters of the same name apart, and the output from those of the user
+      // the hash distinguishes clusters of the same name, and this output from the user's own
     }).overrideLogicalId(`mesos_cluster_${clusterName}_${cluster.node.addr.slice(-8)}`);
   }
 

@@ -104,7 +104,7 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    */
   readonly taskLogDays?: number;
   /**
-   * Whether the first deploy goes on if a cluster of the same name already runs in the region. Usually, that means that its Terraform
+   * Whether the first deploy continues if a cluster of the same name already runs in the region. Usually, that means that its Terraform
    * state is missing here.
    *
    * @default - false from `DefaultsVersion.V6` on, and true before

@@ -5,7 +5,7 @@ import type { Construct } from "constructs";
 /** @see https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html#vpc-limits-security-groups */
 const QUOTA = 60;
 
-/** The networks of resources that stand for a rule for each. */
+/** The networks of resources that create one rule for each network. */
 const networks = new WeakMap<AwsIngressRule, () => readonly string[]>();
 
 /** Has a resource count as one rule for each network. A list that only Terraform knows counts as one. */

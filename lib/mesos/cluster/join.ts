@@ -213,7 +213,7 @@ export class Join extends Construct {
 /**
  * Commands that wait for the boot, and run it again if it failed: its cause may be gone by now, and otherwise
  * `boot-node` reports it. cloud-init exits with 1 after a failure, and with 2 after mere warnings. It takes a second
- * to start, so it is not asked about a boot whose result says that all went well.
+ * to start, so it is not asked about a boot that has recorded its success.
  */
 function awaitBoot(seconds: number): string[] {
   return [

@@ -111,7 +111,7 @@ export class Outbound extends Construct {
   /**
    * A value as text, with Terraform's expressions in place of tokens, whose own text changes from synth to synth.
    *
-   * @param place stands in for a lazy value that the program sets only after it has created the cluster
+   * @param place placeholder for a lazy value that the program sets only after it has created the cluster
    */
   private textOf(value: string | string[] | number, place: string): string {
     const resolver = new DefaultTokenResolver(new StringConcat());

@@ -45,7 +45,7 @@ export function planRebootHours(scope: Construct, hours: string = OFF): string |
 }
 
 /**
- * Command that tells the first master when machines may reboot.
+ * Command that sets on the first master when machines may reboot.
  *
  * @param hours checked hours, which have no character that a shell or Terraform interprets
  * @param counts the numbers of agents and masters, as `cluster-status` takes them

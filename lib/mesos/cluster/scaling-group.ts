@@ -145,5 +145,5 @@ const SECRET_CHARACTERS = 65_536;
 /** Enough for the passwords of agents, with their names and the JSON around them. */
 const PASSWORD_CHARACTERS = 1000;
 
-/** How long AWS waits for a machine that leaves its cluster, in seconds. */
+/** Time for which AWS waits for a machine that leaves its cluster, in seconds. */
 const LEAVING_SEC = 300;

@@ -55,7 +55,7 @@ export interface HostPlan {
   /** The half that the nodes themselves are in. */
   readonly nodeRange: string;
   readonly startTimeoutSec: number;
-  /** Hours in which hosts reboot for updates. There is no default: they may run other things, or need somebody to boot them. */
+  /** Hours in which hosts reboot for updates. There is no default: they may run other things, or need a person to boot them. */
   readonly rebootHours?: string;
 }
 

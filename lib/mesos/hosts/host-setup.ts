@@ -32,7 +32,7 @@ export interface HostSetupProps {
   readonly removal: ITerraformDependable;
 }
 
-/** Where the files of a host arrive, below the home directory of the SSH user. */
+/** Upload folder for the files of a host, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/host`;
 
 /** Makes a host a node that waits for its secrets, and closes it to other networks. */
@@ -133,7 +133,7 @@ function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
 
 const OPEN: RemoteExecProvisioner[] = [{ type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall open`] }];
 
-/** Each provisioner has its own connection: the second one proves that new rules lock nobody out. */
+/** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
 function close(rules: string): (FileProvisioner | RemoteExecProvisioner)[] {
   const file = `${UPLOADS}/firewall.nft`;
   return [

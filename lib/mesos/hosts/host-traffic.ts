@@ -70,7 +70,7 @@ function masterTraffic(host: PlannedHost, { masters, agents, taskRange }: HostPl
   ];
 }
 
-/** An agent connects to the masters by itself, so it also works if nobody can connect to its Weave. */
+/** An agent connects to the masters by itself, so it also works if its Weave accepts no connections. */
 function agentTraffic({ masters, taskRange }: HostPlan): Traffic[] {
   const [{ nodeAddress: master }] = masters as [PlannedHost];
   const task = taskIn(taskRange);

@@ -19,7 +19,7 @@ export const MOST_GIB = 2;
 /**
  * Lists what a build can see of a folder, in the same order on every computer.
  *
- * @param rules a path is left out if any of them says so
+ * @param rules a path is left out if any of them excludes it
  * @param output a folder that is left out in any case, because the synth writes there
  * @throws Error if there are too many files or bytes, or one cannot be read
  */

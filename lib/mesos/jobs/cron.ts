@@ -59,7 +59,7 @@ export function calendarOfCron(schedule: string): string | ScheduleFault {
   return `${onDays}*-${months}-${days} ${hours}:${minutes}`;
 }
 
-/** The numbers that a field of cron stands for, sorted; undefined if it is wrong. */
+/** The numbers that a field of cron matches, sorted; undefined if it is invalid. */
 function numbersOf(text: string, field: Field): number[] | undefined {
   const [, least, most] = field;
   const valueOf = (word: string): number => {

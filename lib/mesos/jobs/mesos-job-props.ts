@@ -32,7 +32,7 @@ export interface MesosJobProps extends ContainerOptions {
    */
   readonly timeLimitSec?: number;
   /**
-   * How often a run is tried before it has failed, from 1 to 100. It gets five more tries if its command has not begun, for example because
+   * Number of tries before a run has failed, from 1 to 100. It gets five more tries if its command has not begun, for example because
    * its image could not be pulled.
    *
    * @default 1

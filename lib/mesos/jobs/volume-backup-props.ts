@@ -52,7 +52,7 @@ export interface VolumeBackupProps {
    */
   readonly timeLimitSec?: number;
   /**
-   * How often a run is tried before it has failed, from 1 to 100.
+   * Number of tries before a run has failed, from 1 to 100.
    *
    * @default 3
    */

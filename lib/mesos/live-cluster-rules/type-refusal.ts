@@ -48,9 +48,9 @@ export function defaultTypeRefusal({ path, type }: Omit<TypedGroup, "address">):
 }
 
 /**
- * Errors for plans that would change the type of the masters. A single master may get another type, if somebody has set it.
+ * Errors for plans that would change the type of the masters. A single master may get another type, if the user has set it.
  *
- * @param isDefault whether nobody has set the declared type
+ * @param isDefault whether the declared type is only the default
  * @returns what makes the error, by the Terraform address of the first master; nothing if the type may change
  */
 export function refusalOfMasters(

@@ -54,7 +54,7 @@ export function kindsOf(agents: AgentPool): readonly AgentKind[] {
   return [agents, ...(agents.groups ?? [])];
 }
 
-/** How many agents there are, and of which group if it is a single one: `3 agents of the group "Big"`. */
+/** The number of agents in words, with their group if they are all in one: `3 agents of the group "Big"`. */
 export function agentsOf(kinds: readonly AgentKind[]): string {
   const [{ group } = {}, ...others] = kinds;
   const total = kinds.reduce((sum, { count = 0 }) => sum + count, 0);

@@ -15,7 +15,7 @@ export function groupResource(group: string): string {
   return `group-${group}`;
 }
 
-/** How much of it an agent offers, and a task needs: so little that it does not count in Mesos' idea of a fair share. */
+/** The amounts of it that an agent offers and a task needs: so little that Mesos' fair sharing ignores it. */
 export const [GROUP_OFFERED, GROUP_NEEDED] = [1, 0.001];
 
 /** @throws ValidationError when a name cannot be that of a group */

@@ -17,7 +17,7 @@ const STEPS = 40;
 const MOST_BURSTABLE = 1000;
 const MOST = 2500;
 
-/** How many tasks a master can hold. For an unknown type it is what the largest can. */
+/** Number of tasks that a master can hold. An unknown type counts as the largest. */
 export function mostTasksOf(masterType = ""): number {
   const spareMiB = (instanceSize(masterType)?.memoryMiB ?? Infinity) - BASE_MIB;
   const byMemory = Math.max(spareMiB / (STEP_MIB + TASK_MIB), (spareMiB - STEPS * STEP_MIB) / TASK_MIB, 0);

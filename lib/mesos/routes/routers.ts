@@ -63,7 +63,7 @@ export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
 
 const ROOT = "/opt/cdktf-mesos/router";
 
-/** Where the files arrive, below the home directory of the SSH user. */
+/** Upload folder for the files, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/router`;
 
 /**
@@ -196,7 +196,7 @@ export class Routers extends Construct {
     return this.files;
   }
 
-  /** The options that masters or agents need. A change installs the router there again, while it goes on serving. */
+  /** The options that masters or agents need. A change reinstalls the router there, while it keeps serving. */
   private settings(isMaster: boolean): object {
     const options = this.options as RouterOptions;
     const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;

@@ -37,7 +37,7 @@ export interface Ranges {
   readonly ranges: { readonly range: readonly { readonly begin: number; readonly end: number }[] };
 }
 
-/** How a container is started. */
+/** The command that starts a container. */
 export interface CommandInfo {
   readonly shell: boolean;
   readonly value?: string;

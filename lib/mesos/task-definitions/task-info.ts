@@ -102,7 +102,7 @@ function scalar(name: string, value: number): Scalar {
 }
 
 /**
- * How a container is started.
+ * The command that starts a container.
  *
  * With a value, Mesos ignores the image's entrypoint and takes the arguments as the whole argument vector, the program
  * included. Without one it appends the arguments to the entrypoint.

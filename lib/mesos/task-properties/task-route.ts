@@ -3,7 +3,7 @@ import type { RouteCertificate } from "./route-certificate";
 /** A host name and a path at which the routers of the cluster pass HTTP and HTTPS requests on to a task. */
 export interface TaskRoute {
   /**
-   * Host name, like `notes.example.com`. `*.example.com` stands for all names directly below `example.com` that have no route of their own.
+   * Host name, like `notes.example.com`. `*.example.com` matches all names directly below `example.com` that have no route of their own.
    *
    * @default - every name and address that has no route of its own, without a certificate
    */
@@ -28,7 +28,7 @@ export interface TaskRoute {
    */
   readonly healthPath?: string;
   /**
-   * URL to which requests are redirected for good, like `https://example.com`. Their path and query are appended to it.
+   * URL to which requests are permanently redirected, like `https://example.com`. Their path and query are appended to it.
    *
    * @default - requests go to the task
    */

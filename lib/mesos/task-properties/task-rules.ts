@@ -135,5 +135,5 @@ type Defaulted = {
 /** The props of a task with defaults applied. */
 export type CompleteTask = MesosTaskProps & Required<Pick<MesosTaskProps, Defaulted>>;
 
-/** What a complete task declares about its containers: all but where and how long a deploy starts them. */
+/** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
 export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;

@@ -38,7 +38,7 @@ interface HeldVolume {
   readonly _place: Readonly<Record<"host" | "folder" | "resource", string>>;
 }
 
-/** Where the files arrive, below the home directory of the SSH user. */
+/** Upload folder for the files, below the home directory of the SSH user. */
 const UPLOAD = `${UPLOADS}/volumes`;
 
 /** An agent that holds volumes. It gets their script with the first one, so other hosts stay as they are. */

@@ -9,7 +9,7 @@ export interface IVolume extends IConstruct {
   /** Its name and agent, like `notes-data@agent-1`, known at synth. Give it to `Volume.fromId` in other stacks. */
   readonly volumeId: string;
   /**
-   * Where it is, and what a task needs to use it.
+   * Its location, and the resources that a task needs to use it.
    *
    * @internal
    */
@@ -78,7 +78,7 @@ export interface HostVolumeProps extends VolumeOptions {
   readonly host?: string;
 }
 
-/** Where a volume is, and what a task needs to use it. */
+/** The location of a volume, and the resources that a task needs to use it. */
 export interface VolumePlace {
   readonly cluster: IConstruct;
   /** Its agent: the name or address of a host, or a name like `agent-1`. */
@@ -114,7 +114,7 @@ export class PlacedVolume extends Construct implements IVolume {
   ) {
     super(scope, volumeName);
     this.volumeId = `${volumeName}@${place.host}`;
-    // An agent goes on offering a volume that was removed, as Mesos refuses one whose resources shrink. So the resource names the agent.
+    // An agent keeps offering a removed volume, because Mesos refuses an agent whose resources shrink. So the resource names the agent.
     const resource = `volume-${this.volumeId}`;
     this._place = { ...place, resource, folder: `${FOLDER}/${clusterName}/${volumeName}` };
   }

@@ -31,7 +31,7 @@ export interface RegisteredVolume {
   readonly record: TerraformData;
   /** Whether its folder is deleted with it. */
   readonly fate: "keep" | "delete";
-  /** Lines that say what its removal has kept, and how to delete that; empty if nothing is kept. */
+  /** Lines that report what its removal has kept, and how to delete that; empty if nothing is kept. */
   readonly kept: string;
   /** A changed value releases the volume from its agent. */
   readonly mount?: string;
@@ -163,7 +163,7 @@ export abstract class Volumes extends Construct {
   }
 }
 
-/** Argument of the script `volumes` that says with which data a new folder begins. */
+/** Argument of the script `volumes` that selects the data with which a new folder begins. */
 export function firstData({ useKeptData, startEmpty }: VolumeOptions): string {
   if (useKeptData === true) return "kept";
   return startEmpty === true ? "fresh" : "empty";

@@ -6,7 +6,7 @@ export const WHO = "{{ $labels.who }}";
 /** Beginning of the commands that alerts recommend. */
 export const COMMAND = "npx cdktf-mesos";
 
-/** A problem that people are told about. */
+/** A problem that triggers a message. */
 export interface Alert {
   readonly name: string;
   /** Whether users of the application notice it, or soon will. */
@@ -15,7 +15,7 @@ export interface Alert {
   readonly when: string;
   /** Label of these results that names the thing. Without one, the alert is about the whole cluster. */
   readonly about?: string;
-  /** How long the problem must last before a message goes out. */
+  /** Time for which the problem must last before a message is sent. */
   readonly after: string;
   /** Queries with results while another problem, or a deploy, explains this one: for all things, or for each by its label `who`. */
   readonly explained?: { readonly all?: string; readonly each?: string };
@@ -28,7 +28,7 @@ export interface Alert {
   readonly hint?: string;
 }
 
-/** An alert goes on for this long after its problem has ended, so that a problem that comes and goes is one incident. */
+/** An alert keeps firing for this long after its problem has ended, so that a problem that comes and goes is one incident. */
 const SETTLING = "2m";
 
 /**

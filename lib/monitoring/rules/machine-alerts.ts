@@ -101,7 +101,7 @@ function loadAlerts(): Alert[] {
   ];
 }
 
-/** Condition that a file system is nearly full, or will be full within a day if it goes on as in the last 6 hours. */
+/** Condition that a file system is nearly full, or will be full within a day at the rate of the last 6 hours. */
 export function fillsUp(ratio: string): string {
   const hasTrend = `last_over_time(${ratio}[1h] offset 3h)`;
   return `(${ratio} > 0.85 or ${ratio} > 0.6 and predict_linear(${ratio}[6h], 86400) > 1 and ${hasTrend})`;

@@ -13,7 +13,7 @@ const FAILED_MESSAGES = `sum by (channel) (${relabel(
   "channel",
 )}) > 0`;
 
-/** Alerts for failures that nobody notices until it is too late. */
+/** Alerts for failures that would go unnoticed until it is too late. */
 export const SILENT_ALERTS: readonly Alert[] = [
   {
     ...{ name: "VolumeFillsUp", when: fillsUp("volume:used:ratio"), about: "volume", after: "5m" },
@@ -59,7 +59,7 @@ export const SILENT_ALERTS: readonly Alert[] = [
     hint: `To run it again: ${COMMAND} run ${WHO}`,
   },
   {
-    // If the unit for jobs does not run, it cannot say that one is late.
+    // If the unit for jobs does not run, it cannot report that one is late.
     ...{
       name: "JobLate",
       when: "job:late == 1 or time() - job:due:seconds > 300",

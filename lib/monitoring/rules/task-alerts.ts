@@ -72,7 +72,7 @@ export const TASK_ALERTS: readonly Alert[] = [
   },
   {
     ...{ name: "NoAnswer", when: `up{job!='${MASTERS_JOB}'} == 0`, about: "job", after: "5m" },
-    // Without a leader, DNS goes on listing copies that have ended.
+    // Without a leader, DNS keeps listing replicas that have ended.
     explained: {
       all: "masters:leaderless or agent:lost == 1",
       each: `label_replace(${AGENT_AWAY}, 'who', '${AGENT_TASK}', '', '')`,
