@@ -150,7 +150,7 @@ describe("a group of agents", () => {
 
     expect(() => Testing.synth(fits.stack, true)).not.toThrow();
     expect(() => Testing.synth(full.stack, true)).toThrow(
-      /27648 MiB of 1 agents of the group "Big"; use fewer/,
+      /27648 MiB of 1 agent of the group "Big"; use fewer/,
     );
   });
 });

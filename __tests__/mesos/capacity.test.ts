@@ -50,11 +50,11 @@ describe("capacityProblems", () => {
     expect(problems(demand("web", said))).toEqual([`shop/web: ${message}`]);
   });
 
-  it("come from copies that must be apart, and are more than the agents", () => {
+  it("come from replicas that must be apart, and are more than the agents", () => {
     expect(problems(demand("web", { copies: 3, spread: true }))).toEqual([]);
     expect(problems(demand("web", { copies: 4, spread: true }))).toEqual([
-      "shop/web: 'replicas' must be at most 3, as there are 3 agents and 'spread' gives each copy its own, got 4; " +
-        "use fewer copies, or more agents",
+      "shop/web: 'replicas' must be at most 3, as the cluster has 3 agents and 'spread' gives each replica its own, got 4; " +
+        "use fewer replicas, or more agents",
     ]);
   });
 
@@ -83,12 +83,12 @@ describe("capacityProblems", () => {
     expect(problems(...tasks.map((task) => ({ ...task, startsFirst: false })))).toEqual([]);
   });
 
-  it("tell of a port that more copies want than there are agents", () => {
+  it("tell of a port that more replicas want than there are agents", () => {
     const router = demand("router", { copies: 3, hostPorts: [80, 443] });
 
     expect(problems(router, demand("web", { hostPorts: [80] }), demand("api"))).toEqual([
-      'shop/Cluster: port 80 can be used only once on each agent, got 4 copies of "router" and "web" for 3 agents; ' +
-        "use fewer copies, another port, or more agents",
+      'shop/Cluster: port 80 can be used only once on each agent, got 4 replicas of "router" and "web" for 3 agents; ' +
+        "use fewer replicas, another port, or more agents",
     ]);
   });
 

@@ -68,12 +68,12 @@ describe("the tasks of a cluster", () => {
     ]);
   });
 
-  it("are refused when a port is taken by more copies than there are agents", () => {
+  it("are refused when a port is taken by more replicas than there are agents", () => {
     expect(
       refusal({ a: { hostPorts: [80], replicas: 3 }, b: { hostPorts: [80] } }, { agentCount: 3 }),
     ).toEqual([
-      '  [test/Cluster] test/Cluster: port 80 can be used only once on each agent, got 4 copies of "a" and "b" for 3 ' +
-        "agents; use fewer copies, another port, or more agents",
+      '  [test/Cluster] test/Cluster: port 80 can be used only once on each agent, got 4 replicas of "a" and "b" for 3 ' +
+        "agents; use fewer replicas, another port, or more agents",
     ]);
   });
 
@@ -104,7 +104,7 @@ describe("the tasks of a cluster", () => {
     expect(warnings({ web: { replicas: 14, cpus: 0.4 } })).toEqual([]);
   });
 
-  it("are warned of when an update finds no place for a second copy of the largest", () => {
+  it("are warned of when an update finds no place for a second replica of the largest", () => {
     expect(warnings({ web: { replicas: 3, cpus: 1.5 } })).toEqual([
       expect.stringContaining('no agent has room left for "web"'),
     ]);

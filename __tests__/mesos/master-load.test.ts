@@ -22,12 +22,12 @@ describe("the tasks that a master can hold", () => {
 
   it("need several clusters if no type is enough", () => {
     expect(masterLoadWarning(2501, "t3.small")).toBe(
-      "the cluster has 2501 tasks, counting each copy and each job, but no master can hold more than 2500; " +
+      "the cluster has 2501 tasks, counting each replica and each job, but no master can hold more than 2500; " +
         "spread them over several clusters",
     );
   });
 
-  it.each([testCluster, importedCluster])("are checked at synth, with copies and jobs: %p", (create) => {
+  it.each([testCluster, importedCluster])("are checked at synth, with replicas and jobs: %p", (create) => {
     const warnings = (replicas: number) => {
       const stack = testStack();
       const cluster: IMesosCluster = create(stack, { masterType: "t3.micro" });
@@ -41,7 +41,7 @@ describe("the tasks that a master can hold", () => {
 
     expect(warnings(7)).toEqual([]);
     expect(warnings(8)).toEqual([
-      'the cluster has 9 tasks, counting each copy and each job, but a master of the type "t3.micro" can hold 8; ' +
+      'the cluster has 9 tasks, counting each replica and each job, but a master of the type "t3.micro" can hold 8; ' +
         "use a larger 'masterType', such as \"m7i.large\"",
     ]);
   });

@@ -165,7 +165,7 @@ describe("MesosTask", () => {
     expect(provisioner.at(-1)["local-exec"].environment.LAUNCHER_ROOT).toBe("/srv/m/launcher");
   });
 
-  it("has a definition for each copy, one a line, which differ in their ids", () => {
+  it("has a definition for each replica, one a line, which differ in their ids", () => {
     const resource = reconcile({ replicas: 3 });
     const copies = definitionsOf(resource)
       .split("\n")

@@ -1,5 +1,5 @@
 import { HealthCheck, UpdateStrategy } from "../../lib";
-import { copyNames, taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { replicaNames, taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import type { TaskSpec } from "../../lib/mesos/task-properties/task-rules";
 import { testTask } from "../support/task-spec";
 
@@ -110,7 +110,7 @@ describe("taskInfo", () => {
     });
   });
 
-  it("needs a resource that no two copies can have on one agent, unless they differ in more than their ids", () => {
+  it("needs a resource that no two replicas can have on one agent, unless they differ in more than their ids", () => {
     const needed = (spec: Partial<TaskSpec>, copy: string) =>
       taskInfo({ ...SPEC, spread: true, ...spec }, copy).resources.at(-1);
     const web = needed({}, "web-1");
@@ -133,7 +133,7 @@ describe("taskInfo", () => {
     expect(info.labels).toEqual({ labels: [{ key: "cdktf-mesos:update", value: "STOP_FIRST" }] });
   });
 
-  it("is found by the task's name, whatever the id of the copy", () => {
+  it("is found by the task's name, whatever the id of the replica", () => {
     expect(taskInfo(SPEC, "web-2")).toMatchObject({
       name: "web",
       task_id: { value: "web-2" },
@@ -143,9 +143,9 @@ describe("taskInfo", () => {
   });
 });
 
-describe("copyNames", () => {
+describe("replicaNames", () => {
   it("are numbered, also of one", () => {
-    expect(copyNames({ taskName: "web", replicas: 1 })).toEqual(["web-1"]);
-    expect(copyNames({ taskName: "web", replicas: 3 })).toEqual(["web-1", "web-2", "web-3"]);
+    expect(replicaNames({ taskName: "web", replicas: 1 })).toEqual(["web-1"]);
+    expect(replicaNames({ taskName: "web", replicas: 3 })).toEqual(["web-1", "web-2", "web-3"]);
   });
 });

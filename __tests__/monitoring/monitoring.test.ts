@@ -27,7 +27,7 @@ function waysOut(stack: TerraformStack): string[] {
   return ways.filter((way) => !/> [a-z-]+-(agents|masters)|tcp (80|443) /.test(way));
 }
 
-/** The definitions of all copies of the tasks that watch a task `web`, by the name of the task. */
+/** The definitions of all replicas of the tasks that watch a task `web`, by the name of the task. */
 function tasksOf(
   props: Partial<MonitoringProps> = {},
   agents: Partial<MesosClusterAttributes> = { agentCount: 2 },
@@ -67,7 +67,7 @@ describe("Monitoring", () => {
     expect(Object.keys(tasksOf({}, {})).sort()).toEqual(["monitoring", "web"]);
   });
 
-  it("finds the copies of a task by its name", () => {
+  it("finds the replicas of a task by its name", () => {
     const { CONFIG = "" } = variables(tasksOf().monitoring?.[0]);
     const [web] = JSON.parse(CONFIG).scrape_configs;
 
@@ -127,7 +127,7 @@ describe("Monitoring", () => {
     }
   });
 
-  it("adds two copies of Alertmanager and of Prometheus for alerts, on different agents", () => {
+  it("adds two replicas of Alertmanager and of Prometheus for alerts, on different agents", () => {
     const tasks = tasksOf({ alerts: { slack: SECRET } }, { agentCount: 3 });
     const apart = (name: string) => tasks[name]?.map(({ resources }) => resources.at(-1).name);
 

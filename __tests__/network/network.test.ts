@@ -328,7 +328,7 @@ describe("Network", () => {
 
     test.each([
       ["10.0.0.0/15", 2, `'cidr' must be no larger than a /16, the largest AWS takes, got "10.0.0.0/15"`],
-      ["10.0.0.0/25", 1, `'cidr' must be at most a /24 to hold the subnets of 1 zones, got "10.0.0.0/25"`],
+      ["10.0.0.0/25", 1, `'cidr' must be at most a /24 to hold the subnets of 1 zone, got "10.0.0.0/25"`],
       ["10.0.0.0/24", 2, `'cidr' must be at most a /23 to hold the subnets of 2 zones, got "10.0.0.0/24"`],
       ["10.0.0.0/23", 3, `'cidr' must be at most a /22 to hold the subnets of 3 zones, got "10.0.0.0/23"`],
       ["10.0.0.0/22", 6, `'cidr' must be at most a /21 to hold the subnets of 6 zones, got "10.0.0.0/22"`],

@@ -190,8 +190,8 @@ describe("check-host-keys", () => {
       code: 1,
       stdout: "",
       stderr:
-        "i-1 shows another host key than the one recorded of it, and is handed nothing.\n" +
-        "It was replaced, or its keys were made anew, or somebody stands between you and it.\n" +
+        "i-1 has a different host key than the recorded one; nothing was sent to it.\n" +
+        "It was replaced, or its keys were regenerated, or somebody is intercepting your connection.\n" +
         `Once you know that it is yours: rm '${sandbox.path(RECORDS)}/i-1'\n`,
     });
     expect(sandbox.calls("ssh")).toHaveLength(1);

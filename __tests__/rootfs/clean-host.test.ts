@@ -166,7 +166,7 @@ describe("clean-host", () => {
     const { code, stderr } = await clean();
 
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^192\.168\.1\.12 shows another host key than the one recorded of it/);
+    expect(stderr).toMatch(/^192\.168\.1\.12 has a different host key than the recorded one/);
     expect(stderr.endsWith(STAYS)).toBe(true);
     expect(sandbox.calls("sudo")).toEqual([]);
     expect(isRecorded()).toBe(true);

@@ -160,8 +160,8 @@ describe("create-zookeeper-root", () => {
         code: 1,
         stderr:
           WAITING +
-          "create-zookeeper-root: /mesos in ZooKeeper belongs to another secret; " +
-          "only the one it was made with opens it\n",
+          "create-zookeeper-root: /mesos in ZooKeeper was created with another cluster secret; " +
+          "deploy with that one\n",
       });
     },
   );

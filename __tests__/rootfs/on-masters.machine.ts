@@ -119,7 +119,7 @@ describe("on-masters", () => {
       code: 1,
       stdout: "",
       stderr:
-        "stop-service web: not reached: 10.0.0.4; what these hold is still there\n" +
+        "stop-service web: not reached: 10.0.0.4; their services are still installed and may start again\n" +
         "stop-service web: failed on 1 of 2 reached masters, see above\n",
     });
   });
@@ -169,7 +169,7 @@ describe("on-masters", () => {
     expect(await sandbox.run(SCRIPT, ["stop-task", "web"], env)).toMatchObject({
       code: 0,
       stderr: expect.stringMatching(
-        /\nstop-task web: not reached: 10\.0\.0\.4; what these hold is still there\n$/,
+        /\nstop-task web: not reached: 10\.0\.0\.4; their services are still installed and may start again\n$/,
       ),
     });
   });
@@ -186,10 +186,10 @@ describe("on-masters", () => {
       code: 0,
       stdout: "",
       stderr:
-        "i-4 shows another host key than the one recorded of it, and is handed nothing.\n" +
-        "It was replaced, or its keys were made anew, or somebody stands between you and it.\n" +
+        "i-4 has a different host key than the recorded one; nothing was sent to it.\n" +
+        "It was replaced, or its keys were regenerated, or somebody is intercepting your connection.\n" +
         `Once you know that it is yours: rm '${record}'\n` +
-        "stop-task web: not reached: 10.0.0.4; what these hold is still there\n",
+        "stop-task web: not reached: 10.0.0.4; their services are still installed and may start again\n",
     });
     expect(sandbox.calls("ssh")[0]).toContain("StrictHostKeyChecking=yes");
   });
@@ -209,8 +209,8 @@ describe("on-masters", () => {
       1,
       expect.stringContaining("\nThe key is that of 10.0.0.9: if the two have exchanged"),
     ],
-    ["bastion:22", "i-9", 1, expect.stringContaining("bastion:22 shows another host key")],
-    ["i-4", "none", 1, expect.stringContaining("i-4 shows another host key")],
+    ["bastion:22", "i-9", 1, expect.stringContaining("bastion:22 has a different host key")],
+    ["i-4", "none", 1, expect.stringContaining("i-4 has a different host key")],
   ])(
     "asks nothing of a machine that took the place of a master: %s, known as %s",
     async (name, known, code, stderr) => {

@@ -159,7 +159,7 @@ describe("the steps of a deploy, with the real ssh", () => {
 
     expect(await deploy(["b"])).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining("i-1 shows another host key"),
+      stderr: expect.stringContaining("i-1 has a different host key"),
     });
     expect(existsSync(sandbox.path("there/.cdktf-mesos/b.json"))).toBe(false);
   });

@@ -178,7 +178,7 @@ describe("start-service", () => {
 
     expect([code, stderr]).toEqual([
       1,
-      expect.stringMatching(/^i-4 shows another host key than the one recorded of it/),
+      expect.stringMatching(/^i-4 has a different host key than the recorded one/),
     ]);
   });
 
@@ -211,7 +211,7 @@ describe("start-service", () => {
         "i-4 could not be reached at 10.0.0.4: gone\ntrying again in 10 s, as a master may be rebooting\n" +
         "web: the update has failed; going back to the previous version\n" +
         "i-4 could not be reached at 10.0.0.4: gone\ntrying again in 10 s, as a master may be rebooting\n" +
-        "web: the previous version runs on all copies again, until the next deploy; see above why the new one has failed\n",
+        "web: the previous version runs on all replicas again, until the next deploy; see above why the new one has failed\n",
     });
     expect(sandbox.read("given")).toBe("secret 1\nsecret 2\n".repeat(3));
     expect(asked().join()).not.toContain("secret");

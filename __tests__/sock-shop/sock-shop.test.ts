@@ -46,7 +46,7 @@ function services(props: ShopProps = {}, agents?: Partial<MesosClusterAttributes
   );
 }
 
-/** The definitions of a service's copies. */
+/** The definitions of a service's replicas. */
 function definitions(service: Block): Block[] {
   return definitionsOf(service)
     .split("\n")
@@ -174,7 +174,7 @@ describe("SockShop", () => {
     expect(ids({})).toEqual(["edge-router-1"]);
   });
 
-  it("has copies of services without data, on different agents", () => {
+  it("has replicas of services without data, on different agents", () => {
     const copies = Object.entries(services({ copies: 2 })).map(([name, service]) => {
       const infos = definitions(service);
       return `${infos.length} ${name}${infos[0]?.resources.at(-1).name === "spread" ? " apart" : ""}`;

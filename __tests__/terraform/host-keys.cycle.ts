@@ -81,7 +81,7 @@ describeTerraform("the host key of a machine", () => {
 
     expect(code).toBe(1);
     expect(output).toContain(
-      "i-first shows another host key than the one recorded of it, and is handed nothing.",
+      "i-first has a different host key than the recorded one; nothing was sent to it.",
     );
     expect(output).toContain(`rm '${record("i-first")}'`);
     expect(output).not.toContain("Connecting to remote host");

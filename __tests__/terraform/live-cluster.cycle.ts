@@ -102,7 +102,7 @@ describeTerraform("a live cluster in a stack of your own", () => {
   }
 
   const countRefusal = (stack: string, declared: number, deployed: number) =>
-    `${stack}/Cluster: 'masterCount' is ${declared}, but the cluster has ${deployed} masters, and their number cannot ` +
+    `${stack}/Cluster: 'masterCount' is ${declared}, but the cluster has ${deployed}, and the number of masters cannot ` +
     `change on a live cluster. Set it: "masterCount": ${deployed} (in the app: in "context" of cdktf.json).`;
 
   it.each([

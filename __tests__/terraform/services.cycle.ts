@@ -78,7 +78,7 @@ describeTerraform("services", () => {
 
     expect(code).toBe(1);
     expect(output).toMatch(
-      /wait-service: broken: broken-1 is (not running|TASK_STAGING) after 20s, wanted TASK_RUNNING and well for 5s/,
+      /wait-service: broken: broken-1 is (not running|TASK_STAGING) after 20s, wanted TASK_RUNNING and healthy for 5s/,
     );
     // what others say meanwhile stands between, and what Terraform itself says of one that takes long
     const ofBroken = output

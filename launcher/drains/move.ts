@@ -23,7 +23,7 @@ export async function moveTasks(context: Context, agent: string): Promise<boolea
   if (moving.length === 0) return true;
   for (const { replica, framework } of moving)
     if (await setMoving(context, leader, framework, true))
-      context.log(`${replica} goes on until its successor is healthy`);
+      context.log(`${replica} keeps running until its successor is healthy`);
   // Also wait for marks that were not confirmed: a busy master may have set them anyway.
   return awaitSuccessors(context, new Set(moving.map(({ framework }) => framework)));
 }

@@ -78,7 +78,7 @@ function mark(host: Host, tasks: readonly Task[]): boolean {
     if (frameworks.length > 0) changeMarks(host, frameworks);
     return true;
   } catch (error) {
-    host.log(`the routers cannot be told which tasks are about to end: ${(error as Error).message}`);
+    host.log(`cannot notify the routers of the tasks that are about to end: ${(error as Error).message}`);
     return false;
   }
 }

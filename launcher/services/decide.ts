@@ -179,7 +179,8 @@ function decide(
   const [other] = definition.stopsFirst || replica.definition.stopsFirst ? others : [];
   if (other !== undefined) return `wait ${other.id} must end first`;
   // They may still run the replica.
-  if (!isSettled) return `wait ${leader.lacking} agents have not come back to the new leader`;
+  if (!isSettled)
+    return `wait ${leader.lacking} ${leader.lacking === 1 ? "agent has" : "agents have"} not come back to the new leader`;
   // Its last update decides whether the next try must wait.
   if (replica.hasEnded) return "wait its last task has just ended";
   // One host alone starts tasks, so that no replica is started twice.

@@ -26,10 +26,10 @@ export const CHARGED: Needs = {
 export function usageOf(configuration: Configuration): ReadonlyMap<string, number> {
   const sums = new Map<string, number>();
   for (const { type, block } of resourcesOf(configuration)) {
-    const copies = copiesOf(block);
+    const instances = instancesOf(block);
     for (const [item, amount] of usesOf(type, block, configuration)) {
-      const name = copies === undefined ? `${item} in a number that only Terraform knows` : item;
-      sums.set(name, (sums.get(name) ?? 0) + amount * (copies ?? 1));
+      const name = instances === undefined ? `${item} in a number that only Terraform knows` : item;
+      sums.set(name, (sums.get(name) ?? 0) + amount * (instances ?? 1));
     }
   }
   // Instance types first: their names have no spaces.
@@ -55,8 +55,8 @@ function usesOf(type: string, block: Block, configuration: Configuration): reado
   }
 }
 
-/** Number of copies of a resource; undefined if only Terraform knows it. */
-function copiesOf({ count = 1, for_each: each }: Block): number | undefined {
+/** Number of instances of a resource; undefined if only Terraform knows it. */
+function instancesOf({ count = 1, for_each: each }: Block): number | undefined {
   return typeof count === "number" && each === undefined ? count : undefined;
 }
 

@@ -111,7 +111,7 @@ export function secretsText(secrets: Record<string, TaskSecret>): string | undef
   return members.length === 0 ? undefined : `{${members.join(",")}}`;
 }
 
-/** The definitions of all copies, one a line. */
+/** The definitions of all replicas, one a line. */
 export function renderDefinitions(scope: Construct, infos: readonly object[]): string {
   try {
     return infos.map(definitionText).join("\n");

@@ -214,7 +214,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
       minCount: count,
       maxCount,
       ...others,
-      // A copy of what every agent serves would be missing on one of the others.
+      // A replica of what every agent serves would be missing on one of the others.
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
       passwords: this.join.handed("agent"),
       files: leanAgentArchive(),

@@ -11,7 +11,7 @@ import {
 } from "./installation";
 import { launcherTriggers } from "./launcher-access";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
-import { copyNames, taskInfo } from "./task-definitions/task-info";
+import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { awaitedBy } from "./task-properties/task-link";
@@ -36,7 +36,7 @@ export class MesosTask extends Construct {
     const spec = taskSpec(this, props);
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
-    const infos = copyNames(spec).map((copy) => taskInfo(spec, copy));
+    const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));
     const definitions = renderDefinitions(this, infos);
     const upload = routeUpload(spec);
     const routes = upload && renderDefinitions(this, [upload]);

@@ -8,7 +8,7 @@ import type { MonitoringChart } from "./monitoring-chart";
 /** Options for monitoring, of your own tasks or of Sock Shop. */
 export interface MonitoringOptions {
   /**
-   * Where alerts are sent. This adds two copies of Alertmanager and two more of Prometheus, so that messages survive the loss of any agent.
+   * Where alerts are sent. This adds two replicas of Alertmanager and two more of Prometheus, so that messages survive the loss of any agent.
    *
    * @default - alerts are only shown on the page
    */

@@ -53,10 +53,10 @@ export class Monitoring extends Construct {
     const prometheus = fitSize(this, prometheusTask(props, watchedTasks(tasks, specs)), count);
 
     this.runPrometheus(prometheus, historyGiB);
-    for (const { taskName, copies = 1 } of own) {
-      if (taskName === AGENT_TASK) this.run("AgentMetrics", exporterTask(copies));
-      if (taskName === STANDBY_TASK) this.run("Standby", standbyTask(prometheus, copies));
-      if (taskName === ALERTS_TASK) this.sendAlerts(alerts as AlertOptions, copies);
+    for (const { taskName, copies: replicas = 1 } of own) {
+      if (taskName === AGENT_TASK) this.run("AgentMetrics", exporterTask(replicas));
+      if (taskName === STANDBY_TASK) this.run("Standby", standbyTask(prometheus, replicas));
+      if (taskName === ALERTS_TASK) this.sendAlerts(alerts as AlertOptions, replicas);
     }
   }
 
@@ -72,10 +72,10 @@ export class Monitoring extends Construct {
     if (holdsVolumes && volume !== undefined) startAfter(started, copyHistory(this, cluster, volume));
   }
 
-  private sendAlerts(alerts: AlertOptions, copies: number): void {
+  private sendAlerts(alerts: AlertOptions, replicas: number): void {
     const { cluster, secretsVersion } = this.props;
     if (cluster instanceof MesosCluster) openMailPort(cluster, alerts.mail);
-    const started = this.run("Alerts", { ...alertsTask(alerts, copies), secretsVersion });
+    const started = this.run("Alerts", { ...alertsTask(alerts, replicas), secretsVersion });
     startAfter(started, checkSecrets(this, alerts));
   }
 

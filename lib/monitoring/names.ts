@@ -1,7 +1,7 @@
 /** Task that runs Prometheus. The command `cdktf-mesos` finds the tasks of the monitoring by these names. */
 export const PAGE_TASK = "monitoring";
 
-/** Task with further copies of Prometheus, which raise the same alerts when the agent of the first one is lost. */
+/** Task with further replicas of Prometheus, which raise the same alerts when the agent of the first one is lost. */
 export const STANDBY_TASK = "monitoring-standby";
 
 /** Task that runs Alertmanager, which sends the messages. */

@@ -38,7 +38,7 @@ const PROMETHEUS = "prom/prometheus-linux-amd64:v2.42.0";
 const NODE_EXPORTER = "prom/node-exporter-linux-amd64:v1.5.0";
 const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
 
-/** Port at which the copies of Alertmanager talk to each other. */
+/** Port at which the replicas of Alertmanager talk to each other. */
 const GOSSIP_PORT = 9094;
 
 /** The tasks of the monitoring, which it watches like the others. */
@@ -50,7 +50,7 @@ export function watchedOwnTasks({ cluster: { agentCount }, alerts }: MonitoringP
       ? []
       : [{ taskName: AGENT_TASK, copies: agentCount, metricsPort: NODE_EXPORTER_PORT }]),
     ...(alerts === undefined ? [] : [{ taskName: ALERTS_TASK, copies, metricsPort: ALERTMANAGER_PORT }]),
-    // Nothing keeps a task away from a certain agent, so only two copies make sure that one is not beside the first Prometheus.
+    // Nothing keeps a task away from a certain agent, so only two replicas make sure that one is not beside the first Prometheus.
     ...(alerts === undefined || copies === 1 ? [] : [{ taskName: STANDBY_TASK, copies }]),
   ];
 }
@@ -96,7 +96,7 @@ function startPrometheus(files: Readonly<Record<string, string>>): string {
   return ["write_files() {", ...written, "}", shippedText("start/prometheus")].join("\n");
 }
 
-/** Further copies of a Prometheus, with just enough history for the alerts. */
+/** Further replicas of a Prometheus, with just enough history for the alerts. */
 export function standbyTask(prometheus: OwnTask, replicas: number): OwnTask {
   const environment = { ...prometheus.environment, KEEP_TIME: "1d", KEEP_SIZE: "1GB" };
   return { ...prometheus, taskName: STANDBY_TASK, environment, cpus: 0.1, replicas, spread: true };
@@ -113,7 +113,7 @@ export function exporterTask(replicas: number): OwnTask {
   };
 }
 
-/** Alertmanager. An update starts a new copy first, which learns from the others what was sent and what is silenced. */
+/** Alertmanager. An update starts a new replica first, which learns from the others what was sent and what is silenced. */
 export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
   const secrets = channelSecrets(options);
   return {

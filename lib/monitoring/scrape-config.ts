@@ -6,7 +6,7 @@ import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT
 const UNUSED_PORT = 1;
 
 /**
- * Configuration of Prometheus: a job for each task, which finds all running copies by the task's name in DNS. The script
+ * Configuration of Prometheus: a job for each task, which finds all running replicas by the task's name in DNS. The script
  * `start/prometheus` writes the files that it names.
  *
  * @param labels labels of all alerts that go to Alertmanager; without them, there is no Alertmanager
@@ -26,7 +26,7 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
     alerting: labels && { alertmanagers },
     scrape_configs: [
       ...tasks.map(scrapeConfig),
-      // Each copy of Prometheus counts the copies of tasks that it has found itself. No task can have the names of these two jobs.
+      // Each replica of Prometheus counts the replicas of tasks that it has found itself. No task can have the names of these two jobs.
       {
         job_name: "own_metrics",
         static_configs: [{ targets: [`localhost:${PROMETHEUS_PORT}`], labels: { job: PAGE_TASK } }],
@@ -46,7 +46,7 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
   };
 }
 
-/** Prometheus counts the copies that it finds, even if it drops them because they have no metrics. */
+/** Prometheus counts the replicas that it finds, even if it drops them because they have no metrics. */
 function scrapeConfig({ taskName, metricsPort }: MonitoredTask): object {
   return {
     job_name: taskName,

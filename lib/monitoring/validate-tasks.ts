@@ -6,6 +6,7 @@ import { shellWord } from "../private/shell-word";
 import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitored-task";
 import type { OwnTask } from "./own-tasks";
+import { counted } from "../private/counted";
 
 /** Linux allows 128 KiB for an argument, and Mesos needs some of that itself. */
 const MOST_BYTES = 115_000;
@@ -49,7 +50,7 @@ export function validateSize(scope: IConstruct, task: OwnTask, count: number): v
   if (bytes <= MOST_BYTES) return;
   throw new ValidationError(
     scope,
-    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${count} tasks; ` +
+    `'tasks' must fit into ${MOST_BYTES} bytes of settings, together with 'charts', got ${bytes} for ${counted(count, "task")}; ` +
       "watch fewer tasks",
   );
 }

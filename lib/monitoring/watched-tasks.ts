@@ -11,7 +11,7 @@ export interface WatchedTask extends MonitoredTask {
 }
 
 /**
- * Completes tasks with their copies and links.
+ * Completes tasks with their replicas and links.
  *
  * @param specs the tasks that the program has declared so far; others may be in another stack
  */

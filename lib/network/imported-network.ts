@@ -211,7 +211,7 @@ function validateLists(scope: Construct, attributes: NetworkAttributes): void {
     if (list !== undefined && list.length !== zones) {
       throw new ValidationError(
         scope,
-        `'${property}' must have one entry for each of the ${zones} zones, got ${JSON.stringify(list)}`,
+        `'${property}' must have one entry for ${zones === 1 ? "the only zone" : `each of the ${zones} zones`}, got ${JSON.stringify(list)}`,
       );
     }
   }

@@ -21,6 +21,7 @@ import { PublicSubnets } from "./public-subnets";
 import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
+import { counted } from "../private/counted";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -263,7 +264,7 @@ function validateZones(scope: Construct, props: NetworkProps): number {
     const names = JSON.stringify(props.availabilityZones);
     throw new ValidationError(
       scope,
-      `'availabilityZones' must name ${zones} zones, got ${names}; name as many as 'zones' says`,
+      `'availabilityZones' must name ${counted(zones, "zone")}, got ${names}; name as many as 'zones' says`,
     );
   }
   return zones;
@@ -288,7 +289,7 @@ function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
     const rule =
       cidr.prefix < 16
         ? "no larger than a /16, the largest AWS takes"
-        : `at most a /${longest} to hold the subnets of ${zones} zones`;
+        : `at most a /${longest} to hold the subnets of ${counted(zones, "zone")}`;
     throw new ValidationError(scope, `'cidr' must be ${rule}, got ${JSON.stringify(text)}`);
   }
   return cidr;

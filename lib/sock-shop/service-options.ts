@@ -24,13 +24,13 @@ export interface SockShopServiceOptions {
    */
   readonly user?: string;
   /**
-   * CPUs of each copy.
+   * CPUs of each replica.
    *
    * @default - `cpus` of the shop; 0.1 for the edge router
    */
   readonly cpus?: number;
   /**
-   * Memory of each copy, in MiB.
+   * Memory of each replica, in MiB.
    *
    * @default - the service's own value, listed in docs/services.md
    */

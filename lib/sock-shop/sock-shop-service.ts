@@ -16,11 +16,11 @@ export interface SockShopService extends Omit<MesosTaskProps, ChosenByShop> {
   readonly healthCheck: HealthCheck;
   /** Port with the metric `request_duration_seconds`, at `/metrics`. */
   readonly metricsPort?: number;
-  /** Whether it has data of its own, which a second copy would not share. */
+  /** Whether it has data of its own, which a second replica would not share. */
   readonly keepsData?: true;
   /** Folder in which it keeps data of customers. With a volume, that outlives the task. */
   readonly dataPath?: string;
-  /** Whether a copy runs on every agent, so that its `hostPorts` answer at each of them. */
+  /** Whether a replica runs on every agent, so that its `hostPorts` answer at each of them. */
   readonly onEveryAgent?: true;
   /**
    * Settings of the first release, where those above differ. They stay in the service's definition, so that an upgrade restarts no task:

@@ -38,13 +38,13 @@ export interface SockShopProps {
    */
   readonly pinDigests?: boolean;
   /**
-   * CPUs of each copy of a service, except the edge router.
+   * CPUs of each replica of a service, except the edge router.
    *
    * @default 0.2
    */
   readonly cpus?: number;
   /**
-   * Number of copies of each service that keeps no data, on different agents. With 2 copies, the shop stays open while one
+   * Number of replicas of each service that keeps no data, on different agents. With 2 replicas, the shop stays open while one
    * of their agents is replaced.
    *
    * @default 1
@@ -120,7 +120,7 @@ export class SockShop extends Construct {
     validateServices(this, services);
     validateRegistry(this, props.registry);
     validateWholeNumber(this, "copies", props.copies ?? 1, [1, 1000]);
-    refuseCopies(this, props);
+    refuseTooManyReplicas(this, props);
     const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => services[name]?.enabled !== false);
     this.serviceNames = enabled.map(({ name }) => name);
     const shop = {
@@ -164,7 +164,7 @@ export class SockShop extends Construct {
       ...service,
       ...service.released,
       ...given(options),
-      ...copiesOf(service, shop),
+      ...replicasOf(service, shop),
       cluster: shop.cluster,
       // the services are the same on every cluster
       defaultsVersion: DefaultsVersion.V1,
@@ -185,18 +185,18 @@ function given(options: SockShopServiceOptions): SockShopServiceOptions {
 }
 
 /** Otherwise each service would be refused on its own. */
-function refuseCopies(scope: Construct, { cluster, copies = 1 }: SockShopProps): void {
+function refuseTooManyReplicas(scope: Construct, { cluster, copies = 1 }: SockShopProps): void {
   const { agentCount = Infinity } = cluster;
   if (copies === 1 || copies <= agentCount) return;
   throw new ValidationError(
     scope,
-    `'copies' must be at most the number of agents, ${agentCount}, as each copy runs on its own, got ${copies}; ` +
-      "use fewer copies, or more agents",
+    `'copies' must be at most the number of agents, ${agentCount}, as each replica runs on its own, got ${copies}; ` +
+      "use fewer replicas, or more agents",
   );
 }
 
-/** How many copies of a service run, and where. */
-function copiesOf(
+/** How many replicas of a service run, and where. */
+function replicasOf(
   { onEveryAgent, keepsData }: SockShopService,
   { cluster, copies = 1 }: SockShopProps,
 ): { readonly replicas?: number; readonly spread?: boolean } {

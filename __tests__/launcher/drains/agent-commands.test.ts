@@ -80,7 +80,7 @@ describe("drain-agent", () => {
     host.clock.after(200, () => change({ frameworks: [successor()] }));
 
     expect((await drain()).stderr).toBe(
-      `${MOVING}drain-agent: web-1 goes on until its successor is healthy\n`,
+      `${MOVING}drain-agent: web-1 keeps running until its successor is healthy\n`,
     );
     expect(calls).toEqual(["DEACTIVATE_AGENT A-1", "mark F-1", "mark F-1", "DRAIN_AGENT A-1"]);
     expect(host.clock.elapsed()).toBe(200);

@@ -60,7 +60,7 @@ describe("uninstall-launcher", () => {
 
     expect(await run(master, "uninstall-launcher")).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining("no leading master answers, so tasks may go on"),
+      stderr: expect.stringContaining("no leading master answers, so tasks may still run"),
     });
   });
 });

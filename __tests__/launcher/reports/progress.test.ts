@@ -90,7 +90,7 @@ describe("the progress of web-1 and web-2", () => {
     [
       "a new leader lacks agents",
       { ...lacking, elected_time: 990 },
-      "the leading master lacks 1 agents, which may come back with tasks it does not know",
+      "the leading master lacks 1 agent, which may come back with tasks it does not know",
     ],
     ["the leader has lacked agents for long", { ...lacking, elected_time: 900 }, "since 900"],
   ])("when %s", (_, state, expected) => {

@@ -152,12 +152,12 @@ describe("wait-service", () => {
       "the leader lacks agents",
       () =>
         (host.state = masterState([], { elected_time: host.clock.now(), recovered_slaves: [agentJson(2)] })),
-      /the leading master lacks 1 agents, .*, web-1 is not running/,
+      /the leading master lacks 1 agent, .*, web-1 is not running/,
     ],
     [
       "it has just started again",
       () => runs(taskJson(TASK, { since: host.clock.now() })),
-      /it does not stay well/,
+      /it does not stay healthy/,
     ],
   ])("reports on a replica when its time is up and %s", async (_, arrange, why) => {
     arrange();
@@ -206,7 +206,7 @@ describe("the report of wait-service", () => {
         indented(["F2", "F3", "F4"].map((name) => `${TASK}: TASK_FAILED, REASON_${name}, no ${name}`)) +
         `end of what web-1 wrote to its standard error:\n${indented(errors.slice(-15))}` +
         "to see more, on the master at 10.0.0.1: sudo journalctl -u mesos-launcher\n" +
-        logged("web: web-1 is not running after 0s, wanted TASK_RUNNING and well for 5s"),
+        logged("web: web-1 is not running after 0s, wanted TASK_RUNNING and healthy for 5s"),
     );
   });
 
@@ -268,8 +268,8 @@ describe("the report of wait-service", () => {
     host.install(definitionOf(TASK, {}, { resources: needs({ spread: 1 }) }));
     agents(agentJson(1), agentJson(2, { resources: { spread: "[0-999999]" } }));
 
-    expect((await report()).match(/.*cannot keep copies apart/g)).toEqual([
-      "the agent at 10.0.1.1 was set up by an earlier release, and cannot keep copies apart",
+    expect((await report()).match(/.*cannot keep replicas apart/g)).toEqual([
+      "the agent at 10.0.1.1 was set up by an earlier release, and cannot keep replicas apart",
     ]);
   });
 

@@ -286,7 +286,7 @@ it.each([
   ["stop-task", "TASK..."],
   ["pause-service", "NAME"],
   ["resume-service", "NAME"],
-  ["restart-copy", "COPY"],
+  ["restart-copy", "REPLICA"],
   ["roll-back", "NAME GENERATION <DEFINITIONS"],
   ["previous-version", "NAME GENERATION"],
   ["amend-services", "FILE"],

@@ -37,7 +37,8 @@ export const ROUTE_EVENTS: readonly RouteEvent[] = [
   {
     name: "route-bad-update",
     title: "an update to a version that never becomes healthy",
-    play: (stack) => stack.refusedDeploy({ version: "bad" }, /the previous version runs on all copies again/),
+    play: (stack) =>
+      stack.refusedDeploy({ version: "bad" }, /the previous version runs on all replicas again/),
   },
   {
     name: "route-stop-first",

@@ -38,7 +38,7 @@ async function stop(context: Context, names: readonly string[]): Promise<void> {
     context,
     names.filter((name) => services.has(name)),
   );
-  if (left === undefined) context.log("no leading master answers, so tasks may go on");
+  if (left === undefined) context.log("no leading master answers, so tasks may still run");
   for (const { service, framework } of left ?? []) context.log(stillRuns(service, [framework]));
 }
 

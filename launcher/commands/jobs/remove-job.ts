@@ -23,7 +23,7 @@ export function removeJob(context: Context, job: string): Promise<void> {
     const left = await awaitGone(context, job);
     if (left === undefined)
       throw new Failure(
-        `${job} starts no more runs here, but no leading master answers, so one may go on; destroy again when one does`,
+        `${job} starts no more runs here, but no leading master answers, so one may still run; destroy again when one does`,
       );
     if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
     files.remove(statusFiles(context).folderOf(job));

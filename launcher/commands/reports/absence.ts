@@ -41,7 +41,7 @@ function inWords(need: Scalar | Ranges): string {
     cpus: `${amount} CPUs`,
     mem: `${amount} MiB`,
     ports: `port ${amount}`,
-    spread: "no other copy of it",
+    spread: "no other replica of it",
   };
   return words[need.name] ?? need.name;
 }

@@ -39,8 +39,8 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
   return [
     ...withoutSpread.map(
       ({ hostname }) =>
-        `${older(hostname)}, and cannot keep copies apart; add new agents, ` +
-        `or deploy without spread (in the app: with one copy) and ${RENEW}`,
+        `${older(hostname)}, and cannot keep replicas apart; add new agents, ` +
+        `or deploy without spread (in the app: with one replica) and ${RENEW}`,
     ),
     ...full.map(
       ({ hostname }) =>

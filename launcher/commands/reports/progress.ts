@@ -26,7 +26,7 @@ export function progressOf(wanted: readonly Wanted[], view: View, now: number, p
   if (leader !== undefined && !isSettled(view, now, periods))
     lacks.set(
       "the leading master",
-      `lacks ${leader.lacking} agents, which may come back with tasks it does not know`,
+      `lacks ${leader.lacking} ${leader.lacking === 1 ? "agent" : "agents"}, which may come back with tasks it does not know`,
     );
   const live = view.tasks.filter(({ isLive, isFill }) => isLive && !isFill);
   const tasksOf = groupBy(live, ({ replica }) => replica);

@@ -135,11 +135,11 @@ class Wait {
       .sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }))
       .map((words) => words.join(" "))
       .join(", ");
-    const goal = `wanted TASK_RUNNING and well for ${this.stableSec}s`;
+    const goal = `wanted TASK_RUNNING and healthy for ${this.stableSec}s`;
     return this.fail(
       view,
       shown ?? this.wanted[0],
-      `${what || "it does not stay well"} after ${this.timeoutSec}s, ${goal}`,
+      `${what || "it does not stay healthy"} after ${this.timeoutSec}s, ${goal}`,
     );
   }
 

@@ -42,8 +42,8 @@ export const resumeService: Command = {
 };
 
 /** Ends one replica of a service if this host leads, so that it restarts only once. The launcher starts it again. */
-export const restartCopy: Command = {
-  usage: "COPY",
+export const restartReplica: Command = {
+  usage: "REPLICA",
   accepts: (args) => args.length === 1,
   async run(context, [given]) {
     const replica = requireName(given);

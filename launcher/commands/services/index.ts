@@ -1,6 +1,6 @@
 import type { Commands } from "../command";
 import { amendServices } from "./amend-services";
-import { pauseService, restartCopy, resumeService } from "./by-hand";
+import { pauseService, restartReplica, resumeService } from "./by-hand";
 import { installService } from "./install-service";
 import { previousVersion, rollBack } from "./roll-back";
 import { stopService } from "./stop-service";
@@ -11,7 +11,7 @@ export const SERVICE_COMMANDS: Commands = {
   "install-service": installService,
   "pause-service": pauseService,
   "previous-version": previousVersion,
-  "restart-copy": restartCopy,
+  "restart-copy": restartReplica,
   "resume-service": resumeService,
   "roll-back": rollBack,
   "stop-service": stopService,

@@ -97,7 +97,7 @@ export function compareWithCluster(
         {
           condition: `\${${cluster}.name == "" || ${masters} == var.master_count}`,
           errorMessage:
-            `masterCount is ${settings.masterCount}, but the cluster has \${${masters}} masters. ` +
+            `masterCount is ${settings.masterCount}, but the cluster has \${${masters}}. ` +
             keepLine("masterCount", `\${${masters}}`),
         },
         ...defaults.map((name) => {

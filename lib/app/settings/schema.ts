@@ -125,7 +125,7 @@ const SETTINGS = {
     name: "copies",
     kind: COUNT,
     default: 1,
-    description: "Number of copies of each service that keeps no data, on different agents",
+    description: "Number of replicas of each service that keeps no data, on different agents",
   },
   monitoring: {
     name: "monitoring",

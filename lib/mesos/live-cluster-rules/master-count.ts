@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { keepAttribute } from "../../private/kept-value";
 import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";
+import { counted } from "../../private/counted";
 
 /** Properties for `MasterCount`. */
 export interface MasterCountProps {
@@ -103,13 +104,13 @@ export class MasterCount extends Construct {
     const path = this.node.scope?.node.path;
     const [declared, fix] =
       vpcId === undefined
-        ? [`'masters' has ${masterCount} hosts`, "Declare as many as before."]
+        ? [`'masters' has ${counted(masterCount, "host")}`, "Declare as many as before."]
         : [
             `'masterCount' is ${masterCount}`,
             `Set it: "masterCount": ${deployed} (in the app: in "context" of cdktf.json).`,
           ];
     return (
-      `${path}: ${declared}, but the cluster has ${deployed} masters, and their number ` +
+      `${path}: ${declared}, but the cluster has ${deployed}, and the number of masters ` +
       `cannot change on a live cluster. ${fix} For another number, create a second cluster.`
     );
   }

@@ -26,7 +26,7 @@ export function agentTypeRefusal({ path, type, address, group }: TypedGroup): st
       ? keep("agentType")
       : `To keep the type, set 'agentType' of the group to "${DEPLOYED}".`;
   return (
-    `${difference(where, "agentType", type)} ${agents} would stop at once, and go on offering tasks the CPUs and memory of ` +
+    `${difference(where, "agentType", type)} ${agents} would stop at once, and keep offering tasks the CPUs and memory of ` +
     `their old type. ${keepIt} ${oneByOne("agents", address)}`
   );
 }

@@ -1,4 +1,5 @@
 import type { MachineSize } from "../../machine/instance-type";
+import { counted } from "../../private/counted";
 
 /** Agents with the same resources. */
 export interface AgentKind {
@@ -58,5 +59,5 @@ export function kindsOf(agents: AgentPool): readonly AgentKind[] {
 export function agentsOf(kinds: readonly AgentKind[]): string {
   const [{ group } = {}, ...others] = kinds;
   const total = kinds.reduce((sum, { count = 0 }) => sum + count, 0);
-  return `${total} agents${group === undefined || others.length > 0 ? "" : ` of the group ${JSON.stringify(group)}`}`;
+  return `${counted(total, "agent")}${group === undefined || others.length > 0 ? "" : ` of the group ${JSON.stringify(group)}`}`;
 }

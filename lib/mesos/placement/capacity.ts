@@ -8,7 +8,7 @@ import { crowded } from "./volume-agents";
 
 /**
  * Error messages for tasks that can never all run: a task is too large for any agent, no agent offers a port, all tasks
- * together need more than all agents have, or more copies need the same port than there are agents.
+ * together need more than all agents have, or more replicas need the same port than there are agents.
  *
  * @param clusterPath path of the cluster's construct
  */

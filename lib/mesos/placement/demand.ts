@@ -1,6 +1,6 @@
 import type { MachineSize } from "../../machine/instance-type";
 
-/** Resources that a task needs on the agents: CPUs and memory for each copy, and ports. */
+/** Resources that a task needs on the agents: CPUs and memory for each replica, and ports. */
 export interface Demand {
   readonly taskName: string;
   readonly cpus: number;
@@ -10,9 +10,9 @@ export interface Demand {
   readonly agentGroup?: string;
   /** Path of its construct. */
   readonly path: string;
-  /** Number of copies that run. */
+  /** Number of replicas that run. Programs of earlier releases know it by this name. */
   readonly copies: number;
-  /** Whether an update starts a new copy before it ends an old one. */
+  /** Whether an update starts a new replica before it ends an old one. */
   readonly startsFirst: boolean;
   /** The agent with its volumes, if it has any. */
   readonly agent?: string;

@@ -1,6 +1,7 @@
 import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand, thousandths } from "./demand";
 import { capacityProblems } from "./capacity";
+import { counted } from "../../private/counted";
 
 /** A warning if the tasks fit on the agents in total, but not when they are placed one by one. */
 export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): string | undefined {
@@ -15,12 +16,12 @@ export function unplacedWarning(agents: AgentPool, demands: readonly Demand[]): 
 }
 
 /**
- * The first task with a copy that fits on no agent any more, when all copies are placed one by one.
+ * The first task with a replica that fits on no agent any more, when all replicas are placed one by one.
  *
- * Copies that need a group of agents come first, then those that take ports of their agent, then the largest. Each goes
- * to the first agent with enough room. A copy that gets no place here may also wait for an offer forever on Mesos.
+ * Replicas that need a group of agents come first, then those that take ports of their agent, then the largest. Each goes
+ * to the first agent with enough room. A replica that gets no place here may also wait for an offer forever on Mesos.
  *
- * @returns undefined when all copies have a place, or the agents are not known
+ * @returns undefined when all replicas have a place, or the agents are not known
  */
 export function firstUnplaced(agents: AgentPool, demands: readonly Demand[]): Demand | undefined {
   const free = freeAgents(agents);
@@ -31,18 +32,18 @@ export function firstUnplaced(agents: AgentPool, demands: readonly Demand[]): De
   };
   const share = (demand: Demand) =>
     Math.max(demand.cpus / largest.cpus, demand.memoryMiB / largest.memoryMiB);
-  const copies = demands
+  const replicas = demands
     .flatMap((demand) => Array.from({ length: demand.copies }, () => demand))
     .sort(
       (a, b) => needsGroup(b) - needsGroup(a) || apart(b).length - apart(a).length || share(b) - share(a),
     );
-  // During an update of the largest task, one more copy of it runs.
-  const updated = copies
+  // During an update of the largest task, one more replica of it runs.
+  const updated = replicas
     .filter(({ startsFirst }) => startsFirst)
     .sort((a, b) => share(b) - share(a))
     .slice(0, 1)
     .map((demand) => ({ ...demand, spread: false }));
-  return [...copies, ...updated].find((demand) => !place(demand, free));
+  return [...replicas, ...updated].find((demand) => !place(demand, free));
 }
 
 /** An agent with the resources that it still has, in thousandths. */
@@ -50,11 +51,11 @@ interface FreeAgent {
   readonly group?: string;
   cpus: number;
   memoryMiB: number;
-  /** Ports and names that no further copy may have: see `apart`. */
+  /** Ports and names that no further replica may have: see `apart`. */
   readonly taken: Set<number | string>;
 }
 
-/** Gives a copy the room that it needs on the first agent that has it; false if none has. */
+/** Gives a replica the room that it needs on the first agent that has it; false if none has. */
 function place(demand: Demand, agents: readonly FreeAgent[]): boolean {
   const agent = agents.find(
     ({ group, cpus, memoryMiB, taken }) =>
@@ -70,7 +71,7 @@ function place(demand: Demand, agents: readonly FreeAgent[]): boolean {
   return true;
 }
 
-/** Ports of a task, and its name if it is spread: two copies with one of them in common need different agents. */
+/** Ports of a task, and its name if it is spread: two replicas with one of them in common need different agents. */
 function apart({ hostPorts, spread, taskName }: Demand): readonly (number | string)[] {
   return spread ? [...hostPorts, taskName] : hostPorts;
 }
@@ -95,5 +96,5 @@ function freeAgents(agents: AgentPool): FreeAgent[] | undefined {
 }
 
 function kindText({ count, resources }: AgentKind): string {
-  return `${count} agents of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
+  return `${counted(count, "agent")} of ${resources?.cpus} cpus and ${resources?.memoryMiB} MiB`;
 }

@@ -45,12 +45,12 @@ export function portsTooMany(kinds: readonly AgentKind[], demands: readonly Dema
   const ports = [...new Set(demands.flatMap(({ hostPorts }) => hostPorts))];
   return ports.flatMap((port) => {
     const takers = demands.filter(({ hostPorts }) => hostPorts.includes(port));
-    const copies = takers.reduce((sum, taker) => sum + taker.copies, 0);
-    if (copies <= count) return [];
+    const replicas = takers.reduce((sum, taker) => sum + taker.copies, 0);
+    if (replicas <= count) return [];
     const names = takers.map(({ taskName }) => JSON.stringify(taskName)).join(" and ");
     return [
-      `port ${port} can be used only once on each agent, got ${copies} copies of ${names} for ${agentsOf(kinds)}; ` +
-        "use fewer copies, another port, or more agents",
+      `port ${port} can be used only once on each agent, got ${replicas} replicas of ${names} for ${agentsOf(kinds)}; ` +
+        "use fewer replicas, another port, or more agents",
     ];
   });
 }

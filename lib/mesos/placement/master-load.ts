@@ -35,5 +35,5 @@ export function masterLoadWarning(tasks: number, masterType?: string): string | 
           `a master of the type ${JSON.stringify(masterType)} can hold ${most}`,
           "use a larger 'masterType', such as \"m7i.large\"",
         ];
-  return `the cluster has ${tasks} tasks, counting each copy and each job, but ${master}; ${fix}`;
+  return `the cluster has ${tasks} tasks, counting each replica and each job, but ${master}; ${fix}`;
 }

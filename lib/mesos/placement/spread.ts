@@ -6,17 +6,17 @@ import { suitable } from "./groups";
 const LAST = 999_999;
 
 /**
- * Resource that each agent offers, in the format of `--resources`. Copies of a task that need the same number of it never run on
+ * Resource that each agent offers, in the format of `--resources`. Replicas of a task that need the same number of it never run on
  * the same agent.
  *
- * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to keep copies apart.
+ * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to keep replicas apart.
  */
 export const SPREAD_OFFERED = `spread:[0-${LAST}]`;
 
 /**
- * The part of that resource that a copy needs.
+ * The part of that resource that a replica needs.
  *
- * The number depends on the whole definition, so that an update can start a new copy beside an old one.
+ * The number depends on the whole definition, so that an update can start a new replica beside an old one.
  *
  * @param hash hash of the TaskInfo that all replicas share
  */
@@ -35,7 +35,7 @@ export function spreadTooFar(agents: AgentPool, demand: Demand): string[] {
   const count = kinds.reduce((sum, kind) => sum + (kind.count ?? Infinity), 0);
   if (!demand.spread || demand.copies <= count) return [];
   return [
-    `${demand.path}: 'replicas' must be at most ${count}, as there are ${agentsOf(kinds)} and 'spread' gives each copy ` +
-      `its own, got ${demand.copies}; use fewer copies, or more agents`,
+    `${demand.path}: 'replicas' must be at most ${count}, as the cluster has ${agentsOf(kinds)} and 'spread' gives each replica ` +
+      `its own, got ${demand.copies}; use fewer replicas, or more agents`,
   ];
 }

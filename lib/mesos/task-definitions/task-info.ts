@@ -20,21 +20,21 @@ import { definitionHash, definitionText } from "./task-definition";
 /** Label with the version of the secrets. */
 export const SECRETS_LABEL = LABELS.secrets;
 
-/** Names of a task's copies. The launchers append a generation to get the id of each copy in Mesos. */
-export function copyNames({ taskName, replicas }: Pick<TaskSpec, "taskName" | "replicas">): string[] {
+/** Names of a task's replicas. The launchers append a generation to get the id of each replica in Mesos. */
+export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" | "replicas">): string[] {
   return Array.from({ length: replicas }, (_, index) => `${taskName}-${index + 1}`);
 }
 
 /**
- * The TaskInfo of one copy of a task: a container of the Mesos containerizer, with the task's name in DNS. It uses the
+ * The TaskInfo of one replica of a task: a container of the Mesos containerizer, with the task's name in DNS. It uses the
  * Weave network, or its agent's network if it has host ports.
  *
- * @param copy name of the copy
+ * @param replica name of the replica
  */
-export function taskInfo(spec: TaskSpec, copy: string): TaskInfo {
+export function taskInfo(spec: TaskSpec, replica: string): TaskInfo {
   const info = infoAnywhere(spec);
   const resources = spec.spread ? [...info.resources, spreadNeeded(info)] : info.resources;
-  return { ...info, task_id: { value: copy }, resources };
+  return { ...info, task_id: { value: replica }, resources };
 }
 
 /** The resource that keeps the replicas of a definition on different agents. */
@@ -42,7 +42,7 @@ export function spreadNeeded(definition: object): Ranges {
   return spreadResource(definitionHash(definitionText(definition)));
 }
 
-/** The TaskInfo that all copies share, still without an id. */
+/** The TaskInfo that all replicas share, still without an id. */
 function infoAnywhere(spec: TaskSpec): TaskInfo {
   const own = {
     [LABELS.update]: UpdateStrategy[spec.updateStrategy],

@@ -82,7 +82,7 @@ export interface ContainerOptions {
    */
   readonly memoryMiB?: number;
   /**
-   * Volumes of the task, at most 32, whose data outlives it. The task then runs on their agent, in one copy. No other task may use them.
+   * Volumes of the task, at most 32, whose data outlives it. The task then runs on their agent, in one replica. No other task may use them.
    *
    * @default - none: what the task writes is gone when it ends
    */

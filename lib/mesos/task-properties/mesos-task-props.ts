@@ -35,7 +35,7 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly routes?: TaskRoute[];
   /**
-   * Time that open requests of `routes` get before their copy is stopped, in seconds, from 0 to 120. New ones go to other copies by then.
+   * Time that open requests of `routes` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
    *
    * @default 5
    */
@@ -48,14 +48,14 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly healthCheck?: HealthCheck;
   /**
-   * Number of copies that run, from 1 to 1000. They share the task's name in DNS; their ids in Mesos begin with
+   * Number of replicas that run, from 1 to 1000. They share the task's name in DNS; their ids in Mesos begin with
    * `<taskName>-1`, `<taskName>-2` and so on.
    *
    * @default 1
    */
   readonly replicas?: number;
   /**
-   * Whether the copies run on different agents. There must then be at least as many agents as copies.
+   * Whether the replicas run on different agents. There must then be at least as many agents as replicas.
    *
    * Agents made before version 0.2 cannot run such a task: renew them first.
    *
@@ -63,13 +63,13 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly spread?: boolean;
   /**
-   * Order in which an update starts the new version of a copy and stops the old one. It changes one copy after another.
+   * Order in which an update starts the new version of a replica and stops the old one. It changes one replica after another.
    *
    * @default - START_FIRST; STOP_FIRST with `volumes`, and with `hostPorts`, because the old version may occupy them on every agent
    */
   readonly updateStrategy?: UpdateStrategy;
   /**
-   * Time limit for the start of each copy, in seconds, including the pull of its image. A deploy fails if the copy does
+   * Time limit for the start of each replica, in seconds, including the pull of its image. A deploy fails if the replica does
    * not run by then, and an update goes back to the old version.
    *
    * @default 600

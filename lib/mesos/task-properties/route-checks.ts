@@ -219,7 +219,7 @@ function portOf(scope: Construct, route: TaskRoute, ports: readonly number[]): n
   );
 }
 
-/** Without a check, a new copy would get requests before it listens. Mesos has one check for each task. */
+/** Without a check, a new replica would get requests before it listens. Mesos has one check for each task. */
 function healthCheckOf(scope: Construct, routes: TaskRoute[], given?: HealthCheck): HealthCheck | undefined {
   let check = given;
   for (const { port, healthPath } of routes) {

@@ -21,10 +21,10 @@ export interface TaskRoute {
    */
   readonly port?: number;
   /**
-   * Path that a healthy copy answers with a status from 200 to 399. It becomes the task's `healthCheck`, and only copies that pass it get
+   * Path that a healthy replica answers with a status from 200 to 399. It becomes the task's `healthCheck`, and only replicas that pass it get
    * requests.
    *
-   * @default - the task's `healthCheck`; without one, a copy is healthy if it accepts connections
+   * @default - the task's `healthCheck`; without one, a replica is healthy if it accepts connections
    */
   readonly healthPath?: string;
   /**
@@ -53,7 +53,7 @@ export interface TaskRoute {
    */
   readonly user?: string;
   /**
-   * HTML page that visitors get with the status 503 while no copy serves, at most 12,000 bytes.
+   * HTML page that visitors get with the status 503 while no replica serves, at most 12,000 bytes.
    *
    * @default - a short page of the router
    */

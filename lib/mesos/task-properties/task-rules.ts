@@ -104,7 +104,7 @@ export const TASK_RULES = {
   agentGroup: { kind: "text", check: validateGroupName },
   updateStrategy: {
     kind: "number",
-    // With host ports the old copy stops first: otherwise the new one might find no agent with a free port. Only one may use a volume.
+    // With host ports the old replica stops first: otherwise the new one might find no agent with a free port. Only one may use a volume.
     default: ({ hostPorts = [], volumes = [] }) =>
       hostPorts.length + volumes.length > 0 ? UpdateStrategy.STOP_FIRST : UpdateStrategy.START_FIRST,
   },

@@ -85,7 +85,7 @@ function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }:
 }
 
 /**
- * Refuses settings with which two copies could write to a volume, and volumes of another cluster or on several agents.
+ * Refuses settings with which two replicas could write to a volume, and volumes of another cluster or on several agents.
  *
  * @throws ValidationError naming the property, the value and the fix
  */
@@ -95,12 +95,12 @@ export function validateVolumeUse(scope: Construct, task: CompleteTask): void {
   const refuse = (message: string) => new ValidationError(scope, message);
   if (replicas !== 1) {
     throw refuse(
-      `'replicas' must be 1 with 'volumes', got ${replicas}; declare a task and a volume for each copy`,
+      `'replicas' must be 1 with 'volumes', got ${replicas}; declare a task and a volume for each replica`,
     );
   }
   if (updateStrategy === UpdateStrategy.START_FIRST) {
     throw refuse(
-      "'updateStrategy' must be STOP_FIRST with 'volumes', got START_FIRST; only one copy may use a volume",
+      "'updateStrategy' must be STOP_FIRST with 'volumes', got START_FIRST; only one replica may use a volume",
     );
   }
   validateVolumeAgent(scope, task);

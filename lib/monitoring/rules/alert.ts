@@ -32,7 +32,7 @@ export interface Alert {
 const SETTLING = "2m";
 
 /**
- * The rule of Prometheus for an alert. Its only labels are `who` and `severity`, so all copies of Prometheus raise the same alert.
+ * The rule of Prometheus for an alert. Its only labels are `who` and `severity`, so all replicas of Prometheus raise the same alert.
  *
  * @see https://prometheus.io/docs/prometheus/2.42/configuration/alerting_rules/
  */

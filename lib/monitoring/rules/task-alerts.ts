@@ -13,11 +13,11 @@ const DEPENDENTS =
 
 const LOGS = `${COMMAND} logs ${WHO}`;
 
-/** Reasons why a task lacks copies that need no message of their own. */
+/** Reasons why a task lacks replicas that need no message of their own. */
 const EXCUSES = [
   // It went missing with an agent. One that fails later has a problem of its own.
   `task:missing:since < scalar(${AGENT_AWAY}) + 300`,
-  // A deploy has only just declared these copies.
+  // A deploy has only just declared these replicas.
   `task:copies:declared unless max_over_time(task:copies:running[${START_SEC}s]) >= task:copies:declared ` +
     `unless last_over_time(task:copies:declared[1h] offset ${START_SEC}s) == task:copies:declared`,
   // A new version is being pulled.
@@ -42,7 +42,7 @@ export const TASK_ALERTS: readonly Alert[] = [
     hint: `If somebody has stopped it: ${COMMAND} start ${WHO}`,
   },
   {
-    // An update runs one copy too many, for minutes if there are many copies.
+    // An update runs one replica too many, for minutes if there are many replicas.
     ...{ name: "TooManyCopies", when: "task:copies:running > task:copies:declared", about: "task" },
     after: "20m",
     summary: `${WHO} runs more copies than declared`,

@@ -1,13 +1,13 @@
 import type { WatchedTask } from "../watched-tasks";
 import { held, type Recording, relabel, since } from "./promql";
 
-/** Condition that a task runs fewer copies than declared. */
+/** Condition that a task runs fewer replicas than declared. */
 export const TOO_FEW = "task:copies:running < task:copies:declared";
 
 /** Requests that customers or other services made. Health checks and Prometheus make the others. */
 const REAL = "route!~'/?(health|metrics)'";
 
-/** Copies of each task that Mesos-DNS lists: those that run and have not been killed for failing health checks. */
+/** Replicas of each task that Mesos-DNS lists: those that run and have not been killed for failing health checks. */
 const LISTED = relabel("prometheus_sd_discovered_targets{name='scrape'}", "config", "task");
 
 /** Series with what the program declares about its tasks. */
@@ -24,7 +24,7 @@ export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
   ]);
 }
 
-/** Series about tasks, routes, volumes and jobs. Of a task's CPU and memory, they have those of its busiest copy. */
+/** Series about tasks, routes, volumes and jobs. Of a task's CPU and memory, they have those of its busiest replica. */
 export const TASK_SERIES: readonly Recording[] = [
   { record: "task:copies:running", expr: `max by (task) (${LISTED}) and task:copies:declared` },
   since("task:missing:since", TOO_FEW, "task"),

@@ -62,7 +62,7 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
     texts: [
       "Command exited with status 1",
       "a crash that was planned",
-      "wanted TASK_RUNNING and well for 2s",
+      "wanted TASK_RUNNING and healthy for 2s",
     ],
     tasks: { [VICTIM]: "crash" },
     env: () => SHORT_START,
@@ -82,7 +82,7 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
   "image-missing": {
     description: `the image of ${VICTIM} does not exist`,
     outcome: "fails",
-    texts: ["404 Not Found", "wanted TASK_RUNNING and well for 2s"],
+    texts: ["404 Not Found", "wanted TASK_RUNNING and healthy for 2s"],
     tasks: { [VICTIM]: "image-missing" },
     env: () => SHORT_START,
   },

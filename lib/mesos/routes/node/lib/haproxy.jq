@@ -104,9 +104,9 @@ def backend($certified):
   (select(.login != null) | "  http-request auth realm \(title | quoted) unless { req.fhdr(authorization),word(2,' '),sha2(256),hex -i \(.login) }"),
   (select(.page != null) | "  http-error status 503 content-type \"text/html; charset=utf-8\" hdr Cache-Control no-store string \(.page | quoted)"),
   if .redirectTo != null then "  http-request redirect prefix \(.redirectTo) code 308" else
-    # Mesos checks the health. With all routers asking all copies, a large cluster would be busy with checks.
+    # Mesos checks the health. With all routers asking all replicas, a large cluster would be busy with checks.
     "  server-template copy \(2 * .copies + 2) 0.0.0.0:\(.port) disabled check inter 10m fastinter 1s downinter 1s rise 1 fall 1 observe layer4 error-limit 3 on-error mark-down",
-    # For a process that a reload has replaced, once all copies that it knew are gone; see copies.lua.
+    # For a process that a reload has replaced, once all replicas that it knew are gone; see copies.lua.
     "  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }
   acl direct var(txn.copy) -m sub :
   http-request set-dst var(txn.copy),field(1,:) if direct

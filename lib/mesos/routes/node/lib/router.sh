@@ -6,8 +6,8 @@
 # Each Mesos master serves $ROUTER_SHARED/public as /assets/cdktf-mesos. It asks for no password there, so all but two files are encrypted:
 #
 #   index         TIME PERIOD COPIES ROUTES CERTIFICATES: when the leader was last asked, the seconds between two requests of an agent, and
-#                 the ids of the next three files, or "-". For a while after the copies have changed, their file follows in base64
-#   copies        SERVICE ADDRESS PORTS COPY, for each copy that may get requests; SERVICE alone if it has copies that may not
+#                 the ids of the next three files, or "-". For a while after the replicas have changed, their file follows in base64
+#   copies        SERVICE ADDRESS PORTS REPLICA, for each replica that may get requests; SERVICE alone if it has replicas that may not
 #   routes        SERVICE JSON, see routes.jq
 #   certificates  see certificates.sh
 #   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line

@@ -3,7 +3,7 @@
 #   host                 a name, "*.NAME", or none for all others
 #   path                 without a final slash, so "" for all paths
 #   port or redirectTo   where requests go
-#   cidrs, page          who may ask, and what is shown while no copy serves
+#   cidrs, page          who may ask, and what is shown while no replica serves
 #   login                SHA-256 of the credentials of basic authentication
 #   certificate          "automatic", "own" with "pem" and "pemId", or "none"
 #   isPublic             whether Let's Encrypt would accept the host name

@@ -39,13 +39,13 @@ host_key_refused_of() { # SAID
 host_key_explain() { # SAID
   local name owner
   name=$(host_key_refused_of "$1")
-  echo "$name shows another host key than the one recorded of it, and is handed nothing."
+  echo "$name has a different host key than the recorded one; nothing was sent to it."
   if owner=$(host_key_owner "$1"); then
     echo "The key is that of $owner: if the two have exchanged their addresses, give each its own again."
     echo "If not, and once you know that it is yours: rm '$KNOWN_HOSTS/$name'"
     return
   fi
-  echo "It was replaced, or its keys were made anew, or somebody stands between you and it."
+  echo "It was replaced, or its keys were regenerated, or somebody is intercepting your connection."
   echo "Once you know that it is yours: rm '$KNOWN_HOSTS/$name'"
 }
 

@@ -56,5 +56,5 @@ private_key_explain_text() { # FILE TEXT
 private_key_explain_passphrase() { # FILE
   local path
   path=$(private_key_path "$1")
-  echo "the private key file $1 has a passphrase, which nobody can be asked for; use a copy without one: (umask 077; cat '$path' >'$path.plain') && ssh-keygen -p -N '' -f '$path.plain'" >&2
+  echo "the private key file $1 has a passphrase, which Terraform cannot ask for; use a copy without one: (umask 077; cat '$path' >'$path.plain') && ssh-keygen -p -N '' -f '$path.plain'" >&2
 }

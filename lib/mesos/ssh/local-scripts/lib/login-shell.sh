@@ -55,7 +55,7 @@ login_shell_explain() { # NAME GREETING_FILE USER
   echo "Have it greet in interactive shells only: in ~/.bashrc of $3 there, put this line before it: [[ \$- == *i* ]] || return"
 }
 
-# Passes on what follows our first line; everything if that never comes, as then it tells why.
+# Passes on what follows our first line; everything if that never comes, because it then shows why.
 login_shell_output() { # GREETING_FILE
   local line before=''
   while IFS= read -r line || [[ -n $line ]]; do

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Has an image wait for another that brings a layer of both. Sourced; holds functions and paths only.
+# Makes the pull of an image wait for another pull that downloads a shared layer. Sourced; holds functions and paths only.
 #
 # Mesos pulls images side by side, and each would download and extract that layer again. It skips the layers that are in its store when it
 # gets a manifest: https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/provisioner/docker/registry_puller.cpp
@@ -12,7 +12,7 @@ LAYERS_CLAIMS=/run/cdktf-mesos-layers
 # In seconds: how long a download may take to begin, and how long an image waits for others. Mesos gives a task 10 minutes.
 LAYERS_BEGIN_SEC=5 LAYERS_WAIT_SEC=120
 
-# Waits until no other pull brings one of these layers, and claims those that are still missing: layers_claim DIGEST…
+# Waits until no other pull downloads one of these layers, and claims those that are still missing: layers_claim DIGEST…
 layers_claim() {
   local deadline=$((SECONDS + LAYERS_WAIT_SEC))
   [[ -d $LAYERS_STORE/staging ]] && mkdir -p "$LAYERS_CLAIMS" || return 0

@@ -27,7 +27,7 @@ def timestamp: .head | (.[4:23] | strptime("%Y-%m-%d %H:%M:%S") | mktime) * 1000
 
 def pieces: if length > event_characters then .[:event_characters], (.[event_characters:] | pieces) else . end;
 
-# Lines of a task begin with its copy and its output. Others are of the journal itself. An event must not be empty.
+# Lines of a task begin with its replica and its output. Others are of the journal itself. An event must not be empty.
 def events:
   (.text | index(" | ")) as $border
   | select($border)
@@ -49,7 +49,7 @@ def batches:
   | group_by(.batch)[]
   | map(.event);
 
-# The stream of the copy carts-1 is carts/1, so that no other service has a stream that begins with carts/.
+# The stream of the replica carts-1 is carts/1, so that no other service has a stream that begins with carts/.
 def stream: sub("-(?<number>[0-9]+)$"; "/\(.number)");
 
 [entries]

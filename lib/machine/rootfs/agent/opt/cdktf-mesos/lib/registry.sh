@@ -150,14 +150,14 @@ registry_renew_logins() {
   fi
 }
 
-# The login in the file that Terraform brings. Docker Hub has several names.
+# The login in the file that Terraform uploads. Docker Hub has several names.
 registry_listed_login() {
   jq --raw-output --arg registry "$registry" 'def host: sub("^https?://"; "") | split("/")[0] | sub(".*docker\\.io$"; "docker.io");
     [.auths // . | to_entries[] | select((.key | host) == ($registry | host)).value.auth][0] // empty' "$REGISTRY_LOGINS"
 }
 
 # A login for Amazon ECR, which lasts 12 hours: registry_role_login REGION
-# In a VPC without internet, only the host name with "api." leads to ECR: https://docs.aws.amazon.com/general/latest/gr/ecr.html
+# In a VPC without internet, only the host name with "api." reaches ECR: https://docs.aws.amazon.com/general/latest/gr/ecr.html
 # https://docs.aws.amazon.com/AmazonECR/latest/APIReference/API_GetAuthorizationToken.html
 registry_role_login() {
   local region=$1

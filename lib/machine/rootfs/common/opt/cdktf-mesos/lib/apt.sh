@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # apt_ran is for install-node
-# Packages by apt. Why one was not installed stands in apt_reason. Sourced after node.sh.
+# Installs packages with apt. The reason for a failure is in apt_reason. Sourced after node.sh.
 
 apt_reason=
 apt_updated=
@@ -10,7 +10,7 @@ apt_ran=
 # Another program of the image may be at work with dpkg or the indexes: it is waited for. apt itself waits only for dpkg.
 #
 # The rest saves time. install-node waits for the disk once, not after each file, and starts new services, for which each package
-# would have systemd read all units anew. Nobody needs manual pages, or advice on restarts.
+# would make systemd reload all units. Nobody needs manual pages, or advice on restarts.
 apt_run() {
   local log status end=$((SECONDS + 300))
   apt_ran=1
@@ -26,7 +26,7 @@ apt_run() {
   if ((status > 0)); then
     # the last that names something
     apt_reason=$(grep -E '^(E|W|Err)' "$log" | grep -vE '^E: (Some index files|Unable to fetch some)' | tail -n 1) || true
-    # what is tried again and again is told once
+    # a repeated failure is logged once
     if [[ $apt_reason != "$apt_told" ]]; then cat "$log" >&2; fi
     apt_told=$apt_reason
   fi

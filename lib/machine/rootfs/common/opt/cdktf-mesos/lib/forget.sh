@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Removes the services and files of a node, and leaves its programs. Sourced after role.sh.
 
-# Tasks outlive the agent's process. A machine that was handed no secrets has no units yet.
+# Tasks outlive the agent's process. A machine that has received no secrets has no units yet.
 forget_services() {
   [[ -e /etc/systemd/system/cdktf-mesos.target ]] || return 0
   systemctl kill --signal=SIGKILL mesos-agent.service 2>/dev/null || true

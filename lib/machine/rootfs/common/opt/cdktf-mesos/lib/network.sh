@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Prepares a machine's network for Weave. Sourced after node.sh and apt.sh.
 
-# Weave is slower without it. Ubuntu's kernel for AWS brings it along, some other kernels of Ubuntu have it in this package.
+# Weave is slower without it. Ubuntu's kernel for AWS includes it; some other kernels of Ubuntu have it in this package.
 network_openvswitch() {
   local package
   package=linux-modules-extra-$(uname -r)

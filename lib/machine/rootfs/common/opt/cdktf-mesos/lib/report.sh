@@ -21,7 +21,7 @@ report_json() {
   printf ']}\n'
 }
 
-# The end of what each unit that is not well has written.
+# The last log lines of each unhealthy unit.
 report_tails() {
   local i unit
   for ((i = 0; i < ${#STATUS_CHECKS[@]}; i += 3)); do

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Weave's ring: which router gives out which addresses. Sourced after node.sh and services.sh.
 #
-# Routers refuse each other for good when others have made their rings. A single master makes one as soon as it gives
+# Routers refuse each other permanently if their rings were created separately. A single master makes one as soon as it gives
 # itself an address, so one that replaces another must first take over the ring that the agents know.
 
 # Agents of the cluster when this machine joined; receive-files writes it.

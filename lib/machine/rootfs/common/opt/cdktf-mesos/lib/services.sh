@@ -15,7 +15,7 @@ mesos_answers() {
   mesos_get "$1/health" --output /dev/null
 }
 
-# Whether a master refuses the operator's password this node was handed; one that does not answer refuses nothing.
+# Whether a master refuses this node's password of the operator; one that does not answer refuses nothing.
 mesos_refuses_us() {
   local code
   code=$(curl --silent --output /dev/null --connect-timeout 2 --max-time 5 --config "$NODE_SECRETS/curl" \

@@ -52,7 +52,7 @@ status_await_start() {
   done
 }
 
-# Nothing is left to wait for: all is well, or something has failed for good.
+# Nothing is left to wait for: all checks pass, or one has failed permanently.
 status_is_settled() {
   status_await_start
   STATUS_CHECKS=() STATUS_STARTING=

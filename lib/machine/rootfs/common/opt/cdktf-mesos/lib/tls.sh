@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What Mesos and those who ask it need for TLS, if this node is handed the key of the cluster's authority. Sourced by join-node.
+# The TLS files and settings of Mesos and its clients, if this node gets the key of the cluster's authority. Sourced by join-node.
 
 # One file for all who ask: this node's key, its certificate, and the authority's.
 TLS_PEM=$NODE_SECRETS/tls.pem

@@ -68,7 +68,7 @@ place_time() {
   :
 }
 
-# The resolver keeps asking the servers it had. One that comes with the node is told which these are.
+# The resolver keeps asking the servers it had. One that comes with the node is configured with them.
 place_resolver() {
   printf '[Resolve]\n'
   if [[ -s $NODE_STATE/host/resolver ]]; then

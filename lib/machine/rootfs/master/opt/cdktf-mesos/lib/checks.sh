@@ -29,7 +29,7 @@ role_checks_before_secrets() {
   fi
 }
 
-# A server without a majority serves nobody: which of the others are missing is the cause.
+# A server without a majority serves no clients, so name the missing servers.
 zookeeper_detail() {
   local master silent=()
   if zookeeper_mode "$NODE_ADDRESS"; then return; fi

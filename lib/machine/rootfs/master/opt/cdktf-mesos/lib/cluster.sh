@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the cluster as a whole looks like from a master, as details of checks. Sourced after services.sh.
+# Checks of the whole cluster, from a master. Each prints its details. Sourced after services.sh.
 
 cluster_masters() {
   local wanted=$1 master known silent=()
@@ -24,7 +24,7 @@ cluster_ask_leader() {
   return 1
 }
 
-# Which machine has no agent is known from the mesh.
+# Weave's mesh shows which machines have no agent.
 cluster_agents() {
   local wanted=$1 more=$2 slaves report
   slaves=$(cluster_ask_leader /slaves) || {

@@ -44,13 +44,13 @@ obstacle_cluster() {
 
 # Services that were stopped by hand do not count.
 obstacle_services() {
-  local launcher copies
+  local launcher replicas
   launcher=$(obstacle_launcher)
   if [[ -z $launcher ]]; then return; fi
-  copies=$("$launcher/bin/status" --must-answer 2>/dev/null | jq --raw-output \
+  replicas=$("$launcher/bin/status" --must-answer 2>/dev/null | jq --raw-output \
     'map(select(.unit != "inactive" and (any(.mesos[]; .well) | not)).task | sub("-[0-9]{14}$"; "")) | unique | join(", ")') \
     || obstacle "no master was leading" || return
-  [[ -z $copies ]] || obstacle "not healthy: $copies"
+  [[ -z $replicas ]] || obstacle "not healthy: $replicas"
 }
 
 # The tasks that a reboot of one machine must not meet: obstacle_tasks ADDRESS STATE
