@@ -90,7 +90,7 @@ function importable(folder: string): string[] {
 
 /** The source to which `import "cdktf-mesos/…"` resolves in a package. */
 function sourceOf(path: string, folder = stage): string {
-  const route = readManifest(folder).exports?.[`./${path}`] ?? `./${path}.js`;
+  const route = readManifest(folder).exports?.[`./${path}`] ?? `./${path.replace(/\.js$/, "")}.js`;
   return join(folder, route.replace(/\.js$/, ".ts"));
 }
 
