@@ -12,7 +12,7 @@ async function serve(paths: Paths): Promise<void> {
   const host = await nodeHost(paths, (line) => process.stderr.write(`${line}\n`));
   const launcher = startLauncher(host);
   serveCommands(host, launcher);
-  hostCommands(host, launcher, COMMANDS);
+  hostCommands(host, launcher, COMMANDS, runCommand);
 }
 
 async function contextOf(name: string, paths: Paths): Promise<Context> {

@@ -2,11 +2,16 @@
 import { chmodSync } from "fs";
 import { createServer, type Server } from "http";
 import type { Commands, Context, LauncherClient } from "../commands/command";
-import { runCommand } from "../commands/run-command";
+import type { runCommand } from "../commands/run-command";
 import { commandsSocket } from "../model/paths";
 import type { Host } from "./ports";
 
-export function hostCommands(host: Host, launcher: LauncherClient, commands: Commands): Server {
+export function hostCommands(
+  host: Host,
+  launcher: LauncherClient,
+  commands: Commands,
+  run: typeof runCommand,
+): Server {
   async function answer(request: string, send: (line: string) => void): Promise<void> {
     const [name = "", ...args] = request.split("\0").slice(0, -1);
     const command = commands[name];
@@ -23,7 +28,7 @@ export function hostCommands(host: Host, launcher: LauncherClient, commands: Com
       input: unavailable,
       pause: unavailable,
     };
-    send(`x${await runCommand(name, command, context, args)}`);
+    send(`x${await run(name, command, context, args)}`);
   }
 
   const server = createServer((request, response) => {
