@@ -1,6 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { validateKnownList } from "../private/known-at-synth";
 import { validateKind } from "../private/property-kinds";
 import { parseCidr } from "./cidr";
 
@@ -32,12 +33,7 @@ export function validateCidrs(scope: Construct, property: string, cidrs: string[
 export function validateNetworks(scope: Construct, property: string, cidrs: string[] | undefined): void {
   validateKind(scope, property, cidrs, { kind: "texts" });
   if (cidrs === undefined) return;
-  if (Token.isUnresolved(cidrs)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a list known at synth, got a token; give the list itself, its entries may be tokens`,
-    );
-  }
+  validateKnownList(scope, property, cidrs);
   if (cidrs.length > MOST_NETWORKS) {
     throw new ValidationError(scope, `'${property}' must be at most ${MOST_NETWORKS}, got ${cidrs.length}`);
   }

@@ -3,12 +3,13 @@ import { DataAwsRegion } from "@cdktf/provider-aws/lib/data-aws-region";
 import { DefaultSecurityGroup as AwsDefaultSecurityGroup } from "@cdktf/provider-aws/lib/default-security-group";
 import { InternetGateway as AwsInternetGateway } from "@cdktf/provider-aws/lib/internet-gateway";
 import { Vpc as AwsVpc } from "@cdktf/provider-aws/lib/vpc";
-import { Fn, ITerraformDependable, Token } from "cdktf";
+import { Fn, ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { keepAttribute } from "../private/kept-value";
+import { validateKnown } from "../private/known-at-synth";
 import { validateOwnerName } from "../private/owner-name";
 import { tags } from "../private/tags";
 import { validateWholeNumber } from "../private/whole-number";
@@ -271,12 +272,7 @@ function validateZones(scope: Construct, props: NetworkProps): number {
 }
 
 function validateVpcCidr(scope: Construct, text: string, zones: number): Cidr {
-  if (Token.isUnresolved(text)) {
-    throw new ValidationError(
-      scope,
-      `'cidr' must be known at synth, got a token; give the range itself, like "10.0.0.0/16"`,
-    );
-  }
+  validateKnown(scope, "cidr", text, 'the range itself, like "10.0.0.0/16"');
   const cidr = parseCidr(text);
   if (cidr === undefined) {
     throw new ValidationError(

@@ -1,6 +1,6 @@
-import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { validateKnown } from "./known-at-synth";
 
 /** Maximum length of a name: the name prefix of a role in AWS has at most 38 characters, and the library appends up to 6. */
 const MAX_LENGTH = 32;
@@ -20,12 +20,7 @@ export function isOwnerName(name: string): boolean {
 export function validateOwnerName(scope: IConstruct, property: string, name: string): void {
   const refuse = (rule: string) =>
     new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(name)}`);
-  if (Token.isUnresolved(name)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be known at synth, got a token; give the string itself`,
-    );
-  }
+  validateKnown(scope, property, name);
   if (name.length > MAX_LENGTH) throw refuse(`have at most ${MAX_LENGTH} characters`);
   if (!NAME.test(name)) {
     throw refuse("be lower-case letters, digits and hyphens, begin with a letter and not end in a hyphen");

@@ -1,6 +1,6 @@
-import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
+import { validateKnown } from "./known-at-synth";
 
 /**
  * Refuses a value that is not a whole number within a range, or that only Terraform knows.
@@ -28,10 +28,5 @@ export function validateWholeNumber(
  * @throws ValidationError naming the property
  */
 export function validateKnownNumber(scope: IConstruct, property: string, value: number): void {
-  if (Token.isUnresolved(value)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be known at synth, got a token; give the number itself`,
-    );
-  }
+  validateKnown(scope, property, value, "the number itself");
 }

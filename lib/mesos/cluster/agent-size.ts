@@ -1,17 +1,12 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { instanceSize, isArm, type MachineSize, taskResources } from "../../machine/instance-type";
+import { validateKnown } from "../../private/known-at-synth";
 import { validateKnownNumber } from "../../private/whole-number";
 
 /** @throws ValidationError when a type is not one for x86-64 */
 export function validateInstanceType(scope: Construct, property: string, instanceType: string): void {
-  if (Token.isUnresolved(instanceType)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be known at synth, got a token; give the type itself`,
-    );
-  }
+  validateKnown(scope, property, instanceType, "the type itself");
   if (!/^[a-z0-9-]+\.[a-z0-9-]+$/.test(instanceType)) {
     throw new ValidationError(
       scope,

@@ -2,6 +2,7 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateNetworks } from "../../network/cidr-checks";
+import { validateKnown } from "../../private/known-at-synth";
 import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validateSecret } from "../../private/secret-check";
 import { validateWholeNumber } from "../../private/whole-number";
@@ -76,11 +77,7 @@ function validateText(scope: Construct, name: keyof typeof TEXTS, text: string |
 
 function validateKnownText(scope: Construct, name: string, text: string | undefined): void {
   validateKind(scope, `routes.${name}`, text, { kind: "text" });
-  if (!Token.isUnresolved(text)) return;
-  throw new ValidationError(
-    scope,
-    `'routes.${name}' must be known at synth, got a token; give the string itself`,
-  );
+  validateKnown(scope, `routes.${name}`, text);
 }
 
 function validateGuards(scope: Construct, { cidrs, password, user }: TaskRoute): void {

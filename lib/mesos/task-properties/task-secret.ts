@@ -1,7 +1,5 @@
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
-import { ValidationError } from "../../errors";
-import { warnOfForeignSecret } from "../../private/secret-stack";
+import { validateSecret } from "../../private/secret-check";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
 import { validateVariableNames } from "./text-checks";
 
@@ -83,10 +81,5 @@ export function validateTaskSecret(
   { _value, _stored }: TaskSecret,
 ): void {
   if (_stored !== undefined) validateStoredSecret(scope, property, _stored);
-  else if (!Token.isUnresolved(_value)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be a Terraform value, got a literal string, which would end up in the configuration; use a variable`,
-    );
-  } else warnOfForeignSecret(scope, property, _value as string);
+  else validateSecret(scope, property, _value ?? "");
 }

@@ -1,6 +1,7 @@
-import { TerraformStack, Token } from "cdktf";
+import { TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { validateKnownList } from "../../private/known-at-synth";
 import { validateKind } from "../../private/property-kinds";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateCpus } from "./number-checks";
@@ -38,12 +39,7 @@ export function withDefaults(props: MesosTaskProps): CompleteTask {
 /** Refuses lists that are tokens: the task would get the text of the token instead of the list. */
 function validateKnownLists(scope: Construct, props: MesosTaskProps): void {
   for (const [property, { kind }] of RULES) {
-    if (["texts", "numbers", "objects"].includes(kind) && Token.isUnresolved(props[property])) {
-      throw new ValidationError(
-        scope,
-        `'${property}' must be a list known at synth, got a token; give the list itself, its entries may be tokens`,
-      );
-    }
+    if (["texts", "numbers", "objects"].includes(kind)) validateKnownList(scope, property, props[property]);
   }
 }
 

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
-import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { validateKnown } from "../../private/known-at-synth";
 import { validateKind } from "../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 
@@ -48,12 +48,7 @@ export function validateVolumes(scope: Construct, property: string, volumes: Tas
 
 function validatePath(scope: Construct, property: string, path: string, taken: readonly string[]): void {
   validateKind(scope, property, path, { kind: "text", isRequired: true });
-  if (Token.isUnresolved(path)) {
-    throw new ValidationError(
-      scope,
-      `'${property}' must be known at synth, got a token; give the string itself`,
-    );
-  }
+  validateKnown(scope, property, path);
   const refuse = (rule: string) =>
     new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(path)}`);
   if (!/^(?:\/[^/\p{Cc}\p{Cs}]+)+$/u.test(path) || posix.normalize(path) !== path || path.length > 255) {
