@@ -10,8 +10,8 @@ export const FIRST_VERSION = "6.25.0";
 const NULL_VERSION = "3.2.4";
 
 /** The program of the AWS provider. */
-export function providerProgram(version = REQUIRED_VERSION): string {
-  return join(providerFolder("aws", version), `terraform-provider-aws_v${version}`);
+export function providerProgram(): string {
+  return join(providerFolder("aws", REQUIRED_VERSION), `terraform-provider-aws_v${REQUIRED_VERSION}`);
 }
 
 /**

@@ -5,11 +5,11 @@ export const SIMULATED_VARIABLE = "SIMULATED_AWS_ACCOUNT";
  * Environment for programs of AWS: they get the keys with which the app deploys. Without such keys, they find credentials as every
  * AWS tool does.
  */
-export function awsEnvironment(environment: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
-  const { TF_VAR_access_key: key, TF_VAR_secret_key: secret, TF_VAR_session_token: token } = environment;
-  if (!key || !secret) return environment;
+export function awsEnvironment(): NodeJS.ProcessEnv {
+  const { TF_VAR_access_key: key, TF_VAR_secret_key: secret, TF_VAR_session_token: token } = process.env;
+  if (!key || !secret) return process.env;
   return {
-    ...environment,
+    ...process.env,
     AWS_ACCESS_KEY_ID: key,
     AWS_SECRET_ACCESS_KEY: secret,
     // AWS would refuse a session token that belongs to other keys

@@ -13,8 +13,8 @@ export interface GuardedTerraform {
 }
 
 /** Creates a wrapper for the Terraform, or OpenTofu, that the environment selects. */
-export function guardTerraform(environment: NodeJS.ProcessEnv = process.env): GuardedTerraform {
-  const binary = terraformProgram(environment);
+export function guardTerraform(): GuardedTerraform {
+  const binary = terraformProgram(process.env);
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-terraform-"));
   const name = path.basename(binary);
   const check = [process.execPath, "--require", require.resolve("tsx/cjs")];
@@ -27,7 +27,7 @@ export function guardTerraform(environment: NodeJS.ProcessEnv = process.env): Gu
   fs.writeFileSync(path.join(folder, name), `${lines.join("\n")}\n`, { mode: 0o755 });
   return {
     env: {
-      PATH: [folder, environment.PATH].filter(Boolean).join(path.delimiter),
+      PATH: [folder, process.env.PATH].filter(Boolean).join(path.delimiter),
       ...(path.isAbsolute(binary) && { TERRAFORM_BINARY_NAME: path.join(folder, name) }),
     },
     remove: () => fs.rmSync(folder, { recursive: true, force: true }),

@@ -13,7 +13,8 @@ export function updated(task: Task, update: StatusUpdate, at: number): Task {
 
 /** A task after its framework was removed. It gets the last status TASK_KILLED, even if it had ended before. */
 export function buried(task: Task, at: number): Task {
-  return givenUp(task, removal(task.framework), at);
+  const removal = fromMaster("TASK_KILLED", MESSAGES.removed(task.framework), "REASON_FRAMEWORK_REMOVED");
+  return givenUp(task, removal, at);
 }
 
 /** A task after an update with which the master gives it up. One that has ended keeps its state. */
@@ -22,13 +23,8 @@ export function givenUp(task: Task, update: StatusUpdate, at: number): Task {
   return isTerminal(task.state) ? { ...after, state: task.state } : after;
 }
 
-function removal(framework: string): StatusUpdate {
-  return {
-    state: "TASK_KILLED",
-    message: MESSAGES.removed(framework),
-    source: "SOURCE_MASTER",
-    reason: "REASON_FRAMEWORK_REMOVED",
-  };
+function fromMaster(state: StatusUpdate["state"], message: string, reason: string): StatusUpdate {
+  return { state, message, source: "SOURCE_MASTER", reason };
 }
 
 /** Unique id of an update: 16 bytes in base64. */
@@ -39,60 +35,33 @@ export function uuidOf({ framework, info }: Task, { state, at, healthy }: Status
 
 /** Update for a task whose agent an operator has removed. */
 export function agentGivenUp(partitionAware: boolean): StatusUpdate {
-  return {
-    state: partitionAware ? "TASK_GONE_BY_OPERATOR" : "TASK_LOST",
-    message: MESSAGES.agentGone,
-    source: "SOURCE_MASTER",
-    reason: partitionAware ? "REASON_AGENT_REMOVED_BY_OPERATOR" : "REASON_AGENT_REMOVED",
-  };
+  return partitionAware
+    ? fromMaster("TASK_GONE_BY_OPERATOR", MESSAGES.agentGone, "REASON_AGENT_REMOVED_BY_OPERATOR")
+    : fromMaster("TASK_LOST", MESSAGES.agentGone, "REASON_AGENT_REMOVED");
 }
 
 /** Update for a task whose agent has unregistered. */
 export function agentUnregistered(address: string): StatusUpdate {
-  return {
-    state: "TASK_LOST",
-    message: MESSAGES.agentUnregistered(address),
-    source: "SOURCE_MASTER",
-    reason: "REASON_AGENT_REMOVED",
-  };
+  return fromMaster("TASK_LOST", MESSAGES.agentUnregistered(address), "REASON_AGENT_REMOVED");
 }
 
 /** Update for a task whose agent has not answered for too long. */
 export function agentRemoved(partitionAware: boolean): StatusUpdate {
-  return {
-    state: partitionAware ? "TASK_UNREACHABLE" : "TASK_LOST",
-    message: MESSAGES.agentSilent,
-    source: "SOURCE_MASTER",
-    reason: "REASON_AGENT_REMOVED",
-  };
+  const state = partitionAware ? "TASK_UNREACHABLE" : "TASK_LOST";
+  return fromMaster(state, MESSAGES.agentSilent, "REASON_AGENT_REMOVED");
 }
 
 /** Update for a task of a framework without checkpoints, sent as soon as the agent is disconnected. */
 export function agentDisconnected(address: string): StatusUpdate {
-  return {
-    state: "TASK_LOST",
-    message: MESSAGES.agentDisconnected(address),
-    source: "SOURCE_MASTER",
-    reason: "REASON_AGENT_DISCONNECTED",
-  };
+  return fromMaster("TASK_LOST", MESSAGES.agentDisconnected(address), "REASON_AGENT_DISCONNECTED");
 }
 
 /** Update for a task that its agent no longer has when it comes back. */
 export function unknownToAgent(): StatusUpdate {
-  return {
-    state: "TASK_LOST",
-    message: MESSAGES.taskUnknown,
-    source: "SOURCE_MASTER",
-    reason: "REASON_RECONCILIATION",
-  };
+  return fromMaster("TASK_LOST", MESSAGES.taskUnknown, "REASON_RECONCILIATION");
 }
 
 /** Update for a task whose framework accepted an offer that had been withdrawn. */
 export function offerGone(offer: string): StatusUpdate {
-  return {
-    state: "TASK_LOST",
-    message: MESSAGES.invalidOffer(offer),
-    source: "SOURCE_MASTER",
-    reason: "REASON_INVALID_OFFERS",
-  };
+  return fromMaster("TASK_LOST", MESSAGES.invalidOffer(offer), "REASON_INVALID_OFFERS");
 }

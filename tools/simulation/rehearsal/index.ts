@@ -15,7 +15,7 @@ import { Bastions } from "./bastions";
 import { FolderDisks } from "./disks";
 import { ExistingHosts } from "./existing-hosts";
 import { Instance } from "./instance";
-import { Machine, sweepMachine } from "./machine";
+import { Machine, sweepMachines } from "./machine";
 import type { ClusterOptions } from "./mesos/cluster";
 import { Clusters, Placement } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
@@ -77,7 +77,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const { directory } = options;
   const mode = await namespaceMode();
   lockDirectory(directory, "rehearsal");
-  const machines = await sweptFolder(directory);
+  const machines = await sweepMachines(directory);
   const { privateKeyFile, publicKey } = keptKeyPair(directory, "rehearsal");
   // may fail, so it comes before anything that would keep this process running
   const images = await ownImages(options, mode);
@@ -179,12 +179,4 @@ function dialTasks(
   address?: string,
 ): ReturnType<Rehearsal["dial"]> {
   return agent?.cluster.network?.dial(agent.machine.name, address ?? agent.machine.address, port);
-}
-
-/** The folder of the machines, without those that a killed rehearsal left there. */
-async function sweptFolder(directory: string): Promise<string> {
-  const machines = path.join(directory, "machines");
-  const stale = fs.existsSync(machines) ? fs.readdirSync(machines) : [];
-  await Promise.all(stale.map((name) => sweepMachine(path.join(machines, name))));
-  return machines;
 }

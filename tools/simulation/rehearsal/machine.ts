@@ -252,6 +252,14 @@ export async function sweepMachine(directory: string): Promise<void> {
   fs.rmSync(directory, { recursive: true, force: true });
 }
 
+/** Sweeps every machine that a killed rehearsal left in its directory, and returns the folder for machines. */
+export async function sweepMachines(rehearsal: string): Promise<string> {
+  const folder = path.join(rehearsal, "machines");
+  const names = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
+  await Promise.all(names.map((name) => sweepMachine(path.join(folder, name))));
+  return folder;
+}
+
 function holderFile(directory: string): string {
   return path.join(directory, "holder.pid");
 }

@@ -3,7 +3,7 @@ import * as path from "node:path";
 import { endProcessesOf } from "../aws/account/stale-processes";
 import { makeRunDirectory } from "../project/run-directory";
 import { requireProject } from "../project/staged-project";
-import { sweepMachine } from "./machine";
+import { sweepMachines } from "./machine";
 
 /**
  * Creates a folder for one rehearsal in a project's `.rehearsal`, and cleans up after killed ones there.
@@ -22,9 +22,7 @@ export async function makeRehearsalDirectory(source: string): Promise<string> {
  * @throws Error when a process does not end
  */
 async function sweepRehearsal(directory: string): Promise<void> {
-  const machines = path.join(directory, "machines");
-  const names = fs.existsSync(machines) ? fs.readdirSync(machines) : [];
-  await Promise.all(names.map((name) => sweepMachine(path.join(machines, name))));
+  await sweepMachines(directory);
   await endProcessesOf(directory);
   fs.rmSync(directory, { recursive: true, force: true });
 }

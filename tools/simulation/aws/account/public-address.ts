@@ -1,4 +1,5 @@
 import type { CloudObject } from "../provider";
+import { text } from "../provider/aws/checks";
 
 /** Resources of the simulated cloud that decide which instance has an address, in the order of creation. */
 export interface AddressRecords {
@@ -63,8 +64,4 @@ function firstInterfaceOf(instance: CloudObject): string | undefined {
 
 function blocks(value: unknown): Record<string, unknown>[] {
   return Array.isArray(value) ? (value as Record<string, unknown>[]) : [];
-}
-
-function text(value: unknown): string | undefined {
-  return typeof value === "string" && value !== "" ? value : undefined;
 }

@@ -22,8 +22,6 @@ export interface Reaction {
   readonly calls: readonly ClusterEvent[];
   /** Exit code and reason if it ends; it keeps running if this is undefined. */
   readonly end?: { readonly code: number; readonly error?: string };
-  /** Whether it has to subscribe again. */
-  readonly resubscribe: boolean;
 }
 
 /**
@@ -33,7 +31,7 @@ export interface Reaction {
  * @see https://github.com/apache/mesos/blob/master/src/cli/execute.cpp
  */
 export function react(state: SchedulerState, message: Message, container: string): Reaction {
-  const nothing: Reaction = { state, lines: [], calls: [], resubscribe: false };
+  const nothing: Reaction = { state, lines: [], calls: [] };
   switch (message.kind) {
     case "subscribed": {
       const { framework } = message;
@@ -53,7 +51,7 @@ export function react(state: SchedulerState, message: Message, container: string
     case "error":
       return { ...nothing, end: { code: 1, error: MESSAGES.errorEvent(message.text) } };
     case "closed":
-      return { ...nothing, resubscribe: true };
+      return nothing;
   }
 }
 

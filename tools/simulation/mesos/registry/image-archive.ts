@@ -14,7 +14,7 @@ interface Descriptor {
 }
 
 /** An entry of `manifest.json`: https://github.com/moby/moby/blob/v28.2.2/image/tarexport/save.go */
-interface SavedImage {
+export interface SavedImage {
   readonly Config: string;
   readonly RepoTags: readonly string[] | null;
   readonly Layers: readonly string[];

@@ -26,7 +26,7 @@ export function names(value: Value | undefined, id: KnownValue): boolean {
 }
 
 /** The text in an attribute; undefined if it is absent, empty or not known yet. */
-export function text(value: Value | undefined): string | undefined {
+export function text(value: unknown): string | undefined {
   return typeof value === "string" && value !== "" ? value : undefined;
 }
 

@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
+import { text as textOf } from "node:stream/consumers";
 import type { DnsConfig } from "../../../mesos/dns/config";
 import type { MesosState } from "../../../mesos/dns/records";
 import { basicAuthorization } from "../../../mesos/http/basic-auth";
-import { textOf } from "../wire/json-lines";
 
 /**
  * The leading master's state, from the first master that answers.

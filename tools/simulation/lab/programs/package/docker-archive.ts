@@ -1,17 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { SavedImage } from "../../../mesos/registry/image-archive";
 import { addImage, blobOf } from "./image-registry";
 import { run } from "./run";
 
 /** Images without which Weave's script does not work. */
 const WEAVE_IMAGES = ["weave", "weaveexec", "weavedb"];
-
-/** An image in the file `manifest.json` of an archive. */
-interface ArchivedImage {
-  readonly Config: string;
-  readonly RepoTags: readonly string[] | null;
-  readonly Layers: readonly string[];
-}
 
 /**
  * Puts Weave's images from an archive of `docker save` into a registry.
@@ -26,10 +20,10 @@ export async function addWeaveImages(archive: string, directory: string): Promis
   try {
     await run("tar", ["--extract", "--file", archive, "--directory", files]);
     const read = (name: string) => fs.readFileSync(path.join(files, name));
-    const images = JSON.parse(read("manifest.json").toString()) as ArchivedImage[];
+    const images = JSON.parse(read("manifest.json").toString()) as SavedImage[];
     const references = weaveReferences(images.flatMap(({ RepoTags }) => RepoTags ?? []));
     for (const reference of references) {
-      const image = images.find(({ RepoTags }) => RepoTags?.includes(reference)) as ArchivedImage;
+      const image = images.find(({ RepoTags }) => RepoTags?.includes(reference)) as SavedImage;
       const config = read(image.Config);
       const { architecture } = JSON.parse(config.toString()) as { architecture: string };
       if (architecture !== "amd64")

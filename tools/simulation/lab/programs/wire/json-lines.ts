@@ -1,6 +1,6 @@
 import type * as http from "node:http";
 import * as readline from "node:readline";
-import type { Readable } from "node:stream";
+import { text as textOf } from "node:stream/consumers";
 import { request as requestOf } from "./libprocess-tls";
 
 /** Address of another Mesos program, and the login for it. */
@@ -87,13 +87,6 @@ export function postForLines<M>(
       request.destroy();
     },
   };
-}
-
-/** The body of a request or an answer. */
-export async function textOf(stream: Readable): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of stream) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString();
 }
 
 /** Sends one message on a connection that stays open. */

@@ -1,10 +1,11 @@
 import type * as http from "node:http";
 import * as path from "node:path";
+import { text as textOf } from "node:stream/consumers";
 import { answerAsAgent } from "../../../../mesos/http/agent-api";
 import { readRequest, sendAnswer } from "../../../../mesos/http/answer";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
 import type { StatusUpdate } from "../../../../mesos/status-update";
-import { sendLine, textOf } from "../../wire/json-lines";
+import { sendLine } from "../../wire/json-lines";
 import { allowed, May } from "../acls";
 import { json, shownFlags } from "../answer";
 import { EXECUTOR_PATHS, ExecutorHello } from "../executor/settings";

@@ -1,4 +1,5 @@
 import type * as http from "node:http";
+import { text as textOf } from "node:stream/consumers";
 import type { ClusterEvent } from "../../../../mesos/cluster-event";
 import { ClusterState, emptyCluster } from "../../../../mesos/cluster-state";
 import { authenticate, Credential } from "../../../../mesos/http/basic-auth";
@@ -22,7 +23,7 @@ import {
   streamRefusal,
 } from "../../../../mesos/http/scheduler-api";
 import { MESSAGES } from "../../../../mesos/messages";
-import { sendLine, textOf } from "../../wire/json-lines";
+import { sendLine } from "../../wire/json-lines";
 import { createServer } from "../../wire/libprocess-tls";
 import type { MasterInfo } from "../../zookeeper/master-info";
 import { allowed, May } from "../acls";
