@@ -45,8 +45,8 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   {
     name: "does not wait for the agents of a new leader",
     file: "services/decide.ts",
-    from: "if (!isSettled) return",
-    to: "if (false) return",
+    from: "if (!isSettled)",
+    to: "if (false)",
     violation: "needless start",
     seed: 5,
   },

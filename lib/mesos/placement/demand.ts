@@ -30,6 +30,7 @@ export function thousandths(amount: number): number {
   return Math.round(amount * 1000);
 }
 
+/** The resources that a replica needs of an agent, each with the property that sets it and its unit in messages. */
 export const DIMENSIONS = [
   { property: "cpus", unit: "cpus" },
   { property: "memoryMiB", unit: "MiB" },
