@@ -14,14 +14,13 @@ shift 4
 bind_file() {
   local target
   target=$(realpath --canonicalize-missing "$root$2")
-  mkdir -p "$(dirname "$target")"
-  [[ -e $target ]] || touch "$target"
+  [[ -d ${target%/*} ]] || mkdir -p "${target%/*}"
+  [[ -e $target ]] || : >"$target"
   mount --bind "$1" "$target"
 }
 
 bind_directory() {
-  mkdir -p "$root$2"
-  mount --rbind "$1" "$root$2"
+  mount --rbind -o X-mount.mkdir "$1" "$root$2"
 }
 
 bind_programs() {
