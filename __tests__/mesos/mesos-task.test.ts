@@ -78,6 +78,7 @@ describe("MesosTask", () => {
               LAUNCHER_ROOT: "/opt/cdktf-mesos/launcher",
               SSH_TIMEOUT_SEC: "900",
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
+              ONLY_DEFINITIONS: "yes",
             },
           },
         },

@@ -149,6 +149,32 @@ describe("the steps of a deploy, with the real ssh", () => {
     expect(logins).toBe(2);
   });
 
+  describe("if Terraform has uploaded nothing", () => {
+    beforeEach(() => {
+      sandbox.write(
+        "there/bin/install-service",
+        '#!/bin/sh\n[ "$2" = - ] && cat >"$HOME/$1.installed"\n',
+        0o755,
+      );
+      sandbox.write("terraform", `export ONLY_DEFINITIONS=yes; ${TERRAFORM}`);
+    });
+
+    it("record the host keys once, and need one session each", async () => {
+      const commands: string[] = [];
+      onCommand = (command) => void commands.push(/ssh_host_|install-service/.exec(command)?.[0] ?? command);
+
+      expect(await deploy(["a", "+", "b"])).toMatchObject({ code: 0, stderr: "" });
+      expect(installed(["a", "b"])).toEqual(["of a\nend\n", "of b\nend\n"]);
+      expect(commands).toEqual(["ssh_host_", "install-service", "install-service"]);
+    });
+
+    it("undo nothing if the installation fails", async () => {
+      sandbox.write("there/bin/install-service", "#!/bin/sh\necho refused >&2; exit 1\n", 0o755);
+
+      expect(await deploy(["a"])).toMatchObject({ code: 1, stderr: "refused\n" });
+    });
+  });
+
   it("check the host key again in the next deploy", async () => {
     expect(await deploy(["a"])).toMatchObject({ code: 0 });
     const same = port();

@@ -19,7 +19,13 @@ export function connectionOf(provisioner: Block): Block {
   return (provisioner.file ?? provisioner["remote-exec"]).connection;
 }
 
-function checked({ provisioner: [first, ...provisioner], ...block }: Block): Block {
+function checked(whole: Block): Block {
+  const {
+    provisioner: [first, ...provisioner],
+    ...block
+  } = whole;
+  // Terraform does not connect, and the script checks by itself.
+  if (provisioner.length === 0 && first["local-exec"].environment.ONLY_DEFINITIONS === "yes") return whole;
   expect(first["local-exec"].command).toMatch(/\/bin\/check-host-keys"$/);
   expect([block.connection, first["local-exec"].connection]).toEqual([undefined, undefined]);
   return { ...block, provisioner };

@@ -29,6 +29,13 @@ export function claimUpload({ files }: Pick<Host, "files">, name: string, path: 
   return { definition, secrets: claim(`${base}.secrets`), routes: claim(`${base}.routes`) };
 }
 
+/** Definitions from standard input. A last line `end` shows that the connection has not broken before. */
+export function pipedUpload(name: string, input: string): Upload {
+  const definition = input.replace(/\nend\n?$/, "");
+  if (definition === input) throw new Failure(`${name}: the uploaded definition is damaged; deploy again`);
+  return { definition };
+}
+
 /** Gives a definition the uploaded values of its secrets. Secrets that AWS keeps remain references, which `fetch-secrets` resolves. */
 export function withSecrets(definition: TaskInfo, upload: Upload): TaskInfo {
   const { command } = definition;

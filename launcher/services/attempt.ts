@@ -19,7 +19,7 @@ export type Outcome =
 const OVER: Outcome = { kind: "over", pauseSec: 0 };
 
 /** The executor of a task that has just ended is gone within moments. Its agent is asked again after each of these pauses, in seconds. */
-const SOON = { tries: 12, seconds: 0.25 };
+const SOON = { tries: 30, seconds: 0.1 };
 
 /** One try to start a task: its volumes are checked and filled, its secrets are fetched, and `mesos-execute` submits it. */
 export class Attempt {
@@ -129,7 +129,7 @@ export class Attempt {
   private miss(result: Exclude<RunResult, { kind: "finished" }>): Outcome {
     const { recorder, launcher } = this;
     const { MASTER_SEC, OFFER_SEC, FILL_SEC } = launcher.host.periods;
-    if (result.kind === "cancelled") return { kind: "over", pauseSec: SOON.seconds };
+    if (result.kind === "cancelled") return { kind: "over", pauseSec: 0.25 };
     this.begin();
     if (result.kind === "ended") {
       recorder.say(`mesos-execute ended with exit code ${result.code}`);

@@ -13,7 +13,8 @@ export function hostCommands(
   run: typeof runCommand,
 ): Server {
   async function answer(request: string, send: (line: string) => void): Promise<void> {
-    const [name = "", ...args] = request.split("\0").slice(0, -1);
+    const [name = "", ...args] = request.split("\0");
+    const input = args.pop() ?? "";
     const command = commands[name];
     if (!command?.isHosted?.(host, args)) return;
     const printError = (text: string): void => {
@@ -25,7 +26,7 @@ export function hostCommands(
       log: (line) => printError(`${name}: ${line}\n`),
       printError,
       print: unavailable,
-      input: unavailable,
+      input: async () => input,
       pause: unavailable,
     };
     send(`x${await run(name, command, context, args)}`);
@@ -50,5 +51,5 @@ export function hostCommands(
 }
 
 function unavailable(): never {
-  throw new Error("a hosted command has no standard input or output");
+  throw new Error("a hosted command has no standard output");
 }

@@ -63,7 +63,8 @@ const LARGEST_VARIABLE = 64 * 1024;
  * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
  *
  * Each of Terraform's uploads is a login, so the script uploads the definitions itself, by its shared connections. Secrets and
- * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one.
+ * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If nothing is left to it, the
+ * script checks the host keys too.
  */
 export function installOnLaunchers(
   scope: Construct,
@@ -73,14 +74,16 @@ export function installOnLaunchers(
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
   const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
-  const uploads = uploadToLaunchers(scope, launcher, name, {
-    secrets,
-    routes,
-    json: byScript ? undefined : json,
-  });
+  const isAll = byScript && secrets === undefined && routes === undefined;
+  const files = { secrets, routes, json: byScript ? undefined : json };
+  const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, name, files);
   const run = withLaunchers(scope, launcher, script, args);
   // An empty value overrides one that the user's own environment may have.
-  const own = { DEFINITIONS: byScript ? json : "", SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}` };
+  const own = {
+    DEFINITIONS: byScript ? json : "",
+    ONLY_DEFINITIONS: isAll ? "yes" : "",
+    SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
+  };
   return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
 }
 

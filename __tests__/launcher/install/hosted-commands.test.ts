@@ -55,6 +55,20 @@ describe("a command that the launcher's process may run", () => {
     });
   });
 
+  it("gets its input if an argument is -, also when it runs again alone", async () => {
+    sandbox.command("own-node", "cat >&2");
+    await serve({
+      async run(context) {
+        context.printError(await context.input());
+        await new Promise((written) => setImmediate(written));
+        server?.closeAllConnections();
+      },
+    });
+    sandbox.write("piped", `printf '%s\\n' 'a $b \\n' end | '${sandbox.path("wait")}' web -`);
+
+    expect((await sandbox.run(sandbox.path("piped"), [])).stderr).toBe("a $b \\n\nend\na $b \\n\nend");
+  });
+
   it("runs alone without that process", async () => {
     expect(await run("web")).toMatchObject({ code: 7, stderr: ALONE });
   });

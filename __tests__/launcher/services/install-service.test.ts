@@ -127,6 +127,15 @@ describe("install-service", () => {
     expect(master.files.texts).toEqual(before);
   });
 
+  it("takes definitions from its input, but only if that is whole", async () => {
+    const piped = (input: string) => master.command("install-service", ["web", "-", FIRST], input);
+
+    expect(await piped(`${V1}\n`)).toMatchObject({ code: 1, stderr: expect.stringContaining("is damaged") });
+    expect(master.names()).toEqual([]);
+    expect([await piped(`${V1}\nend\n`), await piped(`${V1}\nend`)]).toEqual([SILENT, SILENT]);
+    expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
+  });
+
   it("succeeds without its upload if it has run before, as after a broken connection", async () => {
     await master.deploy(FIRST, V1);
     const before = new Map(master.files.texts);

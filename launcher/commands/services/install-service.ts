@@ -5,7 +5,7 @@ import { parseTaskId } from "../../model/ids";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { noteVersion } from "../images/versions";
-import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
+import { claimUpload, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
@@ -18,15 +18,18 @@ const FIRST_CHECK_SEC = 2;
 
 /**
  * Installs the uploaded definitions of one service on this master. Replicas that run as declared continue. The launcher then updates
- * one replica after another.
+ * one replica after another. With `-`, the definitions come from standard input, and have neither secrets nor routes.
  */
 export const installService: Command = {
   usage: "NAME DEFINITIONS GENERATION",
   accepts: (args) => args.length === 3 && /^\d{14}$/.test(args[2] ?? ""),
+  // The launcher's process cannot read the user's home.
+  isHosted: (_, [, path]) => path === "-",
   async run(context, [given, path = "", generation]) {
     const name = requireName(given);
-    if (!context.files.exists(path) && (await hasInstalled(context, name, Number(generation)))) return;
-    const upload = claimUpload(context, name, path);
+    const isGone = path !== "-" && !context.files.exists(path);
+    if (isGone && (await hasInstalled(context, name, Number(generation)))) return;
+    const upload = path === "-" ? pipedUpload(name, await context.input()) : claimUpload(context, name, path);
     await changing(context, name, () => install(context, name, upload, Number(generation)));
   },
 };

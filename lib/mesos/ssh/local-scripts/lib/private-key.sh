@@ -37,5 +37,5 @@ private_key_public() { # FILE
 private_key_release() {
   if [[ ${PRIVATE_KEY_AGENT_OF:-} != "$$" ]]; then return; fi
   kill "$SSH_AGENT_PID" || true
-  while kill -0 "$SSH_AGENT_PID" 2>/dev/null; do sleep 0.01; done
+  while kill -0 "$SSH_AGENT_PID" 2>/dev/null; do command -p sleep 0.01; done
 }

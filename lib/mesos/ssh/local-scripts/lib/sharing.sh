@@ -75,7 +75,7 @@ sharing_find() { # HOST NAME
 # Waits while another step opens the connection: many begin at once, and each would log in. If that fails, all try by themselves.
 sharing_await() { # SOCKET
   if [[ -S $1 ]] || sharing_claim "$1.opener"; then return; fi
-  while [[ ! -S $1 ]] && sharing_is_claimed "$1.opener"; do sleep 0.1; done
+  while [[ ! -S $1 ]] && sharing_is_claimed "$1.opener"; do sleep 0.05; done
 }
 
 # Notes that an ssh has ended, and leaves in its messages what it would have said of a connection of its own.
