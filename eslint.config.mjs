@@ -60,7 +60,7 @@ const LAYERS = {
     "command-line",
     "commands",
   ],
-  "tools/simulation": ["images", "mesos", "aws", "real-provider", "terraform", "project", "rehearsal", "lab"],
+  "tools/simulation": ["images", "mesos", "aws", "terraform", "project", "rehearsal", "lab"],
   "tools/simulation/aws": ["provider", "moto", "account"],
   "tools/inspect": ["plan-guard", "reach", "draw"],
   development: ["results", "package", "prices", "real-provider", "drills", "bench"],

@@ -1,9 +1,4 @@
-import {
-  routeRemarks,
-  type RouteState,
-  routeStates,
-  routeTable,
-} from "../../../tools/cluster-client/routes";
+import { routeRemarks, type RouteState, routeStates, routeTable } from "../../../tools/cluster-client/routes";
 
 const DAY_SEC = 86_400;
 

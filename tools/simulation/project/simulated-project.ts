@@ -10,7 +10,7 @@ import { privateProgramsFolder } from "../../system/programs";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { requirePseudoTerminal } from "../../terraform/pseudo-terminal";
-import { CALLS_FILE, RealProvider } from "../real-provider/real-provider";
+import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
 import { builderFolder, TerraformSandbox } from "../terraform/terraform-sandbox";
 import { startTestProvider } from "../aws/provider";
 import type { TestProvider } from "../aws/provider";

@@ -6,7 +6,7 @@ import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
 import { terraformProgram } from "../../terraform/provide-terraform";
-import type { RealProvider } from "../real-provider/real-provider";
+import type { RealProvider } from "./real-provider/real-provider";
 import { addressesIn } from "./connections";
 import { keepImagesOnMasters } from "./ecr-images";
 import { type ExistingCluster, existingClusters } from "./existing-clusters";

@@ -1,12 +1,6 @@
 import { comparable } from "../../mesos/conformance/observation";
 import { recording } from "../../mesos/conformance/recording";
-import {
-  LOST_AGENTS,
-  play,
-  playLostAgent,
-  recordingOf,
-  SITUATIONS,
-} from "../../mesos/conformance/situation";
+import { LOST_AGENTS, play, playLostAgent, recordingOf, SITUATIONS } from "../../mesos/conformance/situation";
 import { programsFolder } from "./machines/prepare";
 import { RecordedCluster } from "./machines/recorded-cluster";
 import { TestLab } from "./machines/test-lab";

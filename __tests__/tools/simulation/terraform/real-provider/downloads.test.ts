@@ -1,8 +1,11 @@
 import { mkdirSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { announceDownload, watchDownloads } from "../../../../tools/simulation/real-provider/downloads";
-import { temporaryDirectory } from "../rehearsal/support";
+import {
+  announceDownload,
+  watchDownloads,
+} from "../../../../../tools/simulation/terraform/real-provider/downloads";
+import { temporaryDirectory } from "../../rehearsal/support";
 
 describe("the download of the AWS provider", () => {
   const { directory, remove } = temporaryDirectory();

@@ -2,7 +2,7 @@ import {
   isSimulatedAws,
   loopbackAwsEnvironment,
   useLoopbackAws,
-} from "../../../../tools/simulation/real-provider/loopback-aws";
+} from "../../../../../tools/simulation/terraform/real-provider/loopback-aws";
 
 describe("the AWS providers of a rehearsed stack", () => {
   it("keep their names, regions and tags, and nothing that leads to an account or a server", () => {

@@ -1,4 +1,4 @@
-import { type Block, blocksOf, type Template } from "../../stacks/template";
+import { type Block, blocksOf, type Template } from "../../../stacks/template";
 
 /**
  * Name of the simulated AWS in the sandbox. Names below it lead there too, because some services put the number of the account

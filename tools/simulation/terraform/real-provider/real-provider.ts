@@ -1,12 +1,12 @@
 import * as os from "node:os";
 import * as path from "node:path";
-import { existingNetwork } from "../aws/moto/existing-network";
-import { type MachineReports, receiveMachineReports } from "../aws/moto/machine-reports";
-import { type Moto, startMoto } from "../aws/moto/moto";
-import type { CloudHooks } from "../aws/provider";
-import type { Template } from "../../stacks/template";
-import type { Evaluate } from "../terraform/expressions";
-import { hasPluginCache } from "../terraform/user-settings";
+import { existingNetwork } from "../../aws/moto/existing-network";
+import { type MachineReports, receiveMachineReports } from "../../aws/moto/machine-reports";
+import { type Moto, startMoto } from "../../aws/moto/moto";
+import type { CloudHooks } from "../../aws/provider";
+import type { Template } from "../../../stacks/template";
+import type { Evaluate } from "../expressions";
+import { hasPluginCache } from "../user-settings";
 import { announceDownload, watchDownloads } from "./downloads";
 import { isSimulatedAws, loopbackAwsEnvironment, useLoopbackAws, usualRegion } from "./loopback-aws";
 
