@@ -6,7 +6,7 @@ import { hasRoom } from "../model/room";
 import type { Leader } from "../model/view";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
-import { withNextTry } from "./tries";
+import { withNextTry } from "./backoff";
 import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "./volumes";
 
 export type Outcome =

@@ -2,7 +2,7 @@ import type { Launcher } from "../daemon/part";
 import { leads as isLeader } from "../model/declared";
 import type { Task } from "../model/view";
 import { returnToRoutes, secondsUntilLeft } from "../routes/leaving";
-import type { Ending } from "./decide";
+import type { Ending } from "./restart-and-update-rules";
 
 /** Ends tasks once the routers have stopped using them. */
 export class Endings {

@@ -2,7 +2,7 @@ import type { Launcher, Update } from "../daemon/part";
 import type { TaskId } from "../model/ids";
 import { isLive } from "../model/mesos-json";
 import { readRecord, recordFile, type TaskRecord } from "../model/record";
-import { backOff, detailsOf, type Failed, refusalIn, withLines, withState } from "./tries";
+import { backOff, detailsOf, type Failed, refusalIn, withLines, withState } from "./backoff";
 
 const PROGRESS = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"];
 

@@ -1,7 +1,7 @@
 import type { Launcher } from "../daemon/part";
 import { readService, type Service } from "../model/declared";
 import { serviceLock } from "../model/paths";
-import type { Plan } from "./decide";
+import type { Plan } from "./restart-and-update-rules";
 
 /** Removes the definitions and the previous version that a plan no longer needs. While a deploy changes the service, it does nothing. */
 export async function retire(launcher: Launcher, service: Service, plan: Plan): Promise<void> {

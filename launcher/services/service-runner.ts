@@ -3,10 +3,10 @@ import type { Installed, Service } from "../model/declared";
 import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
 import { groupBy, isSettled, type Task } from "../model/view";
-import { type Plan, planService } from "./decide";
+import { type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
 import { isFixed, type Lacking, precedenceOf } from "./precedence";
-import { nextRestarts } from "./restarts";
+import { nextRestarts } from "./followers";
 import { retire } from "./retirement";
 import { Slot } from "./slot";
 
@@ -19,7 +19,7 @@ interface Start {
 /** Maximum age of the view on a standby host during an update, in seconds. The leading host is notified of each change. */
 const CHANGING_VIEW_SEC = 1;
 
-/** Keeps the services running: it applies the rules of decide.ts at each step, and carries out what they decide. */
+/** Keeps the services running: it applies the rules of restart-and-update-rules.ts at each step, and carries out what they decide. */
 export class ServiceRunner implements Part {
   private readonly slots = new Map<string, Slot>();
   private readonly starts = new Map<string, Start>();

@@ -1,9 +1,9 @@
 import type { Launcher } from "../daemon/part";
 import type { Installed } from "../model/declared";
 import { Attempt, fits, type Outcome } from "./attempt";
-import type { Decision } from "./decide";
+import type { Decision } from "./restart-and-update-rules";
 import { Recorder } from "./recorder";
-import { restOf } from "./tries";
+import { restOf } from "./backoff";
 
 const NO_ROOM = "no sufficient offer: no agent has room for it";
 

@@ -28,7 +28,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "updates all replicas at once",
-    file: "services/decide.ts",
+    file: "services/restart-and-update-rules.ts",
     from: "awaited = awaitedReplicas(stages);",
     to: "",
     violation: "too many taken away",
@@ -44,7 +44,7 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: "does not wait for the agents of a new leader",
-    file: "services/decide.ts",
+    file: "services/restart-and-update-rules.ts",
     from: "if (!isSettled)",
     to: "if (false)",
     violation: "needless start",

@@ -2,7 +2,7 @@ import { readService } from "../../../launcher/model/declared";
 import { LABELS } from "../../../launcher/model/definition";
 import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { viewOf } from "../../../launcher/model/view";
-import { type Circumstances, planService } from "../../../launcher/services/decide";
+import { type Circumstances, planService } from "../../../launcher/services/restart-and-update-rules";
 import { awaitedReplicas, type Stage } from "../../../launcher/services/turn";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
