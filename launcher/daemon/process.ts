@@ -102,7 +102,8 @@ export class LauncherProcess implements Launcher {
 
   /** Passes an update on to all listeners. */
   public publish(update: Update): void {
-    this.tell((part) => part.update?.(update));
+    // The last part records events, and a failure comes before the wait that it causes.
+    this.tell((part) => part.update?.(update), [...this.parts].reverse());
     this.launches.update(update);
     this.wake();
   }
@@ -125,6 +126,8 @@ export class LauncherProcess implements Launcher {
     const began = clock.elapsed();
     this.next?.cancel();
     this.next = undefined;
+    // Until the first answer, the leader only seems to be missing. That answer brings a step.
+    if (this.watcher.askedAt === -Infinity) return;
     const owns = (name: string): boolean => this.parts.some((part) => part.owns?.(name));
     if (this.isRecent) this.frameworks.step(this.isLeader, this.leftovers.exist, owns);
     this.leftovers.step(owns);
@@ -142,8 +145,8 @@ export class LauncherProcess implements Launcher {
   }
 
   /** A part that fails, as on a full disk, does not stop the others. */
-  private tell(message: (part: Part) => unknown): void {
-    for (const part of this.parts) {
+  private tell(message: (part: Part) => unknown, parts = this.parts): void {
+    for (const part of parts) {
       try {
         message(part);
       } catch (error) {

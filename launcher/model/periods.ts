@@ -65,10 +65,17 @@ export const DEFAULT_PERIODS = {
 
 export type Periods = Readonly<typeof DEFAULT_PERIODS>;
 
-/** Reads `etc/periods`. A shell used to read it, so it may have quotes, comments, `export` and several settings on a line. */
-export function parsePeriods(text = ""): Periods {
+/**
+ * Reads `etc/periods`. A shell used to read it, so it may have quotes, comments, `export` and several settings on a line.
+ *
+ * @param ignore gets each word that is no setting
+ */
+export function parsePeriods(text = "", ignore: (word: string) => void = () => undefined): Periods {
   const periods: Record<string, number> = { ...DEFAULT_PERIODS };
-  const settings = text.replace(/(^|\s)#.*/g, "$1").matchAll(/\b([A-Z_]+)=["']?(\d*\.?\d+)/g);
-  for (const [, name = "", value] of settings) if (name in periods) periods[name] = Number(value);
+  for (const word of text.replace(/(^|\s)#.*/g, "$1").match(/[^\s;]+/g) ?? []) {
+    const [, name = "", , value] = /^([A-Z_]+)=(["']?)(\d*\.?\d+)\2$/.exec(word) ?? [];
+    if (name in periods) periods[name] = Number(value);
+    else if (word !== "export" && word !== "readonly") ignore(word);
+  }
   return periods as Periods;
 }

@@ -122,12 +122,12 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
     if (twin !== undefined && !task.isMoving) return `framework ${twin.framework} runs the same`;
     if (task.isMoving && steady.some(({ hash }) => hash === task.hash)) return "its successor is healthy";
     if (isLater(task)) return undefined;
-    if (later !== undefined) return `${later.id} serves`;
+    if (later !== undefined) return `${later.id} has replaced it`;
     // Two launchers have started the replica, as when the leader changed. The later version stays.
     const rival = definition.stopsFirst ? live.find(isLater) : undefined;
     if (rival !== undefined) return `${rival.id} runs, and must be alone`;
     if (task.hash === wanted.hash) return undefined;
-    if (serving !== undefined) return `${serving.id} serves`;
+    if (serving !== undefined) return `${serving.id} has replaced it`;
     return makesWay ? `${wanted.id} replaces it` : undefined;
   };
   for (const task of at.leads ? live : []) {

@@ -12,7 +12,9 @@ import { print } from "../terminal/print";
 const END_SEC = 60;
 
 export const command: Command = new Command("restart")
-  .description("Restart the replicas of a service one by one, each once the previous one is healthy.")
+  .description(
+    "Restart the replicas of a service one by one, each once the previous one is healthy. A stopped service is started.",
+  )
   .argument("<service>")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (service: string) => restart(await cluster(), service));
@@ -21,11 +23,10 @@ export const command: Command = new Command("restart")
 async function restart(cluster: DeployedCluster, service: string): Promise<void> {
   const tasks = replicasOf(cluster, service);
   const replicas = [...new Set(tasks.map(replicaName))];
+  const wasStopped = tasks.every(({ unit, mesos }) => unit === "inactive" && mesos.length === 0);
   await resume(cluster, service);
   for (const replica of replicas) {
-    const before = frameworksOf(replicasOf(cluster, service), replica);
-    await onLaunchers(cluster, launcherScript("restart-copy", replica));
-    await untilEnded(cluster, replica, before);
+    if (!wasStopped) await end(cluster, service, replica);
     if (!becomesHealthy(cluster, service)) return;
     print(`${replica} was restarted and is healthy`);
   }
@@ -39,12 +40,10 @@ function frameworksOf(replicas: readonly ReplicaStatus[], replica: string): stri
     .flatMap(({ mesos }) => mesos.map(({ framework }) => framework));
 }
 
-async function untilEnded(
-  cluster: DeployedCluster,
-  replica: string,
-  before: readonly string[],
-): Promise<void> {
-  const service = replica.replace(/-\d+$/, "");
+/** Ends the task of a replica, and waits until it is gone. */
+async function end(cluster: DeployedCluster, service: string, replica: string): Promise<void> {
+  const before = frameworksOf(replicasOf(cluster, service), replica);
+  await onLaunchers(cluster, launcherScript("restart-copy", replica));
   const deadline = Date.now() + END_SEC * 1_000;
   for (;;) {
     const left = frameworksOf(replicasOf(cluster, service), replica).filter((one) => before.includes(one));

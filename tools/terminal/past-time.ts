@@ -20,6 +20,9 @@ export function readPastTime(text: string, now = Date.now()): number | undefined
   const ago = readDuration(text);
   if (ago !== undefined) return Math.max(0, Math.floor(now / 1000) - ago);
   if (!DATE.test(text) && !TIME.test(text)) return undefined;
+  const day = text.slice(0, 10);
+  // JavaScript would take February 31 for a day in March
+  if (new Date(day).toJSON()?.slice(0, 10) !== day) return undefined;
   // JavaScript takes a date alone as that of UTC
   const ms = Date.parse(DATE.test(text) ? `${text}T00:00` : text);
   return ms >= 0 ? Math.floor(ms / 1000) : undefined;

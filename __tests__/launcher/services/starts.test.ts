@@ -506,3 +506,12 @@ it("reads the settings of curl in all forms that it allows", () => {
     ...{ cacert: "/ca", cert: "/c", insecure: "" },
   });
 });
+
+it("names the words in etc/periods that are no settings, and keeps their defaults", () => {
+  const ignored: string[] = [];
+
+  expect(
+    parsePeriods("\ufeffexport TICK_SEC=3\r\nSTEADY_SEC=2m TICK_SECS=5 # why", (word) => ignored.push(word)),
+  ).toEqual(parsePeriods());
+  expect(ignored).toEqual(["STEADY_SEC=2m", "TICK_SECS=5"]);
+});

@@ -81,6 +81,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
   const hosts = outputs.agent_addresses?.value as readonly string[];
   return {
     ...{ path: same?.path, ssh_user: user, ssh_port: port, key_file: keyFile, masters, outdated, bastion },
+    name: same?.name,
     reboot_hours: same?.reboot_hours,
     node_addresses: same?.node_addresses,
     agents: hosts.map(

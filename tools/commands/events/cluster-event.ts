@@ -35,7 +35,7 @@ const WORDS: Readonly<Record<string, string>> = {
   healthy: "is healthy",
   unhealthy: "is unhealthy",
   moving: "is moving to another agent",
-  waiting: "cannot start",
+  waiting: "waits to start",
   leader: "is the leading master",
   "agent-lost": "does not answer the leading master",
   "agent-back": "is back",
