@@ -25,7 +25,7 @@ mount_usr() {
   if [[ -d $root/etc/alternatives ]]; then bind_read_only /etc/alternatives; fi
 }
 
-# Masters need Node, and that of the host may be outside /usr. Some builds find their libraries in ../lib.
+# Masters and simulated images need Node, and that of the host may be outside /usr. Some builds find their libraries in ../lib.
 mount_node() {
   local place=/usr/local/lib/host-node
   if [[ $1 == /usr/bin/node ]]; then return; fi

@@ -200,13 +200,5 @@ function addNode(
 async function connect(machine: Machine, { network }: Cluster): Promise<void> {
   if (network === undefined) return;
   fs.writeFileSync(path.join(machine.root, "etc/resolv.conf"), RESOLV_CONF);
-  provideNode(machine.root);
   network.connect(machine, await machine.openNetwork());
-}
-
-/** Copies the host's Node to the machine for its tasks, unless it is in the part of `/usr` that machines share. */
-function provideNode(root: string): void {
-  const node = fs.realpathSync(process.execPath);
-  if (/^\/usr\/(?!local\/)/.test(node)) return;
-  fs.copyFileSync(node, path.join(root, "local/bin/node"), fs.constants.COPYFILE_FICLONE);
 }
