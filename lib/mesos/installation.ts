@@ -63,7 +63,7 @@ const LARGEST_VARIABLE = 64 * 1024;
  * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
  *
  * Each of Terraform's uploads is a login, so the script uploads the definitions itself, by its shared connections. Secrets and
- * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If nothing is left to it, the
+ * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If Terraform uploads nothing, the
  * script checks the host keys too.
  */
 export function installOnLaunchers(

@@ -152,7 +152,7 @@ export class ModelCluster {
   }
 }
 
-/** What a model is made with; one master and one agent. */
+/** Options of a model, which has one master and one agent. */
 export interface ModelOptions {
   readonly seed?: number;
   readonly masters?: readonly string[];

@@ -117,7 +117,7 @@ masters_begin() {
   root=$(shell_word "$LAUNCHER_ROOT/bin")
   read -r -a masters <<<"$SSH_HOSTS"
   logins_hold_keys "$@"
-  # If Terraform has uploaded nothing, it has not had the host keys checked.
+  # Terraform runs check-host-keys only before its own uploads.
   if [[ -n ${ONLY_DEFINITIONS:-} ]] && ! all_were_just_seen; then
     SSH_HOSTS=$LOGINS_HOSTS SSH_BASTION=$LOGINS_BASTION bash "${BASH_SOURCE[0]%/*}/../bin/check-host-keys"
   fi

@@ -74,7 +74,7 @@ ssh_again() { # HOST NAME COMMAND
     ssh_to "$@" < <(if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi) || status=$?
     if [[ -e $greeting ]]; then has_begun=yes && rm -f "$greeting"; fi
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
-    # If a shared connection breaks, ssh gives no reason. The command may have begun all the same, so it must bear a second run.
+    # If a shared connection breaks, ssh gives no reason. The command may have started anyway, so it must be safe to repeat.
     if [[ -n $shared && -z $has_begun && ! -s $said ]]; then echo "Connection closed" >"$said"; fi
     if grep -q 'Connection refused' "$said"; then
       if ((SSH_REFUSED_SEC == 0)); then
