@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { temporaryFolder } from "../aws/account/leftovers";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { awaitLocalScripts } from "../aws/account/stale-processes";
 import { stackFolder, stackNames } from "../../stacks/stack-files";
 import { privateProgramsFolder } from "../../system/programs";
 import { shellWord } from "../../terminal/shell-word";
@@ -191,6 +192,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
 
   /** Stops everything and deletes the copy with its states. */
   public async close(): Promise<void> {
+    await awaitLocalScripts(this.directory);
     await this.images?.close();
     await this.sandbox.close();
     await this.realProvider?.close();

@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -121,7 +123,10 @@ describe("RehearsedProject", () => {
     expect(project.orphans(["sock-shop"]).map(({ id }) => id)).toEqual(["i-1", "i-2"]);
   });
 
-  it("leaves its key when it is closed, and nothing else", async () => {
+  it("leaves its key when it is closed, and nothing else, though a script outlives Terraform", async () => {
+    const script = ["-c", "sleep 2; true", "./assets/MesosLocalScripts/1/bin/on-masters"];
+    await once(spawn("bash", script, { env: { ...process.env, ...project.variables() } }), "spawn");
+
     await project.close();
 
     const left = leftBehind({ directory: folder, sshPort: project.account.sshPort });

@@ -4,6 +4,12 @@ import { signalProcess } from "./process-family";
 
 const KILL_TIMEOUT_MS = 30_000;
 
+/** Waits for the script that closes the shared SSH logins, which outlives Terraform by half a second, or by 15 s at most. */
+export async function awaitLocalScripts(directory: string): Promise<void> {
+  const runs = () => processesOf(directory).some(({ command }) => command.includes("/MesosLocalScripts/"));
+  await eventually(() => !runs(), 20_000);
+}
+
 /**
  * Ends the remaining processes of a killed rehearsal.
  *
