@@ -1,24 +1,21 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
 import { COMMANDS } from "./commands";
 import type { Context } from "./commands/command";
-import { runCommand } from "./commands/run-command";
+import { runCommand, runHosted } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { type Paths, pathsOf } from "./model/paths";
-import { parsePeriods } from "./model/periods";
 import { isAnswering, serveCommands, socketClient } from "./system/control-socket";
 import { hostCommands } from "./system/hosted-commands";
 import { nodeHost } from "./system/node-host";
 
 async function serve(paths: Paths): Promise<void> {
-  const host = await nodeHost(paths, (line) => process.stderr.write(`${line}\n`));
-  parsePeriods(host.files.read(`${paths.root}/etc/periods`), (word) =>
-    host.log(
-      `etc/periods: ignoring ${JSON.stringify(word)}; write a known name and seconds, like TICK_SEC=5`,
-    ),
+  const log = (line: string) => void process.stderr.write(`${line}\n`);
+  const host = await nodeHost(paths, log, (word) =>
+    log(`etc/periods: ignoring ${JSON.stringify(word)}; write a known name and seconds, like TICK_SEC=5`),
   );
   const launcher = startLauncher(host);
   serveCommands(host, launcher);
-  hostCommands(host, launcher, COMMANDS, runCommand);
+  hostCommands(host, runHosted(host, launcher, COMMANDS));
 }
 
 async function contextOf(name: string, paths: Paths): Promise<Context> {

@@ -1,4 +1,6 @@
-import { type Command, type Context, Failure } from "./command";
+import type { Answer } from "../system/hosted-commands";
+import type { Host } from "../system/ports";
+import { type Command, type Commands, type Context, Failure, type LauncherClient } from "./command";
 
 /** Runs a command, and returns its exit code. */
 export async function runCommand(
@@ -19,4 +21,31 @@ export async function runCommand(
     if (message !== "") context.log(message);
     return error instanceof Failure ? error.code : 1;
   }
+}
+
+/** Runs a command in the launcher's own process, if it may. The script `hosted-command` describes the request and the answer. */
+export function runHosted(host: Host, launcher: LauncherClient, commands: Commands): Answer {
+  return async (request, send) => {
+    const [name = "", ...args] = request.split("\0");
+    const input = args.pop() ?? "";
+    const command = commands[name];
+    if (!command?.isHosted?.(host, args)) return;
+    const printError = (text: string): void => {
+      for (const line of text.match(/[^\n]*\n|[^\n]+/g) ?? []) send(`2${line.replace("\n", "")}`);
+    };
+    const context: Context = {
+      ...host,
+      launcher,
+      log: (line) => printError(`${name}: ${line}\n`),
+      printError,
+      print: unavailable,
+      input: async () => input,
+      pause: unavailable,
+    };
+    send(`x${await runCommand(name, command, context, args)}`);
+  };
+}
+
+function unavailable(): never {
+  throw new Error("a hosted command has no standard output");
 }

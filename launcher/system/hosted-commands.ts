@@ -1,37 +1,13 @@
-/** Runs commands in the launcher's process, for the script `hosted-command`, which describes the answer. Only root can connect. */
+/** The socket at which the script `hosted-command` has the launcher run commands. Only root can connect. */
 import { chmodSync } from "fs";
 import { createServer, type Server } from "http";
-import type { Commands, Context, LauncherClient } from "../commands/command";
-import type { runCommand } from "../commands/run-command";
 import { commandsSocket } from "../model/paths";
 import type { Host } from "./ports";
 
-export function hostCommands(
-  host: Host,
-  launcher: LauncherClient,
-  commands: Commands,
-  run: typeof runCommand,
-): Server {
-  async function answer(request: string, send: (line: string) => void): Promise<void> {
-    const [name = "", ...args] = request.split("\0");
-    const input = args.pop() ?? "";
-    const command = commands[name];
-    if (!command?.isHosted?.(host, args)) return;
-    const printError = (text: string): void => {
-      for (const line of text.match(/[^\n]*\n|[^\n]+/g) ?? []) send(`2${line.replace("\n", "")}`);
-    };
-    const context: Context = {
-      ...host,
-      launcher,
-      log: (line) => printError(`${name}: ${line}\n`),
-      printError,
-      print: unavailable,
-      input: async () => input,
-      pause: unavailable,
-    };
-    send(`x${await run(name, command, context, args)}`);
-  }
+/** Answers a request, line by line. */
+export type Answer = (request: string, send: (line: string) => void) => Promise<void>;
 
+export function hostCommands(host: Host, answer: Answer): Server {
   const server = createServer((request, response) => {
     let text = "";
     // A command keeps running when its client is gone.
@@ -48,8 +24,4 @@ export function hostCommands(
   const socket = commandsSocket(host.paths);
   host.files.remove(socket);
   return server.listen(socket, () => chmodSync(socket, 0o600));
-}
-
-function unavailable(): never {
-  throw new Error("a hosted command has no standard output");
 }

@@ -6,10 +6,14 @@ import { nodeMesos } from "./node-mesos";
 import { nodeProcesses } from "./node-processes";
 import type { Host } from "./ports";
 
-/** The real machine. */
-export async function nodeHost(paths: Paths, log: Host["log"]): Promise<Host> {
+/** The real machine. `ignore` is called for each mistake in `etc/periods`. */
+export async function nodeHost(
+  paths: Paths,
+  log: Host["log"],
+  ignore?: (word: string) => void,
+): Promise<Host> {
   const machine = { files: nodeFiles, paths, address: await ownAddress(paths) };
-  const periods = parsePeriods(nodeFiles.read(`${paths.root}/etc/periods`));
+  const periods = parsePeriods(nodeFiles.read(`${paths.root}/etc/periods`), ignore);
   return { ...machine, periods, clock: nodeClock, processes: nodeProcesses, mesos: nodeMesos(machine), log };
 }
 

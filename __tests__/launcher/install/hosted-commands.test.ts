@@ -8,7 +8,7 @@ import { hostCommands } from "../../../launcher/system/hosted-commands";
 import type { Host } from "../../../launcher/system/ports";
 import { Sandbox, shipped } from "../../rootfs/sandbox";
 import { TestHost } from "../support/test-host";
-import { runCommand } from "../../../launcher/commands/run-command";
+import { runHosted } from "../../../launcher/commands/run-command";
 
 describe("a command that the launcher's process may run", () => {
   let sandbox: Sandbox;
@@ -33,7 +33,7 @@ describe("a command that the launcher's process may run", () => {
   async function serve(wait: Partial<Command>): Promise<void> {
     const host: Host = Object.assign(new TestHost(), { paths: paths() });
     const command = { usage: "", accepts: () => true, isHosted: () => true, run: async () => {}, ...wait };
-    server = hostCommands(host, withoutLauncher(host), { wait: command }, runCommand);
+    server = hostCommands(host, runHosted(host, withoutLauncher(host), { wait: command }));
     await once(server, "listening");
   }
 
