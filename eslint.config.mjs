@@ -53,6 +53,7 @@ const LAYERS = {
     "inspect",
     "machine-image",
     "cluster-client",
+    "deploy",
     "simulation",
     "sock-shop",
     "guide",

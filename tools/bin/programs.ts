@@ -68,7 +68,9 @@ function addTools(): void {
     .version(version)
     .hook("preAction", () => requireUnixLineEnds(__filename))
     .showHelpAfterError();
-  for (const name of TOOL_COMMANDS) program.addCommand(loadCommand(name));
+  // a command starts faster without the others
+  const named = TOOL_COMMANDS.filter((name) => name === process.argv[2]);
+  for (const name of named.length > 0 ? named : TOOL_COMMANDS) program.addCommand(loadCommand(name));
 }
 
 /** Runs a command for a deployed cluster. If it fails, the exit code is 2. */

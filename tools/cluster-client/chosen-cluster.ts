@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { program } from "commander";
+import { isProject } from "../stacks/cdktf-json";
 import { stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
@@ -42,11 +43,10 @@ export function deployedProject(): DeployedProject {
 
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */
 export function stackOf(project: string): string {
-  if (stackNames(project).length === 0 && existsSync(join(project, "cdktf.json"))) {
-    progress("running cdktf synth, because this folder has no synthesized stacks yet");
+  if (stackNames(project).length === 0 && isProject(project)) {
+    progress("synthesizing, because this folder has no synthesized stacks yet");
     provideTerraform();
-    const failure = synthesize(project);
-    if (failure !== undefined) throw new Error(`cdktf synth failed:\n${failure}`);
+    synthesize(project);
   }
   const { stack, cluster: name } = program.opts<Choice>();
   return stack ?? defaultStack(project, name);

@@ -1,14 +1,12 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import { variableFiles } from "../stacks/variable-files";
 import { print } from "../terminal/print";
 import { Narrator, printLastLines } from "../terraform/narrator";
-import { terraformProgram } from "../terraform/provide-terraform";
+import { runTerraform, type TerraformRun } from "../terraform/run-terraform";
+import { SafeStop } from "../terraform/safe-stop";
 
 /** Terraform in the folder of a synthesized stack. */
 export class StackFolder {
@@ -49,8 +47,7 @@ export class StackFolder {
    */
   public async run(...args: string[]): Promise<void> {
     const narrator = new Narrator(print);
-    const hear = (line: string) => narrator.hear(line);
-    const code = await this.start(args, hear, hear);
+    const { code } = await this.start(args, (line) => narrator.hear(line));
     if (code === 0) return;
     printLastLines(narrator, print);
     throw new Error(`terraform ${args[0]} failed in ${this.stack}, see above`);
@@ -62,35 +59,31 @@ export class StackFolder {
    * @throws Error with the end of all that it wrote, if it fails
    */
   public async read(...args: string[]): Promise<string> {
-    const lines: string[] = [];
     const all: string[] = [];
-    const warn = (line: string) => void all.push(line);
-    const hear = (line: string) => void (lines.push(line), warn(line));
-    const code = await this.start(args, hear, warn);
-    if (code === 0) return lines.join("\n");
+    const { code, output } = await this.start(args, (line) => all.push(line));
+    if (code === 0) return output.join("\n");
     const end = stripVTControlCharacters(all.slice(-30).join("\n"));
     throw new Error(`terraform ${args[0]} failed in ${this.stack}:\n${end}`);
   }
 
   private async start(
-    args: readonly string[],
-    hear: (line: string) => void,
-    warn: (line: string) => void,
-  ): Promise<number> {
-    const env = { ...process.env, ...this.environment };
-    const [command = "", ...rest] = args;
+    [command = "", ...rest]: readonly string[],
+    onLine: (line: string) => void,
+  ): Promise<TerraformRun> {
+    const { folder, environment } = this;
     const files = ["plan", "apply"].includes(command) ? variableFiles(this.project) : [];
-    const child = spawn(terraformProgram(), [command, ...files.map((file) => `-var-file=${file}`), ...rest], {
-      cwd: this.folder,
-      env,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    createInterface(child.stdout).on("line", hear);
-    createInterface(child.stderr).on("line", warn);
-    // Terraform gets the interrupt too, and shuts down cleanly
-    const wait = (): void => undefined;
-    process.on("SIGINT", wait);
-    const [code] = (await once(child, "close").finally(() => process.off("SIGINT", wait))) as [number | null];
-    return code ?? 1;
+    const args = [command, ...files.map((file) => `-var-file=${file}`), ...rest];
+    const stop = new SafeStop();
+    const onStart = (pid: number) => void (command === "apply" && (stop.applying = pid));
+    const run = await runTerraform(args, {
+      folder,
+      environment,
+      signal: stop.signal,
+      onLine,
+      onStart,
+    }).finally(() => stop.end());
+    if (stop.signal.aborted)
+      throw new Error(`stopped in terraform ${command}; to continue, run this command again`);
+    return run;
   }
 }

@@ -34,9 +34,12 @@ export const CLUSTER_COMMANDS: readonly string[] = [
   "lost-machines",
 ];
 
-/** Commands that need no cluster. The programs `cdktf-mesos` and `cdktf-mesos-tools` have them. */
+/** Commands that need no deployed cluster. The programs `cdktf-mesos` and `cdktf-mesos-tools` have them. */
 export const TOOL_COMMANDS: readonly string[] = [
   "new",
+  "deploy",
+  "diff",
+  "destroy",
   "provider",
   "rehearse",
   "lab",

@@ -35,6 +35,16 @@ export function cdktfCli(project: string): CdktfCli {
   );
 }
 
+/** The version of a project's CLI, or else of its library; empty if npm has installed neither. */
+export function cdktfVersion(project: string): string {
+  const [manifest] = [...PACKAGES, "cdktf", "cdktn"].flatMap(
+    (name) => find(`${name}/package.json`, project) ?? [],
+  );
+  return manifest === undefined
+    ? ""
+    : (JSON.parse(readFileSync(manifest, "utf8")) as { version: string }).version;
+}
+
 function find(file: string, project: string): string | undefined {
   try {
     return require.resolve(file, { paths: [project] });

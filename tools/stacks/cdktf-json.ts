@@ -1,21 +1,46 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { shellWord } from "../terminal/shell-word";
 
 /** The fields of a `cdktf.json` that are used here. */
 export interface CdktfJson {
+  /** The command that runs the program. */
+  readonly app?: string;
+  readonly terraformModules?: readonly (string | { readonly source: string })[];
   /** Folder the stacks are written to. */
   readonly output?: string;
   readonly projectId?: string;
   context?: Record<string, unknown>;
 }
 
+/** The program of a project without a `cdktf.json`. */
+const MAIN = "main.ts";
+
+/** Whether a folder has a program to synthesize. */
+export function isProject(directory: string): boolean {
+  return ["cdktf.json", MAIN].some((file) => existsSync(join(directory, file)));
+}
+
 /**
- * Reads the `cdktf.json` of a project, as strictly as cdktf does.
+ * Reads the `cdktf.json` of a project, as strictly as cdktf does. A project without one runs `main.ts`.
  *
- * @throws Error when cdktf could not read it, with the reason
+ * @throws Error when the folder is no project, or cdktf could not read the file, with the reason
  */
 export function readCdktfJson(directory: string): CdktfJson {
   const file = join(directory, "cdktf.json");
+  if (!isProject(directory)) {
+    throw new Error(
+      `${JSON.stringify(directory)} has neither cdktf.json nor ${MAIN}; go to the folder of your project`,
+    );
+  }
+  if (!existsSync(file)) {
+    return {
+      app: [process.execPath, "--import", pathToFileURL(require.resolve("tsx")).href, MAIN]
+        .map(shellWord)
+        .join(" "),
+    };
+  }
   const text = readFileSync(file, "utf8");
   // U+FEFF is a byte-order mark, and UTF-16 has zeros
   if (/^\uFEFF|\0/.test(text)) {

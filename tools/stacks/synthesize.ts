@@ -1,17 +1,78 @@
 import { spawnSync } from "node:child_process";
-import { stripVTControlCharacters } from "node:util";
-import { cdktfCli, LATE_MODULES } from "./cdktf-cli";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { readCdktfJson } from "./cdktf-json";
+import { manifestFile, readManifest } from "./manifest";
+import { outputFolder, stackFolder, stackNames } from "./stack-files";
 
 /**
- * Runs `cdktf synth` in a project, and prints nothing.
+ * Runs the program of a project as `cdktf synth` does.
  *
- * @returns its error if it has failed, otherwise undefined
+ * @returns what the program has printed, and its notes and warnings
+ * @throws Error with the program's output, if it fails or reports errors
  */
-export function synthesize(project: string): string | undefined {
-  const args = ["--require", LATE_MODULES, cdktfCli(project).program, "synth"];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: project, encoding: "utf8" });
-  if (status === 0) return undefined;
-  // cdktf logs the program's errors between the frames of its spinner, and repeats them in a report at the end
-  const output = stripVTControlCharacters(`${stdout}${stderr}`).replace(/^[⠀-⣿] .*\n\n?/gm, "");
-  return output.slice(Math.max(output.indexOf("ERROR: cdktf encountered"), 0)).trim();
+export function synthesize(project: string, environment = process.env): string[] {
+  const { app } = readCdktfJson(project);
+  if (!app)
+    throw new Error(
+      `cdktf.json must have "app", the command that runs your program; for example "npx tsx main.ts"`,
+    );
+  const written = () => fs.statSync(manifestFile(project), { throwIfNoEntry: false })?.mtimeMs;
+  const before = written();
+  fs.mkdirSync(outputFolder(project), { recursive: true });
+  const options = {
+    cwd: project,
+    env: environmentOfApp(project, environment),
+    shell: true,
+    maxBuffer: 2 ** 28,
+  };
+  const { status, stdout, stderr } = spawnSync(app, { ...options, encoding: "utf8" });
+  const printed = `${stdout}${stderr}`.trim();
+  if (status !== 0) throw new Error(`the synth has failed:\n${printed || `${app} printed nothing`}`);
+  if (written() === before) throw new Error(`the program has synthesized nothing; end it with app.synth()`);
+  const stacks = readManifest(project);
+  removeOtherStacks(
+    project,
+    stacks.map(({ name }) => name),
+  );
+  const notes = stacks
+    .flatMap(({ annotations }) => annotations)
+    .map(
+      ({ level, constructPath, message }) =>
+        `${level.replace(/.*\//, "").toUpperCase()} [${constructPath}]: ${message}`,
+    );
+  const errors = notes.filter((note) => note.startsWith("ERROR "));
+  if (errors.length > 0) throw new Error(`the synth has failed:\n${errors.join("\n")}`);
+  return [...(printed ? [printed] : []), ...notes];
+}
+
+/** The environment that cdktf gives a program. Both must synthesize the same, so this hides Terraform's variables too. */
+function environmentOfApp(project: string, environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const { context, output = "cdktf.out", terraformModules = [] } = readCdktfJson(project);
+  const own = Object.entries(environment).filter(([name]) => !name.startsWith("TF_VAR_"));
+  const isRelative = (module: (typeof terraformModules)[number]) =>
+    /^\.\.?\//.test(typeof module === "string" ? module : module.source);
+  const file = path.resolve(project, "cdktf.json");
+  return {
+    ...Object.fromEntries(own),
+    NODE_OPTIONS: environment.NODE_OPTIONS || "--max-old-space-size=4096",
+    CDKTF_OUTDIR: output,
+    CDKTF_CONTINUE_SYNTH_ON_ERROR_ANNOTATIONS: "true",
+    CDKTF_CONTEXT_JSON: JSON.stringify({
+      // relative paths of assets begin there
+      ...(!fs.existsSync(file) && { cdktfJsonPath: file }),
+      ...(context ?? (JSON.parse(environment.CDKTF_CONTEXT_JSON || "{}") as object)),
+      cdktfRelativeModules: terraformModules.filter(isRelative),
+    }),
+    SYNTH_HCL_OUTPUT: "false",
+  };
+}
+
+/** Removes stacks that the program no longer has. A folder with the states of workspaces, or with an unsaved one, keeps these. */
+function removeOtherStacks(project: string, current: readonly string[]): void {
+  for (const name of stackNames(project).filter((one) => !current.includes(one))) {
+    const folder = stackFolder(project, name);
+    const hasState = fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
+    fs.rmSync(hasState ? path.join(folder, "cdk.tf.json") : folder, { recursive: true });
+  }
 }

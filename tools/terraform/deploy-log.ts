@@ -1,3 +1,5 @@
+import { allResourcesOf, type Template } from "../stacks/template";
+
 /** An action on a resource that Terraform reports. */
 export type ResourceVerb = "creating" | "created" | "destroying" | "destroyed" | "modified";
 
@@ -31,8 +33,8 @@ const VERBS: readonly (readonly [RegExp, ResourceVerb])[] = [
 
 const OUTPUT = new RegExp(`${RESOURCE} \\((?:remote|local)-exec\\): (.*)$`);
 
-/** Terraform's first line for each stack. */
-const INITIALIZING = /^(\S+)\s+Initializing the backend\.\.\.$/;
+/** The first line about each stack, of cdktf or of our own deploy. */
+const INITIALIZING = /^(\S+?)(?:\s+Initializing the backend\.\.\.$|: running terraform init,)/;
 
 const SUMMARY = /((?:Apply|Destroy) complete! Resources: .*|No changes\. .*|Plan: \d+ to add.*)$/;
 
@@ -58,4 +60,23 @@ export function deployEvent(line: string): DeployEvent | undefined {
 
 function nameOf(match: RegExpExecArray): string {
   return `${match[2] ?? match[1]}${match[3] ?? ""}`;
+}
+
+/** Makes a function that adds the path of its construct to the first address in a line of Terraform's output, as cdktf does. */
+export function withConstructPaths(template: Template): (line: string) => string {
+  const paths = constructPaths(template);
+  return (line) =>
+    line.replace(/\b[a-z][a-z0-9_]*\.[\w-]+/, (address) =>
+      paths.has(address) ? `${address} (${paths.get(address)})` : address,
+    );
+}
+
+/** The path of each resource's construct below its stack, by the resource's address. */
+export function constructPaths(template: Template): Map<string, string> {
+  return new Map(
+    allResourcesOf(template).flatMap(({ address, args }) => {
+      const { path } = (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata ?? {};
+      return path === undefined ? [] : [[address, path.slice(path.indexOf("/") + 1)] as const];
+    }),
+  );
 }

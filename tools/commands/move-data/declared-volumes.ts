@@ -28,10 +28,13 @@ export function declareVolumes(project: DeployedProject): DeclaredTask[] {
   const file = path.join(folder, "cdktf.json");
   const before = fs.readFileSync(file);
   fs.writeFileSync(file, `${JSON.stringify(settings, undefined, 2)}\n`);
-  const failure = synthesize(folder);
-  if (failure === undefined) return declaredTasks(project);
-  fs.writeFileSync(file, before);
-  throw new Error(`cdktf synth failed, so cdktf.json stays as it was:\n${failure}`);
+  try {
+    synthesize(folder);
+  } catch (error) {
+    fs.writeFileSync(file, before);
+    throw new Error(`cdktf.json stays as it was, because ${(error as Error).message}`, { cause: error });
+  }
+  return declaredTasks(project);
 }
 
 function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {

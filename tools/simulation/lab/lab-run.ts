@@ -60,7 +60,7 @@ export class LabRun {
     print(
       "A boot lab: the real Terraform, cloud-init, systemd, sshd and apt on machines of this host, no cloud and no cost.",
     );
-    const deployed = await this.cdktf("deploy");
+    const deployed = await this.change("deploy");
     // after a failure, the verdicts show how far each machine got
     const verdicts = await this.verdicts(deployed ? BOOT_TIMEOUT_MS : 0);
     verdictLines(verdicts).forEach(print);
@@ -68,7 +68,7 @@ export class LabRun {
     const healthy = booted && (await this.whileUp());
     if (!healthy) await keepAllLogs(this.project.account, this.options.source, print);
     if (keep && !this.interrupt.happened) await this.stayUp();
-    return (await this.cdktf("destroy")) && healthy;
+    return (await this.change("destroy")) && healthy;
   }
 
   private async whileUp(): Promise<boolean> {
@@ -77,7 +77,7 @@ export class LabRun {
     return whileUp(this.project.account, (Date.now() - this.started) / 1000, this.interrupt);
   }
 
-  private async cdktf(verb: "deploy" | "destroy"): Promise<boolean> {
+  private async change(verb: "deploy" | "destroy"): Promise<boolean> {
     const { stacks, print } = this.options;
     if (this.interrupt.happened) return false;
     const options = { verb, stacks, print, interrupt: this.interrupt, env: this.settings };

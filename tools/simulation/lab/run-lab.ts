@@ -86,7 +86,7 @@ export function runLab(
     // the app reads the key `artifacts`, and the clusters of other programs read this one
     const context = { "cdktf-mesos:labArtifacts": standIns.routes };
     const project = await startProject({ context, folderImages: { build, print } });
-    const stacks = options.stacks ?? (await defaultStacks(project, ["mesos"]));
+    const stacks = options.stacks ?? defaultStacks(project, ["mesos"]);
     return new LabRun(project, { ...options, directory, stacks }, interrupt).play();
   });
 }

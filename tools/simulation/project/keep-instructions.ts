@@ -36,8 +36,8 @@ export function howToDeploy(
     "",
     `  source ${shellWord(environment)}`,
     `  cd ${shellWord(project.project)}`,
-    `  npx ${project.cdktfCommand} deploy ${names} --skip-provider-lock`,
-    `  npx ${project.cdktfCommand} destroy ${names} --skip-provider-lock`,
+    `  npx cdktf-mesos deploy ${names}`,
+    `  npx cdktf-mesos destroy ${names}`,
     ...folders.map((folder) => `  terraform -chdir=${shellWord(folder)} state list`),
   ];
 }

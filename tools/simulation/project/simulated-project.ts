@@ -7,10 +7,10 @@ import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { awaitLocalScripts } from "../aws/account/stale-processes";
 import { stackFolder, stackNames } from "../../stacks/stack-files";
+import { synthesize } from "../../stacks/synthesize";
 import { privateProgramsFolder } from "../../system/programs";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
-import { requirePseudoTerminal } from "../../terraform/pseudo-terminal";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
 import { builderFolder, TerraformSandbox } from "../terraform/terraform-sandbox";
 import { startTestProvider } from "../aws/provider";
@@ -69,6 +69,8 @@ const ACCOUNT =
 /** Key of the context by which `TaskImage.fromFolder` finds folders outside the copy of a project. */
 const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
+const CDKTF_MESOS = path.join(__dirname, "../../bin/cdktf-mesos.js");
+
 /** Name of the folder that is `HOME` for Terraform and `cdktf`. */
 const HOME = "home";
 
@@ -94,7 +96,6 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     try {
       const project = path.join(directory, "project");
       stageProject(source, project, { ...context, ...(folderImages && { [ORIGINAL_PROJECT]: source }) });
-      requirePseudoTerminal(cdktfCli(source).folder);
       fs.rmSync(path.join(directory, "cloud.json"), { force: true });
       const { hooks } = account;
       const temporary = temporaryFolder(directory);
@@ -134,9 +135,19 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     private readonly images?: FolderImages,
   ) {}
 
-  /** Command of the project's own CLI: `cdktf` or `cdktn`. */
-  public get cdktfCommand(): string {
-    return cdktfCli(this.project).command;
+  /** Runs `cdktf-mesos deploy`, `diff` or `destroy`, or another command of these tools. */
+  public cdktfMesos(args: readonly string[], options: RunOptions = {}): Promise<CommandRun> {
+    this.sandbox.together = args.slice(1).filter((arg) => !arg.startsWith("-"));
+    return this.run(process.execPath, [CDKTF_MESOS, ...args], this.project, options);
+  }
+
+  /**
+   * Synthesizes the copy.
+   *
+   * @throws Error with the program's output, if it fails
+   */
+  public synthesize(): void {
+    synthesize(this.project, this.environment());
   }
 
   /** Runs the project's own `cdktf`. */

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { readCdktfJson } from "../../stacks/cdktf-json";
+import { isProject, readCdktfJson } from "../../stacks/cdktf-json";
 import { outputFolder } from "../../stacks/stack-files";
 
 /** Files that are not copied: a deployment needs none of them, and must not get the states of a real account. */
@@ -42,14 +42,10 @@ export function stageProject(
  * @throws Error that names what is missing
  */
 export function requireProject(source: string): void {
-  for (const [entry, remedy] of [
-    ["cdktf.json", "run it in the folder of a cdktf project"],
-    ["node_modules", "run npm ci first"],
-  ] as const) {
-    if (!fs.existsSync(path.join(source, entry))) {
-      throw new Error(`${entry} is missing in ${JSON.stringify(source)}; ${remedy}`);
-    }
-  }
+  const missing = (entry: string, remedy: string) =>
+    new Error(`${entry} is missing in ${JSON.stringify(source)}; ${remedy}`);
+  if (!isProject(source)) throw missing("cdktf.json", "run it in the folder of a cdktf project");
+  if (!fs.existsSync(path.join(source, "node_modules"))) throw missing("node_modules", "run npm ci first");
 }
 
 /** The absolute target of a link to something that exists but is not copied. Other links stay as they are: images may contain them. */

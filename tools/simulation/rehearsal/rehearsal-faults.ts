@@ -15,7 +15,7 @@ export interface RehearsalFault {
   readonly tasks?: Faults;
   /** Whether the machines accept connections during the deployment without ever answering. */
   readonly hang?: true;
-  /** Number of running tasks at which cdktf is interrupted. */
+  /** Number of running tasks at which the deploy is interrupted. */
   readonly interruptAfter?: number;
   /**
    * Additional environment variables for the deployment.
@@ -38,10 +38,10 @@ const SHORT_START = { TF_VAR_task_timeout_sec: "30" };
 /** All failures that a rehearsal can inject, by name. */
 export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
   "no-terraform": {
-    description: "terraform is not on PATH",
+    description: "Terraform is not installed",
     outcome: "fails",
-    texts: ["Terraform CLI not present - Please install a current version"],
-    env: (directory) => ({ PATH: pathWithout("terraform", directory) }),
+    texts: ["terraform could not be started"],
+    env: (directory) => ({ TERRAFORM_BINARY_NAME: path.join(directory, "no-such-folder/terraform") }),
   },
   "key-refused": {
     description: "private_key_file is not the key of the machines",
@@ -105,9 +105,9 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
     tasks: { [VICTIM]: "master-silent" },
   },
   interrupted: {
-    description: "Ctrl-C in cdktf once half of the services run",
+    description: "Ctrl-C once half of the services run",
     outcome: "fails",
-    texts: ["AbortError: The operation was aborted"],
+    texts: ["Terraform finishes what it has begun, and writes its state"],
     interruptAfter: 8,
   },
 };
@@ -124,30 +124,6 @@ export function rehearsalFault(name: string): NamedFault {
     `rehearse: '--fault' must be one of ${Object.keys(REHEARSAL_FAULTS).join(", ")}, got ${JSON.stringify(name)}; ` +
       "'--fault list' describes them",
   );
-}
-
-/**
- * The caller's `PATH` without one program. Each folder that contains it is replaced by one with links to the rest.
- *
- * @param directory where to create those folders
- */
-export function pathWithout(program: string, directory: string): string {
-  const folders = (process.env.PATH ?? "").split(":").filter((folder) => folder !== "");
-  return folders
-    .map((folder, index) =>
-      fs.existsSync(path.join(folder, program))
-        ? linksTo(folder, program, path.join(directory, `path-${index}`))
-        : folder,
-    )
-    .join(":");
-}
-
-function linksTo(folder: string, leftOut: string, target: string): string {
-  fs.mkdirSync(target, { recursive: true });
-  for (const name of fs.readdirSync(folder).filter((entry) => entry !== leftOut)) {
-    fs.symlinkSync(path.join(folder, name), path.join(target, name));
-  }
-  return target;
 }
 
 function otherKey(directory: string): string {

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { cdktfCli } from "../../stacks/cdktf-cli";
+import { cdktfVersion } from "../../stacks/cdktf-cli";
 import type { MachineSummary } from "./index";
 import type { ServiceStatus } from "./service-status";
 
@@ -46,7 +46,7 @@ export function versionsOf(project: string): { "cdktf-mesos-tools": string; node
   return {
     "cdktf-mesos-tools": versionIn(path.join(__dirname, "../../package.json")),
     node: process.versions.node,
-    cdktf: versionIn(path.join(cdktfCli(project).folder, "package.json")),
+    cdktf: cdktfVersion(project),
   };
 }
 

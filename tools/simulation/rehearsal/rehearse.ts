@@ -66,12 +66,13 @@ export async function rehearse({
     await project.close();
     fs.rmSync(directory, { recursive: true, force: true });
   };
-  const stacks =
-    options.stacks ??
-    (await defaultStacks(project, ["mesos", "sock-shop"]).catch(async (error: unknown) => {
-      await remove();
-      throw error;
-    }));
+  let stacks: readonly string[];
+  try {
+    stacks = options.stacks ?? defaultStacks(project, ["mesos", "sock-shop"]);
+  } catch (error) {
+    await remove();
+    throw error;
+  }
   const versions = { ...versionsOf(project.project), terraform };
   const { sshPort } = project.account;
   const interrupt = onInterrupt();

@@ -27,9 +27,6 @@ export interface PlayOptions {
 
 type Visit = (url: string, print: (line: string) => void) => Promise<boolean>;
 
-/** Terraform's parallelism. Services wait for each other, so with the default of 10 they would start in waves. */
-const PARALLELISM = 40;
-
 /** Number of lines shown from the output of a command that failed as expected. */
 const SHOWN_IF_EXPECTED = 12;
 
@@ -102,7 +99,7 @@ export class Play {
   }
 
   private async deploy(): Promise<boolean> {
-    const run = await this.cdktf("deploy");
+    const run = await this.change("deploy");
     if (run.code !== 0) {
       printFailure(run, this.options.print);
       return false;
@@ -132,7 +129,7 @@ export class Play {
     this.options.print(`The fault ${fault.name}: ${fault.description}. The deployment must ${must}.`);
     account.plan(fault.tasks ?? {});
     account.hang(fault.hang === true);
-    const run = await this.cdktf("deploy", fault);
+    const run = await this.change("deploy", fault);
     const asExpected = await this.judge(fault, run);
     await this.look();
     this.options.print(`running tasks: ${this.services.filter(isRunning).length}`);
@@ -145,12 +142,12 @@ export class Play {
 
   private async judge(
     { outcome, texts }: NamedFault,
-    { code, output, narrator }: NarratedRun,
+    { code, output, narrator, command }: NarratedRun,
   ): Promise<boolean> {
     const { print } = this.options;
     const ended = code === 0 ? "succeeded" : `failed with exit code ${code}`;
     const asExpected = (code === 0) === (outcome === "recovers");
-    print(`cdktf deploy ${ended}${asExpected ? ", as expected" : ", which was not expected"}`);
+    print(`${command} ${ended}${asExpected ? ", as expected" : ", which was not expected"}`);
     const said = singleLine(`${output}\n${await this.journals()}`);
     for (const text of texts) print(`${said.includes(text) ? "it printed" : "it did not print"}: ${text}`);
     const printedAll = texts.every((text) => said.includes(text));
@@ -180,7 +177,7 @@ export class Play {
 
   private async destroy(): Promise<boolean> {
     const { print, stacks } = this.options;
-    const run = await this.cdktf("destroy");
+    const run = await this.change("destroy");
     if (run.code !== 0) printFailure(run, print);
     this.stillInState = stacks.flatMap((stack) =>
       this.project.state(stack).resources.map(({ type, name }) => `${type}.${name}`),
@@ -190,11 +187,10 @@ export class Play {
     return run.code === 0 && isEmpty;
   }
 
-  private async cdktf(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
+  private async change(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
     const { print, stacks, directory } = this.options;
-    const args = ["--terraform-parallelism", String(PARALLELISM)];
     // what was deployed is what must go; in Python, another synth takes half a minute
-    if (verb === "destroy") args.push(SKIP_SYNTH);
+    const args = verb === "destroy" ? [SKIP_SYNTH] : [];
     const run = await runNarrated(this.project, {
       ...{ verb, stacks, args, print, interrupt: this.interrupt },
       env: fault?.env?.(directory),

@@ -1,0 +1,47 @@
+import { Command, Option } from "commander";
+import { numberParser } from "./parsers";
+
+const collect = (value: string, others: readonly string[] = []): string[] => [...others, value];
+
+const parallelism = numberParser("a whole number from 1", /^\d{1,5}$/, 1);
+
+/** A command that runs Terraform on stacks, with the options that `deploy`, `diff` and `destroy` share. */
+export function stackCommand(name: string): Command {
+  return (
+    new Command(name)
+      .argument("[stack...]", "names of stacks, in which * matches any text (default: all)")
+      .option("--var <name=value>", "set a Terraform variable; may be given several times", collect)
+      .option("--var-file <file>", "read variables from a file; may be given several times", collect)
+      .option("--verbose", "also show Terraform's own output")
+      .option("--skip-synth", "use the stacks that were synthesized last")
+      .option("--migrate-state", "move the states to a changed backend first")
+      .addOption(
+        new Option("--parallelism <number>", "resources to work on at once (default: 40 to 128)").argParser(
+          parallelism,
+        ),
+      )
+      // cdktf's options, so that its command lines work as they are
+      .addOption(new Option("--terraform-parallelism <number>").argParser(parallelism).hideHelp())
+      .addOption(new Option("--skip-provider-lock").hideHelp())
+      .addOption(new Option("--ignore-missing-stack-dependencies").hideHelp())
+      .addOption(new Option("--no-color").hideHelp())
+      .hook("preAction", (command) => {
+        if (command.getOptionValue("parallelism") !== undefined) return;
+        command.setOptionValue("parallelism", command.getOptionValue("terraformParallelism"));
+      })
+  );
+}
+
+/** The part of the help that these commands share. */
+export const STACK_HELP = `
+Run it in the project's folder. It uses the same folders and states as cdktf, so you can switch between the two at any time. It
+reads cdktf.json, terraform.tfvars, *.auto.tfvars and the TF_… variables. Without a cdktf.json, it runs main.ts.`;
+
+/** The help on interrupts and exit codes of a command that changes something. */
+export const APPLY_HELP = `
+After Ctrl-C, Terraform finishes what it has begun and writes its state. Run the command again to continue.
+
+Exit codes:
+  0    done
+  1    it failed, or you did not confirm a plan
+  130  stopped by Ctrl-C; 143 by SIGTERM, 129 by a closed terminal`;

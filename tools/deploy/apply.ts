@@ -1,0 +1,63 @@
+/** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
+import { createInterface } from "node:readline/promises";
+import { print } from "../terminal/print";
+import { withConstructPaths } from "../terraform/deploy-log";
+import { startProgress } from "./progress";
+import type { Session, SessionOptions } from "./session";
+import type { PlannedStack, StackRunner } from "./stack-runner";
+import { summarize, summaryLines } from "./summary";
+
+/** Options of commands that change something. */
+export interface ApplyOptions extends SessionOptions {
+  readonly autoApprove?: boolean;
+}
+
+/** @throws Error if nobody could confirm a plan */
+export function requireTerminal({ autoApprove }: ApplyOptions): void {
+  if (autoApprove || process.stdin.isTTY) return;
+  throw new Error("there is no terminal in which to confirm the plan; add --auto-approve");
+}
+
+/** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
+export function showPlan(planned: PlannedStack, { verbose }: SessionOptions): void {
+  if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
+  summaryLines(planned.name, summarize(planned)).forEach(print);
+}
+
+/** @throws Error unless the user answers yes */
+export async function confirm(
+  question: string,
+  { autoApprove }: ApplyOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  if (autoApprove) return;
+  // not as a terminal, so that Ctrl-C stays a signal
+  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
+  const closed = new Promise<string>((resolve) => lines.once("close", () => resolve("")));
+  const answer = await Promise.race([lines.question(`\n${question} (yes/no) `, { signal }), closed]).finally(
+    () => lines.close(),
+  );
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Error("not confirmed, so this plan was not applied");
+}
+
+/** Applies the plan that was shown, and shows the progress. */
+export async function applyPlan(
+  { stop }: Session,
+  runner: StackRunner,
+  planned: PlannedStack,
+  { verbose = false }: ApplyOptions,
+): Promise<void> {
+  const display = startProgress(planned, { verbose });
+  const { signal, tell } = stop;
+  stop.tell = display.tell;
+  try {
+    await runner.apply(planned.plan ?? {}, {
+      signal,
+      onLine: display.hear,
+      onStart: (pid) => (stop.applying = pid),
+    });
+  } finally {
+    Object.assign(stop, { tell, applying: undefined });
+    display.end();
+  }
+}

@@ -1,0 +1,59 @@
+import { TOOLS_COMMAND } from "../terminal/command-name";
+import { applyPlan, type ApplyOptions, confirm, requireTerminal, showPlan } from "./apply";
+import { printUrls } from "./progress/urls";
+import { inSession } from "./session";
+import type { PlannedStack, StackRunner } from "./stack-runner";
+
+/**
+ * Deploys stacks, one after another. The plan of a stack may depend on the outputs of those before it, so each is confirmed by itself.
+ *
+ * @param names of the stacks; none means all
+ */
+export async function deploy(names: readonly string[], options: ApplyOptions): Promise<void> {
+  requireTerminal(options);
+  const afterStop = `stopped; the state has everything that was created. To continue, run npx ${TOOLS_COMMAND} deploy again`;
+  await inSession(names, options, afterStop, async (session) => {
+    const { signal } = session.stop;
+    const runners = session.chosen.map(session.runnerOf);
+    const early = planEarly(runners.slice(1), signal);
+    try {
+      for (const runner of runners) {
+        const planned = await (early.take(runner) ?? runner.plan(false, signal));
+        showPlan(planned, options);
+        if (planned.plan === undefined) continue;
+        await early.drop();
+        await confirm(`Deploy ${runner.name}?`, options, signal);
+        await applyPlan(session, runner, planned, options);
+      }
+    } finally {
+      await early.drop();
+    }
+    await printUrls(session);
+  });
+}
+
+/** Plans that are made before their turn. They hold as long as no other stack is changed. */
+interface EarlyPlans {
+  take(runner: StackRunner): Promise<PlannedStack> | undefined;
+  /** Forgets those that were not taken, and waits until their locks are released. */
+  drop(): Promise<void>;
+}
+
+/** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */
+const EARLY = 3;
+
+/** Begins to plan stacks that have been deployed from here before: most deploys change only one. */
+function planEarly(runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
+  const dropped = new AbortController();
+  signal.addEventListener("abort", () => dropped.abort());
+  const known = runners.filter(({ isInitialized }) => isInitialized).slice(0, EARLY);
+  const plans = new Map(known.map((runner) => [runner, runner.plan(false, dropped.signal)]));
+  const ended = Promise.allSettled(plans.values());
+  return {
+    take: (runner) => (dropped.signal.aborted ? undefined : plans.get(runner)),
+    drop: async () => {
+      dropped.abort();
+      await ended;
+    },
+  };
+}

@@ -1,0 +1,40 @@
+import { TOOLS_COMMAND } from "../terminal/command-name";
+import { applyPlan, type ApplyOptions, confirm, requireTerminal, showPlan } from "./apply";
+import { dependentsOf } from "./chosen-stacks";
+import { inSession, type Session } from "./session";
+import type { PlannedStack, StackRunner } from "./stack-runner";
+
+/**
+ * Destroys stacks, each before those that it depends on. It shows all plans first, and asks once.
+ *
+ * @param names of the stacks; none means all
+ */
+export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
+  requireTerminal(options);
+  const afterStop = `stopped; the state has everything that is left. To continue, run npx ${TOOLS_COMMAND} destroy again`;
+  await inSession(names, options, afterStop, async (session) => {
+    const { signal } = session.stop;
+    await refuseDeployedDependents(session);
+    const changing = new Map<StackRunner, PlannedStack>();
+    for (const runner of session.chosen.map(session.runnerOf).reverse()) {
+      const planned = await runner.plan(true, signal);
+      showPlan(planned, options);
+      if (planned.plan !== undefined) changing.set(runner, planned);
+    }
+    if (changing.size === 0) return;
+    await confirm(`Destroy ${[...changing.keys()].map(({ name }) => name).join(" and ")}?`, options, signal);
+    for (const [runner, planned] of changing) await applyPlan(session, runner, planned, options);
+  });
+}
+
+/** Services cannot be destroyed after their cluster. */
+async function refuseDeployedDependents({ all, chosen, runnerOf, stop }: Session): Promise<void> {
+  for (const stack of dependentsOf(all, chosen)) {
+    const { plan } = await runnerOf(stack).plan(true, stop.signal);
+    if (!plan?.resource_changes?.length) continue;
+    const names = [...chosen, stack].map(({ name }) => name).join(" ");
+    throw new Error(
+      `the stack ${stack.name} is deployed, and depends on ${stack.dependencies.join(" and ")}; destroy it too: npx ${TOOLS_COMMAND} destroy ${names}`,
+    );
+  }
+}

@@ -1,0 +1,58 @@
+import { print } from "../terminal/print";
+import { showPlan } from "./apply";
+import { inSession, type SessionOptions } from "./session";
+import { type PlannedStack, TerraformFailure } from "./stack-runner";
+import { summarize } from "./summary";
+
+/** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
+const WOULD_CHANGE = 2;
+
+/**
+ * Shows what a deploy would change.
+ *
+ * @param names of the stacks; none means all
+ */
+export async function diff(
+  names: readonly string[],
+  options: SessionOptions & { readonly json?: boolean },
+): Promise<void> {
+  await inSession(names, options, "stopped; nothing was changed", async ({ chosen, runnerOf, stop }) => {
+    const changing = new Set<string>();
+    const stacks: object[] = [];
+    for (const stack of chosen) {
+      const after = stack.dependencies.filter((name) => changing.has(name));
+      const planned = await runnerOf(stack)
+        .plan(false, stop.signal)
+        .catch((error: unknown) => unlessWaiting(error, after));
+      if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
+      stacks.push({
+        name: stack.name,
+        isPlanned: planned !== undefined,
+        after,
+        ...(planned && summarize(planned)),
+      });
+      if (!options.json) show(stack.name, planned, after, options);
+    }
+    if (options.json) print(JSON.stringify({ wouldChange: changing.size > 0, stacks }, undefined, 2));
+    if (changing.size > 0) process.exitCode = WOULD_CHANGE;
+  });
+}
+
+/** Throws the error of a plan, unless the stack reads a state or an output that a deploy of other stacks has yet to write. */
+function unlessWaiting(error: unknown, after: readonly string[]): undefined {
+  if (after.length > 0 && error instanceof TerraformFailure && /remote[_ ]state/.test(error.message))
+    return undefined;
+  throw error;
+}
+
+function show(
+  name: string,
+  planned: PlannedStack | undefined,
+  after: readonly string[],
+  options: SessionOptions,
+): void {
+  const others = after.join(" and ");
+  if (planned === undefined) return print(`${name}: can be planned once ${others} is deployed`);
+  showPlan(planned, options);
+  if (after.length > 0) print(`${name}: a deploy of ${others} may change this plan`);
+}

@@ -1,0 +1,69 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { type ListedStack, readManifest } from "../stacks/manifest";
+import { synthesize } from "../stacks/synthesize";
+import { progress } from "../terminal/print";
+import { provideTerraform } from "../terraform/provide-terraform";
+import { SafeStop } from "../terraform/safe-stop";
+import { chosenStacks } from "./chosen-stacks";
+import { StackRunner, type TerraformOptions } from "./stack-runner";
+import { checkVariables } from "./variables";
+
+/** Options that `deploy`, `diff` and `destroy` share. */
+export interface SessionOptions extends TerraformOptions {
+  readonly skipSynth?: boolean;
+  /** Whether Terraform's own plan and progress are printed. */
+  readonly verbose?: boolean;
+}
+
+/** A synthesized project, for the time of one command. */
+export interface Session {
+  readonly project: string;
+  /** All its stacks, in the order of their dependencies. */
+  readonly all: readonly ListedStack[];
+  /** The stacks that the command line names, in that order. */
+  readonly chosen: readonly ListedStack[];
+  /** Makes a runner for a stack. */
+  readonly runnerOf: (stack: ListedStack) => StackRunner;
+  readonly stop: SafeStop;
+}
+
+/**
+ * Synthesizes the project in the current folder, and does a command's work. After Ctrl-C, SIGTERM or SIGHUP, the work must end
+ * soon; its error is then dropped, and the exit code is that of the signal.
+ *
+ * @param afterStop the last line that is printed then
+ */
+export async function inSession(
+  names: readonly string[],
+  options: SessionOptions,
+  afterStop: string,
+  work: (session: Session) => Promise<void>,
+): Promise<void> {
+  const project = process.cwd();
+  provideTerraform();
+  if (!options.skipSynth) {
+    progress("synthesizing the stacks");
+    synthesize(project).forEach(progress);
+  }
+  const all = readManifest(project);
+  const chosen = chosenStacks(all, names);
+  const stop = new SafeStop();
+  const plans = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-plans-"));
+  const runnerOf = ({ name }: ListedStack) => new StackRunner(project, name, options, path.join(plans, name));
+  try {
+    const templates = options.var?.length ? chosen.map((stack) => runnerOf(stack).template) : [];
+    checkVariables(options, templates);
+    await work({ project, all, chosen, runnerOf, stop });
+  } catch (error) {
+    // Terraform reports an interrupt as errors. Only a state that it could not save matters.
+    if (!stop.signal.aborted || /errored\.tfstate|Failed to (?:save|persist) state/.test(String(error)))
+      throw error;
+    progress(afterStop);
+    process.exitCode = stop.exitCode;
+  } finally {
+    fs.rmSync(plans, { recursive: true, force: true });
+    stop.end();
+  }
+}

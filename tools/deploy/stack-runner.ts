@@ -1,0 +1,155 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { readStack, stackFolder } from "../stacks/stack-files";
+import type { Template } from "../stacks/template";
+import { progress } from "../terminal/print";
+import type { Plan } from "../terraform/plan";
+import { type RunOptions, runTerraform, type TerraformRun } from "../terraform/run-terraform";
+import { variableArguments, type VariableOptions } from "./variables";
+
+/** Options for Terraform from the command line. */
+export interface TerraformOptions extends VariableOptions {
+  /**
+   * Number of resources on which Terraform works at once.
+   *
+   * @default - 40, and one more for each script that a plan runs, up to 128
+   */
+  readonly parallelism?: number;
+  /** Whether `init` moves the state to a changed backend. */
+  readonly migrateState?: boolean;
+}
+
+/** The plan of a stack. */
+export interface PlannedStack {
+  readonly name: string;
+  /** Folder in which Terraform runs for it. */
+  readonly folder: string;
+  readonly template: Template;
+  /** Undefined if nothing would change. */
+  readonly plan?: Plan;
+  /** Terraform's own account of the plan, with its warnings. */
+  readonly lines: readonly string[];
+}
+
+/** A command of Terraform has failed. */
+export class TerraformFailure extends Error {
+  constructor(
+    public readonly stackName: string,
+    public readonly command: string,
+    public readonly run: TerraformRun,
+  ) {
+    super(`terraform ${command} failed in the stack ${stackName}:\n${run.errors.join("\n").trim()}`);
+  }
+}
+
+/** Exit code of `plan -detailed-exitcode` if something would change. */
+const CHANGES = 2;
+
+/** Terraform and OpenTofu name this command in each error that it fixes: a new backend, provider, version or module. */
+const NEEDS_INIT = /\b(?:terraform|tofu)\s+init\b/;
+
+/** With Terraform's default of 10, services that wait for each other would start in waves. Each script takes some memory. */
+const PARALLELISM = { least: 40, most: 128 };
+
+const PLAIN = ["-input=false", "-no-color"];
+
+/** The last `init` that was begun. They take turns, because a plugin cache is not safe for several at once. */
+let lastInit: Promise<unknown> = Promise.resolve();
+
+/** Plans a synthesized stack, and applies exactly that plan. */
+export class StackRunner {
+  public readonly folder: string;
+  public readonly template: Template;
+  private isInitDone = false;
+
+  /** @param planFile where the plan is kept; it has the values of variables, so no other user may read it */
+  constructor(
+    private readonly project: string,
+    public readonly name: string,
+    private readonly options: TerraformOptions,
+    private readonly planFile: string,
+  ) {
+    this.folder = path.resolve(stackFolder(project, name));
+    this.template = readStack(this.folder);
+  }
+
+  /** Whether `terraform init` has ever run here. */
+  public get isInitialized(): boolean {
+    return fs.existsSync(path.resolve(this.folder, process.env.TF_DATA_DIR || ".terraform"));
+  }
+
+  /**
+   * Makes a plan. It runs `init` only if Terraform asks for it.
+   *
+   * @throws TerraformFailure
+   */
+  public async plan(destroys: boolean, signal: AbortSignal): Promise<PlannedStack> {
+    const { name, folder, template, planFile } = this;
+    if (!this.isInitialized || this.options.migrateState) await this.init(signal);
+    const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
+    const plan = () => runTerraform([...args, ...(destroys ? ["-destroy"] : [])], { folder, signal });
+    let run = await plan();
+    if (run.code === 1 && !this.isInitDone && NEEDS_INIT.test(run.errors.join(" "))) {
+      await this.init(signal);
+      run = await plan();
+    }
+    if (run.code === 0) return { name, folder, template, lines: run.output };
+    if (run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
+    const shown = await this.run(["show", "-json", planFile], { signal });
+    return { name, folder, template, lines: run.output, plan: JSON.parse(shown.output.join("\n")) as Plan };
+  }
+
+  /**
+   * Applies the last plan. Terraform refuses it if the state has changed since.
+   *
+   * @throws TerraformFailure, also after an interrupt
+   */
+  public async apply(
+    { resource_changes: changes = [] }: Plan,
+    options: Omit<RunOptions, "folder">,
+  ): Promise<void> {
+    const scripts = changes.filter(
+      ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
+    );
+    // a plan does not store ephemeral variables
+    await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], options);
+  }
+
+  private async init(signal: AbortSignal): Promise<void> {
+    if (this.isInitDone) return;
+    const args = ["init", ...PLAIN, ...(this.options.migrateState ? ["-force-copy"] : [])];
+    const turn = lastInit.then(async () => {
+      progress(`${this.name}: running terraform init, which may download providers`);
+      const run = await runTerraform(args, { folder: this.folder, signal });
+      if (run.code === 0) return;
+      // the lock file has a version of a provider that the stack no longer allows
+      if (!run.errors.join(" ").includes("-upgrade")) throw new TerraformFailure(this.name, "init", run);
+      await this.run([...args, "-upgrade"], { signal });
+    });
+    lastInit = turn.catch(() => undefined);
+    await turn;
+    this.isInitDone = true;
+  }
+
+  private settings(scripts: number): string[] {
+    const { backend, cloud } = this.template.terraform ?? {};
+    // HCP Terraform refuses the option
+    const isDecided =
+      (cloud ?? backend?.remote) !== undefined ||
+      Object.entries(process.env).some(
+        ([name, value]) => name.startsWith("TF_CLI_ARGS") && value?.includes("-parallelism"),
+      );
+    const { parallelism = isDecided ? undefined : Math.min(PARALLELISM.least + scripts, PARALLELISM.most) } =
+      this.options;
+    return [
+      ...(parallelism === undefined ? [] : [`-parallelism=${parallelism}`]),
+      ...variableArguments(this.project, this.template, this.options),
+    ];
+  }
+
+  private async run(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
+    const run = await runTerraform(args, { ...options, folder: this.folder });
+    if (run.code !== 0) throw new TerraformFailure(this.name, args[0] ?? "", run);
+    return run;
+  }
+}

@@ -1,0 +1,51 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import type { Template } from "../stacks/template";
+import { variableFiles } from "../stacks/variable-files";
+
+/** Values for Terraform's variables from the command line. */
+export interface VariableOptions {
+  /** Each is `NAME=VALUE`. */
+  readonly var?: readonly string[];
+  readonly varFile?: readonly string[];
+}
+
+/**
+ * Checks the options against all stacks that get them. No error shows a value, which may be a secret.
+ *
+ * @throws Error for a missing file, or a variable that no stack has
+ */
+export function checkVariables(options: VariableOptions, templates: readonly Template[]): void {
+  for (const file of options.varFile ?? []) {
+    if (!fs.existsSync(file))
+      throw new Error(`--var-file must be a file, got ${JSON.stringify(file)}, which does not exist`);
+  }
+  const known = [...new Set(templates.flatMap(({ variable = {} }) => Object.keys(variable)))].sort();
+  for (const text of options.var ?? []) {
+    if (!text.includes("=")) throw new Error("--var must be NAME=VALUE, got a text without =");
+    if (known.includes(nameOf(text))) continue;
+    throw new Error(
+      `--var must name a variable, got ${JSON.stringify(nameOf(text))}; the stacks have ${known.join(", ") || "none"}`,
+    );
+  }
+}
+
+/**
+ * Terraform's arguments for the variables of a stack. `--var` overrides the files. Terraform refuses one that the stack does
+ * not declare, so it gets only its own.
+ */
+export function variableArguments(
+  project: string,
+  { variable = {} }: Template,
+  options: VariableOptions,
+): string[] {
+  const files = [...variableFiles(project), ...(options.varFile ?? []).map((file) => path.resolve(file))];
+  return [
+    ...files.map((file) => `-var-file=${file}`),
+    ...(options.var ?? []).filter((text) => nameOf(text) in variable).map((text) => `-var=${text}`),
+  ];
+}
+
+function nameOf(text: string): string {
+  return text.slice(0, text.indexOf("="));
+}

@@ -1,0 +1,63 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { terraformProgram } from "./provide-terraform";
+
+/** Options for one run of Terraform. */
+export interface RunOptions {
+  /** Folder of the stack. */
+  readonly folder: string;
+  /** More environment variables. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Makes Terraform finish what it has begun, write its state, and exit. */
+  readonly signal: AbortSignal;
+  /** Called with each line of both outputs. */
+  readonly onLine?: (line: string) => void;
+  /** Called with the id of its process. */
+  readonly onStart?: (pid: number) => void;
+}
+
+/** A run of Terraform that has ended. */
+export interface TerraformRun {
+  /** Its exit code; 1 if a signal has ended it. */
+  readonly code: number;
+  /** Lines of its standard output. */
+  readonly output: readonly string[];
+  /** Lines of its error output. */
+  readonly errors: readonly string[];
+}
+
+/**
+ * Runs Terraform in a session of its own, where no signal of the terminal reaches it. It gets at most one SIGINT, because a second
+ * would make it exit without its state.
+ *
+ * @throws Error if it cannot be started
+ */
+export async function runTerraform(
+  args: readonly string[],
+  { folder, environment, signal, onLine, onStart }: RunOptions,
+): Promise<TerraformRun> {
+  if (signal.aborted) return { code: 1, output: [], errors: [] };
+  const program = terraformProgram();
+  const env = { ...process.env, ...environment };
+  const child = spawn(program, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+  if (child.pid !== undefined) onStart?.(child.pid);
+  const [output, errors] = [child.stdout, child.stderr].map((stream) => {
+    const lines: string[] = [];
+    createInterface(stream).on("line", (line) => void (lines.push(line), onLine?.(line)));
+    return lines;
+  }) as [string[], string[]];
+  const interrupt = () => void child.kill("SIGINT");
+  signal.addEventListener("abort", interrupt);
+  try {
+    const [code] = (await once(child, "close")) as [number | null];
+    return { code: code ?? 1, output, errors };
+  } catch (error) {
+    throw new Error(
+      `${program} could not be started (${(error as Error).message}); install it, and put it on PATH`,
+      { cause: error },
+    );
+  } finally {
+    signal.removeEventListener("abort", interrupt);
+  }
+}

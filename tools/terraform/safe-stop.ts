@@ -1,0 +1,47 @@
+import { constants } from "node:os";
+import { oncePerInterrupt } from "../terminal/interrupt";
+import { progress } from "../terminal/print";
+
+/** Ctrl-C, `kill`, and a terminal that is closed. */
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/** Keeps this process alive after a signal, so that Terraform can write its state. */
+export class SafeStop {
+  /** Prints a message for the user. A display of progress replaces it while it draws. */
+  public tell: (text: string) => void = progress;
+  /** The process of Terraform that is changing something, if any. */
+  public applying?: number;
+  /** The exit code that a shell would report for the first signal. */
+  public exitCode?: number;
+  private readonly controller = new AbortController();
+  private readonly answer = oncePerInterrupt(() => this.stop());
+  private readonly listener = (name: (typeof SIGNALS)[number]): void => {
+    this.exitCode ??= 128 + constants.signals[name];
+    this.answer();
+  };
+
+  constructor() {
+    for (const name of SIGNALS) process.on(name, this.listener);
+  }
+
+  /** Aborts at the first signal. */
+  public get signal(): AbortSignal {
+    return this.controller.signal;
+  }
+
+  /** Gives signals their usual effect again. After one has come, they stay ignored: npx passes the same Ctrl-C on a little later. */
+  public end(): void {
+    if (!this.signal.aborted) for (const name of SIGNALS) process.off(name, this.listener);
+  }
+
+  private stop(): void {
+    const isFirst = !this.signal.aborted;
+    this.controller.abort();
+    if (this.applying === undefined) return this.tell("stopping");
+    this.tell(
+      isFirst
+        ? "stopping: Terraform finishes what it has begun, and writes its state"
+        : `Terraform is still stopping. To end it at once, which can leave machines that no state knows: kill -9 ${this.applying}`,
+    );
+  }
+}
