@@ -84,7 +84,7 @@ describeTerraform("rehearse", () => {
         "A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.",
         "copying the project, and starting a simulated AWS account",
         "",
-        "cdktf deploy small",
+        "cdktf-mesos deploy small",
         "synthesizing the stacks",
         "small: Terraform begins",
         expect.stringMatching(/^Plan: 4 to add/),
@@ -95,8 +95,7 @@ describeTerraform("rehearse", () => {
         expect.stringMatching(/^service  state         after {2,}unit    runs on  launched by$/),
         expect.stringMatching(/^web      TASK_RUNNING  \d+\.\d s  active           small-machine$/),
         "",
-        "cdktf destroy small",
-        "small: Terraform begins",
+        "cdktf-mesos destroy small",
         expect.stringMatching(/^Plan: 0 to add, 0 to change, 4 to destroy/),
         expect.stringMatching(/^Destroy complete! Resources: 4 destroyed/),
         "every state is empty",
@@ -164,7 +163,7 @@ describeTerraform("rehearse", () => {
       expect(last).toBe(
         `To destroy everything and remove its files, press Ctrl-C here, or run: kill ${child.pid}`,
       );
-      expect(told("npx")).toBe("npx cdktf deploy small --skip-provider-lock");
+      expect(told("npx")).toBe("npx cdktf-mesos deploy small");
       expect(hostname.stdout.toString()).toMatch(/^i-\w+\n$/);
       expect({ code, end: lines.slice(-2) }).toEqual({
         code: 0,
@@ -183,7 +182,7 @@ describeTerraform("rehearse", () => {
     expect(report).toMatchObject({ success: false, services: [], leftovers: [] });
     expect(report.steps.map(({ step, asTold }) => [step, asTold])).toEqual([["deploy", false]]);
     expect(lines.find((line) => line.includes("failed with exit code"))).toBe(
-      "cdktf deploy failed with exit code 1; its last output:",
+      "cdktf-mesos deploy failed with exit code 1; its last output:",
     );
     expect(lines.join("\n")).toContain("this app has a reason to fail");
     expect(lines.at(-1)).toBe(NOTHING_LEFT);
@@ -208,7 +207,7 @@ describeTerraform("rehearse", () => {
     expect(lines).toEqual(
       expect.arrayContaining([
         "The fault imagined: nothing. The deployment must fail.",
-        "cdktf deploy succeeded, which was not expected",
+        "cdktf-mesos deploy succeeded, which was not expected",
         "it did not print: said by nobody",
         "running tasks: 1",
         "machines in no Terraform state: none",

@@ -309,7 +309,7 @@ ${answerOf(folder)}`,
 
     expect(status).toBe(2);
     expect(stderr).toMatch(
-      /^connecting to the state of the stack mesos\n.*, got "Error: [^\u001b]*"; run npx cdktf output mesos, /,
+      /^connecting to the state of the stack mesos\n.*, got "Error: [^\u001b]*"; run npx cdktf-mesos diff mesos, /,
     );
   });
 
@@ -322,7 +322,7 @@ ${answerOf(folder)}`,
     writeFileSync(join(folder, "terraform.mesos.tfstate"), "{}");
 
     expect(sockShop(folder, "status").stderr).toContain(
-      'got "no outputs"; run npx cdktf synth, because the project\'s folder was renamed after the last deploy',
+      'got "no outputs"; run npx cdktf-mesos synth, because the project\'s folder was renamed after the last deploy',
     );
   });
 

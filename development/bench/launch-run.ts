@@ -154,7 +154,7 @@ async function act(project: RehearsedProject, verb: "deploy" | "destroy", parall
  *
  * @throws Error with the end of the output, if it fails
  */
-export async function onBothStacks(
+async function onBothStacks(
   project: RehearsedProject,
   verb: "deploy" | "destroy",
   parallelism: number,

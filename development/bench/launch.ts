@@ -75,9 +75,9 @@ function medianRun(runs: readonly LaunchRun[]): LaunchRun {
   };
 }
 
-/** Parallelism that the README recommends for a deploy. */
-export function recommendedParallelism(): number {
-  return numberIn("README.md", /cdktf deploy .*--terraform-parallelism (\d+)/);
+/** Parallelism that the guide recommends for a deploy. */
+function recommendedParallelism(): number {
+  return numberIn("docs/deploy-to-mesos-using-cni.md", /cdktf deploy .*--terraform-parallelism (\d+)/);
 }
 
 function numberIn(file: string, pattern: RegExp): number {

@@ -20,12 +20,14 @@ export class StackFolder {
   ) {
     this.folder = stackFolder(project, stack);
     if (!hasStack(this.folder))
-      throw new Error(`there is no stack ${JSON.stringify(stack)} in ${project}; run npx cdktf synth first`);
+      throw new Error(
+        `there is no stack ${JSON.stringify(stack)} in ${project}; run npx cdktf-mesos synth first`,
+      );
     const unsaved = path.join(this.folder, "errored.tfstate");
     if (fs.existsSync(unsaved)) {
       throw new Error(
         `the last deploy could not save its Terraform state, which is now only in ${path.relative(process.cwd(), unsaved)}; ` +
-          "run npx cdktf synth, which prints the commands that save it",
+          "run npx cdktf-mesos synth, which prints the commands that save it",
       );
     }
   }

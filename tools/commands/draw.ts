@@ -7,7 +7,7 @@ import { print } from "../terminal/print";
 const require = createRequire(__filename);
 
 const HELP = `
-It reads the stacks that cdktf synth has written, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
+It reads the stacks that the last synth has written, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
 file, between the lines \`\`\`mermaid and \`\`\`. Many editors show it too.
 
 Machines, replicas of a task and subnets are not drawn one by one. To see every open port, use the command reach.
@@ -17,7 +17,7 @@ Exit codes:
   1  a stack could not be read, or there is nothing to draw
 
 Examples:
-  $ npx cdktf synth
+  $ npx cdktf-mesos synth
   $ npx ${TOOLS_COMMAND} draw my-stack
   $ npx ${TOOLS_COMMAND} draw machines services >cluster.mmd`;
 

@@ -13,7 +13,7 @@ image is left, which costs about $0.10 a month. This takes about ten minutes.
 Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with.
 
 Example:
-  $ npx cdktf synth
+  $ npx cdktf-mesos synth
   $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
 
 const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;

@@ -40,6 +40,7 @@ export const TOOL_COMMANDS: readonly string[] = [
   "deploy",
   "diff",
   "destroy",
+  "synth",
   "provider",
   "rehearse",
   "lab",

@@ -15,7 +15,10 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
   await inSession(names, options, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);
-    const early = planEarly(runners.slice(1), signal);
+    // so that no machine is created if a later stack cannot get its providers or its state
+    const known: StackRunner[] = [];
+    for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+    const early = planEarly(known, signal);
     try {
       for (const runner of runners) {
         const planned = await (early.take(runner) ?? runner.plan(false, signal));
@@ -40,14 +43,15 @@ interface EarlyPlans {
 }
 
 /** Number of stacks that are planned early. Each Terraform starts its own providers, and that of AWS takes about 600 MiB. */
-const EARLY = 3;
+const EARLY = 4;
 
-/** Begins to plan stacks that have been deployed from here before: most deploys change only one. */
+/** Begins to plan stacks at the same time, because most deploys change only the last. */
 function planEarly(runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
   const dropped = new AbortController();
   signal.addEventListener("abort", () => dropped.abort());
-  const known = runners.filter(({ isInitialized }) => isInitialized).slice(0, EARLY);
-  const plans = new Map(known.map((runner) => [runner, runner.plan(false, dropped.signal)]));
+  const plans = new Map(
+    runners.slice(0, EARLY).map((runner) => [runner, runner.plan(false, dropped.signal)]),
+  );
   const ended = Promise.allSettled(plans.values());
   return {
     take: (runner) => (dropped.signal.aborted ? undefined : plans.get(runner)),

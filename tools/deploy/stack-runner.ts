@@ -73,9 +73,16 @@ export class StackRunner {
     this.template = readStack(this.folder);
   }
 
-  /** Whether `terraform init` has ever run here. */
-  public get isInitialized(): boolean {
-    return fs.existsSync(path.resolve(this.folder, process.env.TF_DATA_DIR || ".terraform"));
+  /**
+   * Runs `init` if it has never run here, or if the state is to be moved.
+   *
+   * @returns whether it was needed
+   * @throws TerraformFailure
+   */
+  public async prepare(signal: AbortSignal): Promise<boolean> {
+    const data = path.resolve(this.folder, process.env.TF_DATA_DIR || ".terraform");
+    if (!fs.existsSync(data) || this.options.migrateState) await this.init(signal);
+    return this.isInitDone;
   }
 
   /**
@@ -85,7 +92,7 @@ export class StackRunner {
    */
   public async plan(destroys: boolean, signal: AbortSignal): Promise<PlannedStack> {
     const { name, folder, template, planFile } = this;
-    if (!this.isInitialized || this.options.migrateState) await this.init(signal);
+    await this.prepare(signal);
     const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
     const plan = () => runTerraform([...args, ...(destroys ? ["-destroy"] : [])], { folder, signal });
     let run = await plan();

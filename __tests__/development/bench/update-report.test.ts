@@ -1,40 +1,27 @@
-import {
-  type UpdateResults,
-  updateTables,
-  updateVerdicts,
-} from "../../../development/bench/update/update-report";
+import { updateTables, updateVerdicts } from "../../../development/bench/update/update-report";
 
 describe("the report on updates", () => {
-  it("lists the time of each step, and compares the first answer to a customer with a deploy without changes", () => {
-    const results: UpdateResults = {
-      unchanged: { cli: 1, synth: 3, mesos: 7, plan: 8, end: 8.5 },
-      update: {
-        ...{ cli: 1, synth: 3.2, mesos: 7, plan: 8, end: 16 },
-        ...{ upload: 8.4, install: 9, running: 9.3, taskAnswer: 9.5, shopAnswer: 14.6 },
-      },
-    };
+  const results = {
+    cdktf: { unchanged: 10, install: 10, running: 11, taskAnswer: 12, shopAnswer: 15, end: 20 },
+    ours: { unchanged: 3, install: 4, running: 5.5, taskAnswer: 6, shopAnswer: 9.3, end: 14 },
+  };
 
-    const { text, details } = updateTables(results);
-
-    expect(text).toBe(
-      "The new version answers a customer 14.6 s after the command. A deploy without changes takes 8.5 s.",
-    );
-    expect(details?.split("\n")).toEqual([
-      "| step of an update | takes | done after | takes without changes |",
-      "| --- | ---: | ---: | ---: |",
-      "| start of cdktf | 1.0 s | 1.0 s | 1.0 s |",
-      "| synth | 2.2 s | 3.2 s | 2.0 s |",
-      "| `terraform init`, and stack `mesos` | 3.8 s | 7.0 s | 4.0 s |",
-      "| plan of `sock-shop` | 1.0 s | 8.0 s | 1.0 s |",
-      "| host keys and upload | 0.4 s | 8.4 s |  |",
-      "| install | 0.6 s | 9.0 s |  |",
-      "| offer and start | 0.3 s | 9.3 s |  |",
-      "| first answer of the new task | 0.2 s | 9.5 s |  |",
-      "| first answer to a customer | 5.1 s | 14.6 s |  |",
-      "| end of the deploy | 1.4 s | 16.0 s | 0.5 s |",
+  it("sets each step of our deploy beside that of cdktf", () => {
+    expect(updateTables(results).text.split("\n").slice(2)).toEqual([
+      "| a deploy without changes ends | 10.0 s | 3.0 s | 0.30 |",
+      "| an update: the master has the new version | 10.0 s | 4.0 s | 0.40 |",
+      "| its task runs | 11.0 s | 5.5 s | 0.50 |",
+      "| it answers at its own address | 12.0 s | 6.0 s | 0.50 |",
+      "| it answers a customer | 15.0 s | 9.3 s | 0.62 |",
+      "| the deploy ends | 20.0 s | 14.0 s | 0.70 |",
     ]);
-    expect(updateVerdicts(results)).toEqual([
-      { goal: "at most 6 s more than a deploy without changes", reached: "6.10", met: false },
+  });
+
+  it("judges by the first answer to a customer", () => {
+    expect(updateVerdicts(results).map(({ reached, met }) => [reached, met])).toEqual([
+      ["0.30", true],
+      ["0.62", false],
+      ["6.30", false],
     ]);
   });
 });

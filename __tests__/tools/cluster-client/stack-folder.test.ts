@@ -13,7 +13,7 @@ it("renew and lost-machines stop while the state is only in errored.tfstate", ()
   writeFileSync(join(folder, "errored.tfstate"), "{}");
 
   expect(() => new StackFolder(project, "mesos")).toThrow(
-    "cdktf.out/stacks/mesos/errored.tfstate; run npx cdktf synth, which prints the commands that save it",
+    "cdktf.out/stacks/mesos/errored.tfstate; run npx cdktf-mesos synth, which prints the commands that save it",
   );
   rmSync(project, { recursive: true });
 });

@@ -69,7 +69,7 @@ describe("the command image", () => {
   it("asks for a synth where there is none", () => {
     expect(run({}, join(directory, "none"))).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining("run npx cdktf synth"),
+      stderr: expect.stringContaining("run npx cdktf-mesos synth"),
     });
   });
 });

@@ -67,7 +67,7 @@ describe("cdktf-mesos-tools reach", () => {
     expect({ status, stderr }).toEqual({
       status: 1,
       stderr: expect.stringMatching(
-        /^cdktf-mesos-tools: .*cdk\.tf\.json must be a file from cdktf synth \(ENOENT.*\); run npx cdktf synth\n$/,
+        /^cdktf-mesos-tools: .*cdk\.tf\.json must be a file from a synth \(ENOENT.*\); run npx cdktf-mesos synth\n$/,
       ),
     });
   });

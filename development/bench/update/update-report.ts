@@ -1,67 +1,42 @@
 import { markdownTable } from "../../results/markdown-table";
 import { atMost, type Findings, type Verdict } from "../goal";
-import type { DeployTimes, UpdateTimes } from "./update-run";
+import type { DEPLOYS, UpdateTimes } from "./update-run";
 
-/** Medians of all deploys without changes, and of all updates. */
-export interface UpdateResults {
-  readonly unchanged: DeployTimes;
-  readonly update: UpdateTimes;
-}
+/** Seconds of a deploy without changes, and of the steps of an update. */
+export type DeployTimes = UpdateTimes & { readonly unchanged: number };
 
-type Step = keyof UpdateTimes;
+/** The medians of each command. */
+export type UpdateResults = Readonly<Record<keyof typeof DEPLOYS, DeployTimes>>;
 
-/**
- * Names of the steps, in their order. Most end at a line in the output of cdktf or in the master's journal: `install` when the new
- * unit has started, and `running` at `TASK_RUNNING`.
- */
-const STEPS: Readonly<Record<Step, string>> = {
-  cli: "start of cdktf",
-  synth: "synth",
-  mesos: "`terraform init`, and stack `mesos`",
-  plan: "plan of `sock-shop`",
-  upload: "host keys and upload",
-  install: "install",
-  running: "offer and start",
-  taskAnswer: "first answer of the new task",
-  shopAnswer: "first answer to a customer",
-  end: "end of the deploy",
+const ROWS: Readonly<Record<keyof DeployTimes, string>> = {
+  unchanged: "a deploy without changes ends",
+  install: "an update: the master has the new version",
+  running: "its task runs",
+  taskAnswer: "it answers at its own address",
+  shopAnswer: "it answers a customer",
+  end: "the deploy ends",
 };
 
-/** Formats the results as Markdown. "done after" counts from the command, and "takes" from the step before. */
-export function updateTables({ unchanged, update }: UpdateResults): Pick<Findings, "text" | "details"> {
-  const [ofUpdate, ofUnchanged] = [durations(update), durations(unchanged)];
-  const rows = (Object.keys(STEPS) as Step[]).map((step) => [
-    STEPS[step],
-    seconds(ofUpdate.get(step)),
-    seconds(update[step]),
-    seconds(ofUnchanged.get(step)),
+/** Formats the results as Markdown. */
+export function updateTables({ ours, cdktf }: UpdateResults): Pick<Findings, "text"> {
+  const rows = (Object.keys(ROWS) as (keyof DeployTimes)[]).map((row) => [
+    ROWS[row],
+    ...[cdktf, ours].map((times) => `${times[row].toFixed(1)} s`),
+    (ours[row] / cdktf[row]).toFixed(2),
   ]);
   return {
-    text:
-      `The new version answers a customer ${seconds(update.shopAnswer)} after the command. A deploy without changes ` +
-      `takes ${seconds(unchanged.end)}.`,
-    details: markdownTable(["step of an update", "takes", "done after", "takes without changes"], rows),
+    text: markdownTable(
+      ["time from the command until", "`cdktf deploy`", "`cdktf-mesos deploy`", "ratio"],
+      rows,
+    ),
   };
 }
 
-/** Compares the results with the goal of the project. */
-export function updateVerdicts({ unchanged, update }: UpdateResults): Verdict[] {
-  return [atMost(6, "s more than a deploy without changes", update.shopAnswer - unchanged.end)];
-}
-
-/** Seconds that each step of a deploy takes, from the end of its previous one. */
-function durations(times: Partial<UpdateTimes>): Map<Step, number> {
-  const taken = new Map<Step, number>();
-  let previous = 0;
-  for (const step of Object.keys(STEPS) as Step[]) {
-    const end = times[step];
-    if (end === undefined) continue;
-    taken.set(step, end - previous);
-    previous = end;
-  }
-  return taken;
-}
-
-function seconds(value: number | undefined): string {
-  return value === undefined ? "" : `${value.toFixed(1)} s`;
+/** Compares the results with the goals of the project. */
+export function updateVerdicts({ ours, cdktf }: UpdateResults): Verdict[] {
+  return [
+    atMost(0.4, "times cdktf's time for a deploy without changes", ours.unchanged / cdktf.unchanged),
+    atMost(0.6, "times its time until a new version answers", ours.shopAnswer / cdktf.shopAnswer),
+    atMost(6, "s more for that than for a deploy without changes", ours.shopAnswer - ours.unchanged),
+  ];
 }

@@ -1,29 +1,29 @@
+import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { plainText } from "../../../tools/terraform/deploy-log";
+import { outputOf } from "../../../tools/simulation/project/command-run";
 import type { Rehearsal } from "../../../tools/simulation/rehearsal";
 import type { RehearsedProject } from "../../../tools/simulation/rehearsal/rehearsed-project";
-import { onBothStacks } from "../launch-run";
+import { BOTH_STACKS } from "../../drills/cdktf-command";
 import { declareVersion, firstAnswers, frontEnds } from "./front-end";
 
-/** Seconds from the command until each step of a deploy is done. */
-export type DeployTimes = Readonly<Record<"cli" | "synth" | "mesos" | "plan" | "end", number>>;
+/** The two commands that deploy, with the arguments that the manual gives them. */
+export const DEPLOYS = {
+  ours: ["cdktf-mesos", "deploy", "--auto-approve"],
+  cdktf: ["cdktf", "deploy", ...BOTH_STACKS],
+} as const;
 
-/** The same for an update, which has more steps. */
-export type UpdateTimes = DeployTimes &
-  Readonly<Record<"upload" | "install" | "running" | "taskAnswer" | "shopAnswer", number>>;
-
-/** A line of output, and its time in milliseconds since 1970. */
-interface Line {
-  readonly at: number;
-  readonly text: string;
-}
+/** Seconds from the command until each step of an update is done. */
+export type UpdateTimes = Readonly<
+  Record<"install" | "running" | "taskAnswer" | "shopAnswer" | "end", number>
+>;
 
 /** A deploy that has ended. Times are in milliseconds since 1970. */
 interface Deploy {
   readonly begin: number;
   readonly end: number;
-  readonly lines: readonly Line[];
+  /** Number of resources that it has created or replaced. */
+  readonly created: number;
 }
 
 /** How long requests go on after the deploy has ended, if the new version has not answered yet. */
@@ -32,12 +32,16 @@ const PATIENCE_MS = 10_000;
 /**
  * Deploys both stacks of a running shop without changes.
  *
+ * @returns its seconds
  * @throws Error if the deploy fails or changes something
  */
-export async function deployUnchanged(project: RehearsedProject, parallelism: number): Promise<DeployTimes> {
-  const deployed = await deploy(project, parallelism);
-  requireReplaced(deployed, 0);
-  return deployTimes(deployed);
+export async function deployUnchanged(
+  project: RehearsedProject,
+  command: readonly string[],
+): Promise<number> {
+  const deployed = await deploy(project, command);
+  requireCreated(deployed, 0);
+  return (deployed.end - deployed.begin) / 1000;
 }
 
 /**
@@ -47,84 +51,83 @@ export async function deployUnchanged(project: RehearsedProject, parallelism: nu
  */
 export async function deployUpdate(
   project: RehearsedProject,
-  parallelism: number,
+  command: readonly string[],
   version: number,
 ): Promise<UpdateTimes> {
   const { account } = project;
   declareVersion(project.project, version);
   const stop = new AbortController();
   const answers = firstAnswers(account, version, stop.signal);
-  const deployed = await deploy(project, parallelism).catch((error: unknown) => {
+  const deployed = await deploy(project, command).catch((error: unknown) => {
     stop.abort();
     throw error;
   });
   const timer = setTimeout(() => stop.abort(), PATIENCE_MS);
   const { task, shop } = await answers;
   clearTimeout(timer);
-  requireReplaced(deployed, 1);
+  requireCreated(deployed, 1);
   if (task === undefined || shop === undefined) {
     const way = task === undefined ? "at its own address" : "through the router";
     throw new Error(`version ${version} of the front end was deployed, but did not answer ${way}`);
   }
   const since = (at: number): number => (at - deployed.begin) / 1000;
-  const journal = unitJournal(account, frontEnds(account).at(-1)?.task ?? "");
+  const journal = launcherJournal(account, frontEnds(account).at(-1)?.task ?? "");
   return {
-    ...deployTimes(deployed),
-    upload: since(timeOf(deployed.lines, /Executing: .*\bstart-service\b/)),
-    install: since(timeOf(journal, / Started /)),
-    running: since(timeOf(journal, / Received status update TASK_RUNNING /)),
+    install: since(timeOf(journal, /./)),
+    running: since(timeOf(journal, /TASK_RUNNING/)),
     taskAnswer: since(task),
     shopAnswer: since(shop),
+    end: since(deployed.end),
   };
 }
 
-async function deploy(project: RehearsedProject, parallelism: number): Promise<Deploy> {
-  const lines: Line[] = [];
+/**
+ * Runs a command through npx, as users do, and prints a dot as progress.
+ *
+ * @throws Error with the end of its output, if it fails
+ */
+export async function deploy(project: RehearsedProject, command: readonly string[]): Promise<Deploy> {
+  const before = new Set(resourceIds(project));
+  const env = { ...process.env, ...project.variables() };
   const begin = Date.now();
-  await onBothStacks(project, "deploy", parallelism, (line) => {
-    lines.push({ at: Date.now(), text: plainText(line) });
+  const child = spawn("npx", ["--no-install", ...command], {
+    cwd: project.project,
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
   });
-  return { begin, end: Date.now(), lines };
+  const { code, output } = await outputOf(child);
+  const end = Date.now();
+  if (code !== 0) throw new Error(`${command.join(" ")} exited with ${code}:\n${output.slice(-4000)}`);
+  process.stderr.write(".");
+  return { begin, end, created: resourceIds(project).filter((id) => !before.has(id)).length };
 }
 
-function deployTimes({ begin, end, lines }: Deploy): DeployTimes {
-  const since = (at: number): number => (at - begin) / 1000;
-  const mesos = timeOf(lines, /Apply complete!/);
-  const ofShop = lines.filter(({ at }) => at > mesos);
-  return {
-    cli: since(timeOf(lines, /Synthesizing/)),
-    synth: since(timeOf(lines, /Stacks? deploying/)),
-    mesos: since(mesos),
-    plan: since(timeOf(ofShop, /No changes\.|Plan: \d+ to add/)),
-    end: since(end),
-  };
+function resourceIds(project: RehearsedProject): string[] {
+  const resources = project.stacks().flatMap((stack) => project.state(stack).resources);
+  return resources
+    .filter(({ mode }) => mode === "managed")
+    .flatMap(({ instances }) => instances.map(({ attributes }) => attributes.id));
 }
 
-/** Checks that a deploy changed nothing in `mesos`, and replaced this many resources in `sock-shop`. */
-function requireReplaced({ lines }: Deploy, count: number): void {
-  const got = lines.flatMap(({ text }) => /Apply complete! Resources: (.*)\./.exec(text)?.[1] ?? []);
-  const wanted = [0, count].map((each) => `${each} added, 0 changed, ${each} destroyed`);
-  if (got.join() !== wanted.join()) {
-    throw new Error(`the two stacks must report ${JSON.stringify(wanted)}, got ${JSON.stringify(got)}`);
-  }
+function requireCreated({ created }: Deploy, count: number): void {
+  if (created !== count)
+    throw new Error(`the deploy must create or replace ${count} resources, got ${created}`);
 }
 
-/** The master's journal of a task's unit. It is read from its file, because `journalctl` prints whole seconds. */
-function unitJournal(account: Rehearsal, task: string): Line[] {
+/** The lines about a task in the master's journal. It is read from its file, because `journalctl` prints whole seconds. */
+function launcherJournal(account: Rehearsal, task: string): string[] {
   const master = account.machines().find(({ name }) => name.includes("master"));
   const root = account.machine(master?.id ?? "")?.root;
   if (root === undefined) throw new Error("the rehearsal must have a running master");
   return readFileSync(join(root, "../journal.log"), "utf8")
     .split("\n")
-    .filter((text) => text.includes(` mesos-task@${task}.service `))
-    .map((text) => ({ at: Date.parse(text.slice(0, text.indexOf(" "))), text }));
+    .filter((text) => text.includes(task));
 }
 
-/** Time of the first line that matches. */
-function timeOf(lines: readonly Line[], pattern: RegExp): number {
-  const line = lines.find(({ text }) => pattern.test(text));
-  if (line === undefined) {
-    throw new Error(`a deploy must log ${pattern}; update development/bench/update/update-run.ts`);
-  }
-  return line.at;
+/** Time of the first line that matches, in milliseconds since 1970. */
+function timeOf(lines: readonly string[], pattern: RegExp): number {
+  const line = lines.find((text) => pattern.test(text));
+  if (line === undefined)
+    throw new Error(`the launcher must log ${pattern}; update development/bench/update/update-run.ts`);
+  return Date.parse(line.slice(0, line.indexOf(" ")));
 }

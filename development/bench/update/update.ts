@@ -6,21 +6,19 @@ import {
   startRehearsedProject,
 } from "../../../tools/simulation/rehearsal/rehearsed-project";
 import type { Findings } from "../goal";
-import { recommendedParallelism } from "../launch";
-import { onBothStacks } from "../launch-run";
 import { medianOf } from "../median";
-import { type UpdateResults, updateTables, updateVerdicts } from "./update-report";
-import { deployUnchanged, deployUpdate, type DeployTimes, type UpdateTimes } from "./update-run";
+import { type DeployTimes, type UpdateResults, updateTables, updateVerdicts } from "./update-report";
+import { deploy, DEPLOYS, deployUnchanged, deployUpdate } from "./update-run";
 
 const SOURCE = join(__dirname, "../../..");
 const ROUNDS = 5;
 
-/** Measures how long the update of one service of a running shop takes, beside a deploy without changes. */
+/** Measures how long a deploy without changes and the update of one service take, with our command and with cdktf's. */
 export async function measureUpdate(): Promise<Findings> {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-update-"));
   const project = await startRehearsedProject({ source: SOURCE, directory, connected: true });
   try {
-    const results = await deployInTurn(project, recommendedParallelism());
+    const results = await deployInTurn(project);
     return { ...updateTables(results), verdicts: updateVerdicts(results) };
   } finally {
     process.stderr.write("\n");
@@ -29,14 +27,14 @@ export async function measureUpdate(): Promise<Findings> {
   }
 }
 
-/** Opens the shop, and measures both ways in turn, A B A B, so that a slow moment of the machine affects both alike. */
-async function deployInTurn(project: RehearsedProject, parallelism: number): Promise<UpdateResults> {
-  await onBothStacks(project, "deploy", parallelism);
-  const unchanged: DeployTimes[] = [];
-  const updates: UpdateTimes[] = [];
-  for (let version = 1; version <= ROUNDS; version++) {
-    unchanged.push(await deployUnchanged(project, parallelism));
-    updates.push(await deployUpdate(project, parallelism, version));
+/** Opens the shop, and measures both commands in turn, A B A B, so that a slow moment of the machine affects both alike. */
+async function deployInTurn(project: RehearsedProject): Promise<UpdateResults> {
+  await deploy(project, DEPLOYS.cdktf);
+  const times = { ours: [] as DeployTimes[], cdktf: [] as DeployTimes[] };
+  for (let version = 1; version <= 2 * ROUNDS; version++) {
+    const name = version % 2 === 1 ? "ours" : "cdktf";
+    const unchanged = await deployUnchanged(project, DEPLOYS[name]);
+    times[name].push({ unchanged, ...(await deployUpdate(project, DEPLOYS[name], version)) });
   }
-  return { unchanged: medianOf(unchanged), update: medianOf(updates) };
+  return { ours: medianOf(times.ours), cdktf: medianOf(times.cdktf) };
 }

@@ -102,7 +102,7 @@ export async function applyKeepingMachines(
     const removed = removedVolumes(plan);
     if (removed.length > 0) {
       throw new Error(
-        `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf synth, or deploy first`,
+        `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf-mesos synth, or deploy first`,
       );
     }
     await before?.();

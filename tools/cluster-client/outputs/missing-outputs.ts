@@ -34,7 +34,7 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const why =
     configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
   const fix = renamed
-    ? "run npx cdktf synth, because the project's folder was renamed after the last deploy"
+    ? "run npx cdktf-mesos synth, because the project's folder was renamed after the last deploy"
     : fixFor(project, stack, configuration, read);
   return new Error(
     `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`,
@@ -55,7 +55,7 @@ function fixFor(
   if (configuration === undefined) {
     if (others.length > 0) return `set --stack to the stack with the cluster: ${others.join(", ")}`;
     return existsSync(join(project, "cdktf.json"))
-      ? "run npx cdktf synth, then this command again"
+      ? "run npx cdktf-mesos synth, then this command again"
       : "go to the project's folder, which has a cdktf.json";
   }
   const state = localState(configuration);
@@ -64,7 +64,7 @@ function fixFor(
   if (status === 0) return "deploy it";
   if (/credential|ExpiredToken|AccessDenied/i.test(printed))
     return "set credentials that can read the state, for example with AWS_PROFILE";
-  return `run npx cdktf output ${stack}, which connects this folder to the state, then this command again`;
+  return `run npx cdktf-mesos diff ${stack}, which connects this folder to the state, then this command again`;
 }
 
 function notSynthesized(project: string): string {

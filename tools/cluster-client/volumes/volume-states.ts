@@ -91,8 +91,8 @@ function problemOf(volume: SeenVolume): string | undefined {
       : `if it is lost, run: npx ${COMMAND} replace ${agent}`;
   const problems: Readonly<Record<string, string>> = {
     "no-answer": `${agent} has volumes and does not answer; ${lost}`,
-    unknown: `${agent} does not have all its volumes; run npx cdktf deploy`,
-    "no-disk": `the disk of ${name} is not mounted; run npx cdktf deploy, or if it is gone: npx ${COMMAND} restore ${name} SNAPSHOT`,
+    unknown: `${agent} does not have all its volumes; run npx cdktf-mesos deploy`,
+    "no-disk": `the disk of ${name} is not mounted; run npx cdktf-mesos deploy, or if it is gone: npx ${COMMAND} restore ${name} SNAPSHOT`,
     "no-data":
       `${name} has lost its data. If renew or replace was interrupted, run it again; otherwise: npx ${COMMAND} restore ${name}\n` +
       `  for an empty volume: npx ${COMMAND} ssh ${host} 'sudo mkdir -p -m 700 ${folder} && sudo rm -f ${folder}/filled'`,

@@ -53,7 +53,7 @@ async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> 
   if (first === undefined) {
     throw new Error(
       `the state of the stack ${stack.stack} must have a cluster on AWS, got none; run this in the folder from which you ` +
-        "deployed it, and first npx cdktf synth if that was renamed. If the state is lost, for example because the first deploy " +
+        "deployed it, and first npx cdktf-mesos synth if that was renamed. If the state is lost, for example because the first deploy " +
         `was interrupted, search AWS for the tag ${CLUSTER_TAG}: its value is the cluster's name. Delete what has it, and deploy again`,
     );
   }

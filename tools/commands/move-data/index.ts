@@ -22,7 +22,7 @@ const ALIVE_MS = 10_000;
 export const command: Command = new Command("move-data")
   .description(
     "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
-      "Run cdktf synth before, and do not deploy." +
+      "Run npx cdktf-mesos synth before, and do not deploy." +
       (IS_NEUTRAL ? "" : " For the shop's databases, it declares the volumes itself."),
   )
   .addHelpText("after", CLUSTER_HELP)

@@ -40,7 +40,7 @@ export const command: Command = new Command("renew")
   .description(
     "Replace machines that differ from what the stack declares (type, image, subnet, spot, boot scripts), and reboot those " +
       "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place. " +
-      "Run cdktf synth before.",
+      "Run npx cdktf-mesos synth before.",
   )
   .option("--dry-run", "only list them")
   .option(
@@ -86,7 +86,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   if (sendsAlerts(replicas)) silenceRenewal(await project.cluster(), AFTERMATH_SEC);
   print("done; all services are healthy");
   if (stack.hasFormerSubnets)
-    print("the stack has subnets that are empty now; to remove them, run cdktf deploy");
+    print("the stack has subnets that are empty now; to remove them, run npx cdktf-mesos deploy");
 }
 
 /** Lists the machines to replace. The only master of a cluster is kept, unless that is accepted. */

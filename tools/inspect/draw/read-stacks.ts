@@ -21,13 +21,13 @@ interface Manifest {
 export function readStacks(folder: string, names: readonly string[]): Stack[] {
   const file = join(folder, "manifest.json");
   if (!existsSync(file))
-    throw new Error(`there are no synthesized stacks in ${folder}; run npx cdktf synth first`);
+    throw new Error(`there are no synthesized stacks in ${folder}; run npx cdktf-mesos synth first`);
   const { stacks } = readSynthesized<Manifest>(file);
   const unknown = names.find((name) => !Object.hasOwn(stacks, name));
   if (unknown !== undefined) {
     const known = Object.keys(stacks).join(", ");
     throw new Error(
-      `there is no stack ${JSON.stringify(unknown)} in ${folder}, only ${known}; if it is new, run npx cdktf synth`,
+      `there is no stack ${JSON.stringify(unknown)} in ${folder}, only ${known}; if it is new, run npx cdktf-mesos synth`,
     );
   }
   return Object.entries(stacks)

@@ -58,12 +58,14 @@ describe("readOutputs", () => {
       "; go to the project's folder, which has a cdktf.json",
     );
     writeFileSync(join(project, "cdktf.json"), "{}");
-    expect(() => readOutputs(project, "mesos")).toThrow("; run npx cdktf synth, then this command again");
+    expect(() => readOutputs(project, "mesos")).toThrow(
+      "; run npx cdktf-mesos synth, then this command again",
+    );
 
     mkdirSync(stack, { recursive: true });
     writeFileSync(join(stack, "cdk.tf.json"), JSON.stringify({ terraform: { backend: { s3: {} } } }));
     expect(() => readOutputs(project, "mesos")).toThrow(
-      "; run npx cdktf output mesos, which connects this folder to the state, then this command again",
+      "; run npx cdktf-mesos diff mesos, which connects this folder to the state, then this command again",
     );
     terraformFails("Error: No valid credential sources found");
     expect(() => readOutputs(project, "mesos")).toThrow("; set credentials that can read the state, ");
@@ -137,7 +139,7 @@ describe("readOutputs", () => {
     writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
 
     expect(() => readOutputs(project, "mesos")).toThrow(
-      "run npx cdktf synth, because the project's folder was renamed after the last deploy",
+      "run npx cdktf-mesos synth, because the project's folder was renamed after the last deploy",
     );
   });
 });

@@ -26,14 +26,14 @@ describe("readStacks", () => {
 
     expect(() => readStacks(folder, ["web"])).toThrow(
       new Error(
-        `there is no stack "web" in ${folder}, only machines, services; if it is new, run npx cdktf synth`,
+        `there is no stack "web" in ${folder}, only machines, services; if it is new, run npx cdktf-mesos synth`,
       ),
     );
   });
 
   it("names the command to run if nothing is synthesized", () => {
     expect(() => readStacks(folder, [])).toThrow(
-      new Error(`there are no synthesized stacks in ${folder}; run npx cdktf synth first`),
+      new Error(`there are no synthesized stacks in ${folder}; run npx cdktf-mesos synth first`),
     );
   });
 
@@ -42,7 +42,7 @@ describe("readStacks", () => {
     writeFileSync(join(folder, "machines.json"), '{"resource":');
 
     expect(() => readStacks(folder, [])).toThrow(
-      /machines\.json must be a file from cdktf synth \(.*\); run npx cdktf synth$/,
+      /machines\.json must be a file from a synth \(.*\); run npx cdktf-mesos synth$/,
     );
   });
 });

@@ -14,7 +14,6 @@ describe("howToReach", () => {
     const written: string[] = [];
     const project = {
       project: "/run/project",
-      cdktfCommand: "cdktf",
       account,
       writeEnvironment: (file: string) => void written.push(file),
     };
@@ -33,8 +32,8 @@ describe("howToReach", () => {
       "  export CDKTF_MESOS_MASTER_COUNT=1 CDKTF_MESOS_AGENT_COUNT=2",
       "  source /run/environment.sh",
       "  cd /run/project",
-      "  npx cdktf deploy mesos --skip-provider-lock",
-      "  npx cdktf destroy mesos --skip-provider-lock",
+      "  npx cdktf-mesos deploy mesos",
+      "  npx cdktf-mesos destroy mesos",
       "  terraform -chdir=cdktf.out/stacks/mesos state list",
       "",
       "The machines, by SSH, and as root without SSH:",
