@@ -1,10 +1,10 @@
 import { stackFolder } from "../stacks/stack-files";
-import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
 import { chooseCluster, type MachineOutput } from "./outputs/cluster-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
 import type { Bastion } from "./ssh/bastion";
+import { frontsOf } from "./urls";
 import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
@@ -77,7 +77,7 @@ export function findCluster(project: string, stack: string, wanted?: string): De
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),
     nodeAddresses: cluster.node_addresses,
-    shopUrls: shopUrls(urls.length > 0 ? urls : addresses.map((agent) => `http://${agent}`)),
+    shopUrls: frontsOf(cluster),
     hasFront: urls.length > 0,
     privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),
     sshPort: String(cluster.ssh_port),
@@ -97,10 +97,4 @@ function hostAmong(machines: readonly MachineOutput[], machine: MachineOutput): 
   const { host, name } = machine;
   if (name === undefined) return host;
   return machines.some((other) => other !== machine && [other.host, other.name].includes(host)) ? name : host;
-}
-
-/** URLs of the shop: `SOCK_SHOP_URL` if it is set, or else those of the deployed stack. */
-function shopUrls(deployed: readonly string[]): readonly string[] {
-  const { [SHOP_URL_VARIABLE]: url } = process.env;
-  return url ? [url] : deployed;
 }

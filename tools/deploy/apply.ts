@@ -40,24 +40,34 @@ export async function confirm(
   if (!/^y(es)?$/i.test(answer.trim())) throw new Error("not confirmed, so this plan was not applied");
 }
 
-/** Applies the plan that was shown, and shows the progress. */
+/**
+ * Applies the plan that was shown, and shows the progress.
+ *
+ * @param onLine called with each line of Terraform's output
+ */
 export async function applyPlan(
   { stop }: Session,
   runner: StackRunner,
   planned: PlannedStack,
   { verbose = false }: ApplyOptions,
+  onLine?: (line: string) => void,
 ): Promise<void> {
   const display = startProgress(planned, { verbose });
   const { signal, tell } = stop;
   stop.tell = display.tell;
+  let isDone = false;
   try {
     await runner.apply(planned.plan ?? {}, {
       signal,
-      onLine: display.hear,
+      onLine: (line) => {
+        display.hear(line);
+        onLine?.(line);
+      },
       onStart: (pid) => (stop.applying = pid),
     });
+    isDone = true;
   } finally {
     Object.assign(stop, { tell, applying: undefined });
-    display.end();
+    display.end(isDone ? "done" : signal.aborted ? "stopped" : "failed");
   }
 }

@@ -1,6 +1,6 @@
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { applyPlan, type ApplyOptions, confirm, requireTerminal, showPlan } from "./apply";
-import { printUrls } from "./progress/urls";
+import { Results } from "./progress/results";
 import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
 
@@ -18,6 +18,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
     // so that no machine is created if a later stack cannot get its providers or its state
     const known: StackRunner[] = [];
     for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+    const results = new Results(session, runners);
     const early = planEarly(known, signal);
     try {
       for (const runner of runners) {
@@ -26,12 +27,13 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
         if (planned.plan === undefined) continue;
         await early.drop();
         await confirm(`Deploy ${runner.name}?`, options, signal);
-        await applyPlan(session, runner, planned, options);
+        await applyPlan(session, runner, planned, options, results.hear);
+        results.changed(runner.name);
       }
     } finally {
       await early.drop();
     }
-    await printUrls(session);
+    await results.print();
   });
 }
 

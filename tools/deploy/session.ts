@@ -7,6 +7,7 @@ import { progress } from "../terminal/print";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { SafeStop } from "../terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
+import { explained } from "./failure";
 import { StackRunner, type TerraformOptions } from "./stack-runner";
 import { checkVariables } from "./variables";
 
@@ -59,7 +60,7 @@ export async function inSession(
   } catch (error) {
     // Terraform reports an interrupt as errors. Only a state that it could not save matters.
     if (!stop.signal.aborted || /errored\.tfstate|Failed to (?:save|persist) state/.test(String(error)))
-      throw error;
+      throw explained(error, { project, all, names, options });
     progress(afterStop);
     process.exitCode = stop.exitCode;
   } finally {

@@ -2,7 +2,8 @@ import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askReplicas } from "../../cluster-client/replicas";
-import { askRouters, type RouteState, routeStates } from "../../cluster-client/routes";
+import { askRouters, routeStates } from "../../cluster-client/routes";
+import { urlsOf } from "../../cluster-client/urls";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
 import { IS_NEUTRAL } from "../../terminal/command-name";
@@ -37,8 +38,10 @@ function open({ shopUrls }: DeployedCluster): void {
 async function openRoutes(cluster: DeployedCluster): Promise<void> {
   const replicas = askReplicas(cluster);
   const routes = routeStates(await askRouters(cluster, replicas));
-  const urls =
-    routes.length > 0 ? routeUrls(routes, cluster.shopUrls) : cluster.hasFront ? cluster.shopUrls : [];
+  const { urls, note } = urlsOf(
+    routes.map(({ route, certificateEnd }) => ({ route, hasCertificate: certificateEnd !== null })),
+    cluster,
+  );
   if (urls.length === 0) {
     throw new Error(
       replicas.some(({ routed }) => routed)
@@ -47,27 +50,5 @@ async function openRoutes(cluster: DeployedCluster): Promise<void> {
     );
   }
   for (const url of urls) print(url);
-  if (routes.some(({ route }) => !isForAnyHost(route)))
-    progress(`host names must point to the cluster, which answers at ${cluster.shopUrls.join(", ")}`);
-}
-
-/**
- * The URLs of routes. HTTPS is used if the routers have a certificate, or a load balancer ends it.
- *
- * @param fronts URLs at which the routers answer
- */
-export function routeUrls(
-  routes: readonly Pick<RouteState, "route" | "certificateEnd">[],
-  fronts: readonly string[],
-): string[] {
-  const isBehindHttps = fronts.some((url) => url.startsWith("https:"));
-  return routes.flatMap(({ route, certificateEnd }) =>
-    isForAnyHost(route)
-      ? fronts.map((url) => `${url}${route.slice(1)}`)
-      : `${isBehindHttps || certificateEnd !== null ? "https" : "http"}://${route}`,
-  );
-}
-
-function isForAnyHost(route: string): boolean {
-  return /^\*(\/|$)/.test(route);
+  if (note !== undefined) progress(note);
 }

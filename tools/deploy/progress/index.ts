@@ -1,7 +1,12 @@
 import { print } from "../../terminal/print";
+import { printable } from "../../terminal/printable";
 import { withConstructPaths } from "../../terraform/deploy-log";
-import { Narrator } from "../../terraform/narrator";
+import { diagnosticsIn, isCondition } from "../../terraform/diagnostics";
 import type { PlannedStack } from "../stack-runner";
+import { applyLine } from "./apply-line";
+import { LiveBlock } from "./live-block";
+import { PlainLines } from "./plain-lines";
+import { type Outcome, timeOf, Tracker } from "./tracker";
 
 /** A display of the progress of one stack. */
 export interface Progress {
@@ -9,19 +14,59 @@ export interface Progress {
   readonly hear: (line: string) => void;
   /** Prints a message without disturbing the display. */
   readonly tell: (text: string) => void;
-  readonly end: () => void;
+  readonly end: (outcome: Outcome) => void;
 }
 
+/** Time between two redraws, in milliseconds. Terraform needs the processors more. */
+const TICK_MS = 250;
+
 /** Begins to show how a plan is applied. With `verbose`, it prints Terraform's own lines, with the paths of constructs. */
-export function startProgress(
-  { template }: PlannedStack,
-  { verbose }: { readonly verbose: boolean },
-): Progress {
-  const named = withConstructPaths(template);
-  const narrator = new Narrator(print);
+export function startProgress(planned: PlannedStack, { verbose }: { readonly verbose: boolean }): Progress {
+  if (verbose) {
+    const named = withConstructPaths(planned.template);
+    return { hear: (line) => print(printable(named(line))), tell: print, end: () => undefined };
+  }
+  const start = performance.now();
+  const now = () => (performance.now() - start) / 1000;
+  const view = canRedraw(process.stdout, process.env)
+    ? new LiveBlock(process.stdout, now)
+    : new PlainLines(print, now);
+  const tracker = new Tracker(planned, view, now);
+  const others: string[] = [];
+  print("");
+  const timer = setInterval(() => view.tick(tracker.rows), TICK_MS).unref();
   return {
-    hear: (line) => (verbose ? print(named(line)) : narrator.hear(named(line))),
-    tell: print,
-    end: () => undefined,
+    hear: (line) => {
+      const parsed = applyLine(line);
+      if (parsed === undefined) others.push(line);
+      else tracker.hear(parsed);
+    },
+    tell: (text) => {
+      view.tell(text);
+      view.tick(tracker.rows);
+    },
+    end: (outcome) => {
+      clearInterval(timer);
+      tracker.end(outcome);
+      view.end(tracker.rows);
+      warningsIn(others).forEach(print);
+      print(outcome === "done" ? `${planned.name}: done in ${timeOf({ began: 0 }, now())}` : "");
+    },
   };
+}
+
+/** Whether people watch a terminal that can move its cursor. Some CI services have a terminal, but keep all that it gets. */
+export function canRedraw(
+  { isTTY }: { readonly isTTY?: boolean },
+  { TERM, CI = "" }: NodeJS.ProcessEnv,
+): boolean {
+  return isTTY === true && TERM !== "dumb" && ["", "0", "false"].includes(CI);
+}
+
+/** Terraform's own warnings, which it prints before its summary. */
+function warningsIn(lines: readonly string[]): string[] {
+  const end = lines.findIndex((line) => /^(?:Apply|Destroy) complete!/.test(line));
+  return diagnosticsIn(end < 0 ? lines : lines.slice(0, end))
+    .filter(({ isError }) => !isError)
+    .map((one) => `warning: ${[...(isCondition(one) ? [] : [one.summary]), ...one.detail].join("\n  ")}`);
 }

@@ -1,0 +1,43 @@
+import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
+import type { ClusterOutput } from "./outputs/cluster-outputs";
+
+/** A route of a task. */
+export interface KnownRoute {
+  /** Host name and path. */
+  readonly route: string;
+  readonly hasCertificate: boolean;
+}
+
+/** URLs at which a cluster answers: `SOCK_SHOP_URL` if it is set, or else those of its load balancers, or of its agents. */
+export function frontsOf({ urls, agents }: ClusterOutput): readonly string[] {
+  const { [SHOP_URL_VARIABLE]: url } = process.env;
+  if (url) return [url];
+  return urls.length > 0 ? urls : [...new Set(agents.map(({ host }) => `http://${host}`))];
+}
+
+/**
+ * The URLs of routes, or without any those of the load balancers, and a note if the user must see to DNS. HTTPS is used if the
+ * routers have a certificate, or a load balancer ends it.
+ */
+export function urlsOf(
+  routes: readonly KnownRoute[],
+  { shopUrls: fronts, hasFront }: { readonly shopUrls: readonly string[]; readonly hasFront?: boolean },
+): { readonly urls: readonly string[]; readonly note?: string } {
+  if (routes.length === 0) return { urls: hasFront ? fronts : [] };
+  const isBehindHttps = fronts.some((url) => url.startsWith("https:"));
+  const urls = routes.flatMap(({ route, hasCertificate }) =>
+    isForAnyHost(route)
+      ? fronts.map((url) => `${url}${route.slice(1)}`)
+      : `${isBehindHttps || hasCertificate ? "https" : "http"}://${route}`,
+  );
+  if (fronts.length === 0 || routes.every(({ route }) => isForAnyHost(route))) return { urls };
+  const named = `${fronts.slice(0, NAMED).join(", ")}${fronts.length > NAMED ? " and its other agents" : ""}`;
+  return { urls, note: `host names must point to the cluster, which answers at ${named}` };
+}
+
+/** Number of agents that the note names. */
+const NAMED = 20;
+
+function isForAnyHost(route: string): boolean {
+  return /^\*(\/|$)/.test(route);
+}

@@ -1,0 +1,108 @@
+import { hasDeclared, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
+import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
+import { print, progress } from "../../terminal/print";
+import { printable } from "../../terminal/printable";
+import { runTerraform } from "../../terraform/run-terraform";
+import type { Session } from "../session";
+import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } from "./urls";
+
+/** Outputs that the library and cdktf add for programs. */
+const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|cross-stack-output-)/;
+
+/** Outputs of the library's app, which the commands read. */
+const OF_APP = ["cluster", "master_addresses", "agent_addresses", "ssh", "exports", "shop_urls"];
+
+/** The end of a deploy: the user's own outputs, and the URLs. It reads the outputs while Terraform plans. */
+export class Results {
+  private readonly clusters: readonly ServingCluster[];
+  /** Names of the user's own outputs, by stack. */
+  private readonly own: ReadonlyMap<string, readonly string[]>;
+  /** Outputs of the stacks that matter; undefined if they cannot be read. */
+  private readonly outputs = new Map<string, Promise<StackOutputs | undefined>>();
+  private readonly uncertified = new Set<string>();
+
+  /** @param chosen the stacks that are deployed */
+  constructor(
+    private readonly session: Pick<Session, "project" | "all" | "stop">,
+    chosen: readonly NamedTemplate[],
+  ) {
+    const all = session.all.flatMap(({ name }) => {
+      const folder = stackFolder(session.project, name);
+      return (
+        chosen.find((one) => one.name === name) ??
+        (hasStack(folder) ? { name, template: readStack(folder) } : [])
+      );
+    });
+    this.clusters = servingClusters(chosen, all);
+    this.own = new Map(chosen.map(({ name, template }) => [name, ownOutputNames(template)]));
+    for (const { name } of all) {
+      if (this.own.get(name)?.length || this.clusters.some(({ stack }) => stack === name))
+        void this.read(name);
+    }
+  }
+
+  /** Takes a line of the output of an apply. */
+  public readonly hear = (line: string): void => {
+    const host = /await-routes: (\S+) has no certificate yet/.exec(line)?.[1];
+    if (host !== undefined) this.uncertified.add(host);
+  };
+
+  /** Reads the outputs of a stack again, after an apply. */
+  public changed(stack: string): void {
+    if (this.outputs.has(stack)) void this.read(stack);
+  }
+
+  /** Prints the results. It never fails, because the deploy has succeeded. */
+  public async print(): Promise<void> {
+    const [values, urls]: [string[], string[]] = [[], []];
+    for (const [stack, early] of this.outputs) {
+      // the first attempt fails if the stack needed an init
+      const outputs = (await early) ?? (await this.read(stack));
+      const clusters = this.clusters.filter((one) => one.stack === stack);
+      try {
+        if (outputs === undefined) throw new Error("terraform output has failed");
+        values.push(...this.valueLines(stack, outputs));
+        urls.push(...clusters.flatMap((one) => urlLines(one, outputs, this.uncertified)));
+      } catch {
+        if (this.session.stop.signal.aborted) return;
+        progress(
+          `${stack}: its outputs could not be read${clusters.length > 0 ? "; for the URLs, run: npx cdktf-mesos open" : ""}`,
+        );
+      }
+    }
+    for (const lines of [values, urls]) if (lines.length > 0) print(["", ...lines.map(printable)].join("\n"));
+  }
+
+  private valueLines(stack: string, outputs: StackOutputs): string[] {
+    const prefix = this.own.size > 1 ? `${stack}.` : "";
+    return (this.own.get(stack) ?? []).flatMap((name) => {
+      const { value, sensitive } = (outputs[name] ?? {}) as { value?: unknown; sensitive?: boolean };
+      if (value === undefined || sensitive) return [];
+      return `${prefix}${name} = ${typeof value === "string" ? value.trimEnd() : JSON.stringify(value)}`.split(
+        "\n",
+      );
+    });
+  }
+
+  private read(stack: string): Promise<StackOutputs | undefined> {
+    const { project, stop } = this.session;
+    const outputs = runTerraform(["output", "-no-color", "-json"], {
+      folder: stackFolder(project, stack),
+      signal: stop.signal,
+    })
+      .then(({ code, output }) => (code === 0 ? (JSON.parse(output.join("\n")) as StackOutputs) : undefined))
+      .catch(() => undefined);
+    this.outputs.set(stack, outputs);
+    return outputs;
+  }
+}
+
+/** Names of the outputs that the user has declared, and that are not sensitive. */
+export function ownOutputNames({ output = {} }: Template): string[] {
+  const ofApp = hasDeclared(output) ? OF_APP : [];
+  return Object.entries(output as Record<string, { sensitive?: boolean; description?: string }>)
+    .filter(([name, { sensitive }]) => !sensitive && !INTERNAL.test(name) && !ofApp.includes(name))
+    .filter(([name, { description }]) => name !== "services" || description !== "Names of the services")
+    .map(([name]) => name);
+}
