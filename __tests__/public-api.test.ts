@@ -125,6 +125,7 @@ describe("the public API", () => {
       "TaskImage",
       "ImageStore",
       "TaskLink",
+      "TaskLinkOptions",
       "RouteCertificate",
       "TaskRoute",
       "TaskSecret",

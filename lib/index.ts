@@ -32,7 +32,7 @@ export { SshAccess } from "./mesos/ssh/ssh-access";
 export { StoredSecretOptions } from "./mesos/task-properties/stored-secret";
 export { FolderImageOptions, TaskImage } from "./mesos/images/task-image";
 export { ImageStore } from "./mesos/images/image-store";
-export { TaskLink } from "./mesos/task-properties/task-link";
+export { TaskLink, TaskLinkOptions } from "./mesos/task-properties/task-link";
 export { RouteCertificate } from "./mesos/task-properties/route-certificate";
 export { TaskRoute } from "./mesos/task-properties/task-route";
 export { TaskSecret } from "./mesos/task-properties/task-secret";

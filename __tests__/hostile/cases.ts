@@ -977,6 +977,10 @@ export const TEXTS: Places<string> = {
     named: "secrets.A_SECRET",
     secret: true,
   },
+  "TaskSecret.fromVariable.name": {
+    like: ["a_variable"],
+    put: (stack, name) => task(stack, { secrets: { A_SECRET: TaskSecret.fromVariable(stack, name) } }),
+  },
   "WeaveNetworkProps.ipRange": {
     like: ["10.64.0.0/10"],
     put: (stack, ipRange) => cluster(stack, { weave: new WeaveNetwork(stack, "Weave", { ipRange }) }),
@@ -1175,6 +1179,14 @@ export const NUMBERS: Places<number> = {
   },
   "SshAccess.port": { like: [2222], put: (stack, port) => ssh(stack, { port }), named: "ssh.port" },
   "TaskLink.port": { like: [81], put: (stack, port) => linked(stack, "to", port), named: "links" },
+  "TaskLinkOptions.port": {
+    like: [81],
+    put: (stack, port) => {
+      const shared = { cluster: importedCluster(stack), image: "nginx" };
+      const to = new MesosTask(stack, "To", { ...shared, taskName: "to", ports: [80, 81] });
+      new MesosTask(stack, "From", { ...shared, taskName: "from", links: [to.link({ port })] });
+    },
+  },
   "TaskRoute.port": {
     like: [81],
     put: (stack, port) => route(stack, { port }),

@@ -1,4 +1,6 @@
+import { MesosTask, type MesosTaskProps, type TaskLinkOptions } from "../../lib";
 import { type LinkedTask, linkProblems } from "../../lib/mesos/task-properties/task-link";
+import { importedCluster, testCluster, testStack } from "../support/stacks";
 
 /** Tasks by name: the ports each listens on, and its links as `name:port`, with `!` for start order, `!!` also for restarts. */
 function tasks(said: Record<string, [listens: number[], ...links: string[]]>): LinkedTask[] {
@@ -66,5 +68,47 @@ describe("linkProblems", () => {
     const chain = names.map((name, index) => [name, [[1], ...(index > 0 ? [`t${index - 1}:1!`] : [])]]);
 
     expect(linkProblems(tasks(Object.fromEntries(chain)))).toEqual([]);
+  });
+});
+
+describe("MesosTask", () => {
+  const task = (props: Partial<MesosTaskProps>) => {
+    const stack = testStack();
+    const cluster = props.routes
+      ? testCluster(stack, { router: { cidrs: ["0.0.0.0/0"] } })
+      : importedCluster(stack);
+    return new MesosTask(stack, "Db", { cluster, taskName: "db", image: "nginx", ...props });
+  };
+
+  it("has its name in DNS", () => {
+    expect(task({}).hostName).toBe("db.mesos-executeinstance.weave.local");
+  });
+
+  it.each([{ ports: [80] }, { hostPorts: [80] }, { routes: [{ port: 80 }] }])(
+    "links to the only port of %j",
+    (props) => {
+      expect(task(props).link()).toEqual({ taskName: "db", port: 80 });
+    },
+  );
+
+  it("links with options", () => {
+    const options = { port: 81, startAfter: true, restartAfter: true };
+
+    expect(task({ ports: [80, 81] }).link(options)).toEqual({ taskName: "db", ...options });
+  });
+
+  it.each<[number[], unknown, string]>([
+    [[], {}, "'port' of a link must be a port of this task, got none; give the task 'ports'"],
+    [[80, 81], {}, "'port' of a link must be a port of this task, got none; choose one of 80, 81"],
+    [[80], { port: 81 }, "'port' of a link must be a port of this task, got 81; choose one of 80"],
+    [[80], { port: "80" }, `'port' must be a number, got "80"`],
+    [[80], 80, "'options' must be an object, got 80"],
+    [
+      [80],
+      { after: true },
+      `'options' must have only the properties port, startAfter, restartAfter, got "after"`,
+    ],
+  ])("with the ports %j refuses the link %j", (ports, options, message) => {
+    expect(() => task({ ports }).link(options as TaskLinkOptions)).toThrow(`test/Db: ${message}`);
   });
 });

@@ -1,6 +1,6 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { App, TerraformOutput, TerraformStack, TerraformVariable } from "cdktf";
+import { App, TerraformOutput, TerraformStack } from "cdktf";
 import {
   DefaultsVersion,
   HealthCheck,
@@ -16,9 +16,7 @@ const stack = new TerraformStack(app, "own-application");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
 new NullProvider(stack, "Null");
 
-const variable = new TerraformVariable(stack, "database_password", { type: "string", sensitive: true });
-variable.addOverride("ephemeral", true);
-const password = TaskSecret.fromTerraform(variable.stringValue);
+const password = TaskSecret.fromVariable(stack, "database_password");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "notes",
@@ -48,10 +46,10 @@ new MesosTask(stack, "Web", {
   replicas: 2,
   spread: true,
   routes: [{ host: "notes.example.com", port: 3000, healthPath: "/health" }],
-  environment: { PORT: "3000", DATABASE_HOST: "database.mesos-executeinstance.weave.local" },
+  environment: { PORT: "3000", DATABASE_HOST: database.hostName },
   secrets: { DATABASE_PASSWORD: password },
   secretsVersion: "1",
-  links: [{ taskName: database.taskName, port: 5432, startAfter: true }],
+  links: [database.link({ startAfter: true })],
 });
 
 const balancer = new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });

@@ -11,10 +11,11 @@ import {
 } from "./installation";
 import { launcherTriggers } from "./launcher-access";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
+import { TASK_DOMAIN } from "./task-definitions/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
 import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
-import { awaitedBy } from "./task-properties/task-link";
+import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
@@ -24,12 +25,17 @@ import { Launcher } from "./launcher";
 export class MesosTask extends Construct {
   /** Name of the task. */
   public readonly taskName: string;
+  /** Name in DNS under which other tasks reach all replicas: `<taskName>.mesos-executeinstance.weave.local`. */
+  public readonly hostName: string;
   /**
    * Image of the task.
    *
    * @internal
    */
   public readonly _image: string;
+
+  /** Every port it listens on. */
+  private readonly listens: readonly number[];
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
@@ -41,7 +47,9 @@ export class MesosTask extends Construct {
     const upload = routeUpload(spec);
     const routes = upload && renderDefinitions(this, [upload]);
     this.taskName = props.taskName;
+    this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
+    this.listens = [...spec.ports, ...spec.hostPorts];
 
     const { taskName, startTimeoutSec } = spec;
     const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
@@ -62,6 +70,15 @@ export class MesosTask extends Construct {
     });
     launcher.startOrder.add(taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
+  }
+
+  /**
+   * A link to this task, for the `links` of other tasks and jobs on its cluster.
+   *
+   * @throws ValidationError if the task does not have `port`, or has several ports and the options name none
+   */
+  public link(options: TaskLinkOptions = {}): TaskLink {
+    return linkTo(this, { taskName: this.taskName, listens: this.listens }, options);
   }
 }
 

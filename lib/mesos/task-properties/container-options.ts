@@ -94,7 +94,7 @@ export interface ContainerOptions {
    */
   readonly labels?: Record<string, string>;
   /**
-   * Other tasks of the cluster that this one connects to. Synth checks that they exist and listen on the linked ports.
+   * Other tasks of the cluster that this one connects to, like `database.link()`. Synth checks that they exist and listen on the linked ports.
    * With `startAfter`, this task starts only once the other one runs.
    *
    * @default - none

@@ -8,7 +8,7 @@ export interface MesosTaskProps extends ContainerOptions {
   /**
    * Name of the task, unique on the cluster: at most 63 lower-case letters, digits and hyphens, beginning with a letter.
    *
-   * Other tasks reach it as `<taskName>.mesos-executeinstance.weave.local`.
+   * Other tasks reach it as `<taskName>.mesos-executeinstance.weave.local`, which is the attribute `hostName`.
    */
   readonly taskName: string;
   /**

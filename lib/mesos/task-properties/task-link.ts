@@ -1,7 +1,9 @@
 import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
+import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validatePort } from "./number-checks";
 
-/** A link from a task to a port of another task that it connects to. */
+/** A link from a task to a port of another task that it connects to. `MesosTask.link` returns one. */
 export interface TaskLink {
   /** Name of the other task, which must be on the same cluster: the `taskName` of its `MesosTask`. */
   readonly taskName: string;
@@ -20,6 +22,50 @@ export interface TaskLink {
    * @default false
    */
   readonly restartAfter?: boolean;
+}
+
+/** Options for `MesosTask.link`. */
+export interface TaskLinkOptions {
+  /**
+   * TCP port to link to: one of the task's `ports` or `hostPorts`, or that of a route.
+   *
+   * @default - the task's only port
+   */
+  readonly port?: number;
+  /**
+   * Whether the task must be running before those with this link are started.
+   *
+   * @default false
+   */
+  readonly startAfter?: boolean;
+  /**
+   * Whether tasks with this link restart each time the task has started again. Includes `startAfter`.
+   *
+   * @default false
+   */
+  readonly restartAfter?: boolean;
+}
+
+/**
+ * A link to a task.
+ *
+ * @throws ValidationError if the task does not have the given port, or none is given and it does not have exactly one
+ */
+export function linkTo(
+  scope: Construct,
+  { taskName, listens }: Pick<LinkedTask, "taskName" | "listens">,
+  options: TaskLinkOptions,
+): TaskLink {
+  validateKind(scope, "options", options, { kind: "object" });
+  refuseUnknown(scope, "options", options, ["port", "startAfter", "restartAfter"]);
+  validateKind(scope, "port", options.port, { kind: "number" });
+  const port = options.port ?? (listens.length === 1 ? listens[0] : undefined);
+  if (port !== undefined && listens.includes(port)) return { ...options, taskName, port };
+  const fix = listens.length === 0 ? "give the task 'ports'" : `choose one of ${listens.join(", ")}`;
+  throw new ValidationError(
+    scope,
+    `'port' of a link must be a port of this task, got ${port ?? "none"}; ${fix}`,
+  );
 }
 
 /** Whether the task of a link is started only once the other one runs. */

@@ -1,10 +1,25 @@
 import type { Construct } from "constructs";
 import { validateSecret } from "../../private/secret-check";
+import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
 import { validateVariableNames } from "./text-checks";
 
 /** A secret value for an environment variable of a task. */
 export class TaskSecret {
+  /**
+   * Declares a sensitive, ephemeral Terraform variable, and takes its value.
+   *
+   * Set it with `TF_VAR_<name>`, or in a file like `secrets.auto.tfvars`. The value is in neither the configuration, the state nor a
+   * saved plan. Calls with the same name in one stack share the variable.
+   *
+   * @param scope the task's stack, or a construct in it
+   * @param name name of the variable, like `database_password`: letters, digits, underscores and hyphens, beginning with a letter
+   * @throws ValidationError if Terraform reserves the name, or another construct of the stack has it as its id
+   */
+  public static fromVariable(scope: Construct, name: string): TaskSecret {
+    return new TaskSecret(secretVariable(scope, name).stringValue);
+  }
+
   /**
    * A value that Terraform knows: of a sensitive or ephemeral variable, or of an ephemeral resource.
    *
