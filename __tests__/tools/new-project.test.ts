@@ -1,13 +1,25 @@
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { copyInstalled } from "../../tools/new-project/install";
+import { lockedPackages } from "../../tools/new-project/lock-file";
 import { newProject } from "../../tools/new-project/new-project";
+import { addToCache, hashSources, takeCached } from "../../tools/new-project/package-cache";
 import { projectName, writeTemplate } from "../../tools/new-project/template-files";
 import { variableFiles } from "../../tools/stacks/variable-files";
 
 let parent: string;
 beforeEach(() => (parent = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-new-"))));
 afterEach(() => fs.rmSync(parent, { recursive: true }));
+
+/** Writes a file below `parent`. @returns its path */
+function write(name: string, content: string | Buffer = ""): string {
+  const file = join(parent, name);
+  fs.mkdirSync(dirname(file), { recursive: true });
+  fs.writeFileSync(file, content);
+  return file;
+}
 
 it.each([
   ["/home/me/My Café.2", "my-cafe-2"],
@@ -27,9 +39,9 @@ it.each(["aws", "hosts"] as const)(
     writeTemplate(project, kind);
 
     const program = read("main.ts");
-    expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(60);
+    expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
     expect(program).toContain('clusterName: "notes"');
-    const secrets = [...program.matchAll(/secret\("(\w+)"\)/g)].map(([, name]) => name);
+    const secrets = [...program.matchAll(/fromVariable\(stack, "(\w+)"\)/g)].map(([, name]) => name);
     expect(read("secrets.auto.tfvars").match(/^\w+(?= = "[0-9a-f]{48}"$)/gm)).toEqual(secrets);
     expect(variableFiles(project)).toEqual([join(project, "secrets.auto.tfvars")]);
     expect(fs.statSync(join(project, "secrets.auto.tfvars")).mode & 0o777).toBe(0o600);
@@ -57,5 +69,113 @@ describe("newProject", () => {
     );
 
     expect(fs.readdirSync(parent)).toEqual([]);
+  });
+});
+
+describe("the cache of packages", () => {
+  const environment = process.env;
+  const cached = () => fs.readdirSync(join(parent, "cache/cdktf-mesos/packages"));
+  const tarballs = (folder: string) =>
+    ["a.tgz", "b.tgz"].map((name) => write(`${folder}/${name}`, gzipSync(folder + name)));
+  beforeEach(() => (process.env = { ...environment, XDG_CACHE_HOME: join(parent, "cache") }));
+  afterEach(() => (process.env = environment));
+
+  it("has another hash after each change of the sources, but not of node_modules", () => {
+    const file = write("lib/deep/a", "1");
+    const changes = [
+      () => write("lib/node_modules/other"),
+      () => write("lib/deep/a", "2"),
+      () => fs.chmodSync(file, 0o755),
+      () => fs.renameSync(file, `${file}b`),
+      () => write("LICENSE"),
+    ];
+    const hash = () => hashSources(parent, ["lib", "LICENSE"]);
+    const first = hash();
+
+    const hashes = changes.map((change) => (change(), hash()));
+
+    expect(hashes[0]).toBe(first);
+    expect(new Set(hashes).size).toBe(changes.length);
+  });
+
+  it("returns the tarballs of the same hash only", () => {
+    const [first, second] = [tarballs("first"), tarballs("second")];
+    addToCache("1", first);
+
+    expect(takeCached("2", second)).toBe(false);
+    expect(takeCached("1", second)).toBe(true);
+    expect(second.map((file) => fs.readFileSync(file))).toEqual(first.map((file) => fs.readFileSync(file)));
+  });
+
+  it.each([
+    fs.rmSync,
+    (file: string) => fs.truncateSync(file, 20),
+    (file: string) => fs.truncateSync(file, 0),
+  ])("repairs an entry with a missing or damaged file (%#)", (damage) => {
+    addToCache("1", tarballs("first"));
+    damage(join(parent, "cache/cdktf-mesos/packages/1-b.tgz"));
+
+    expect(takeCached("1", tarballs("second"))).toBe(false);
+    addToCache("1", tarballs("second"));
+    expect(takeCached("1", tarballs("third"))).toBe(true);
+  });
+
+  it("keeps the ten newest files", () => {
+    for (let age = 1; age <= 10; age++)
+      fs.utimesSync(write(`cache/cdktf-mesos/packages/old-${age}`), 0, 100 - age);
+
+    addToCache("1", tarballs("first"));
+
+    expect(cached()).toHaveLength(10);
+    expect(cached()).toEqual(expect.arrayContaining(["1-a.tgz", "1-b.tgz", "old-8"]));
+  });
+
+  it("is left out if it cannot be written", () => {
+    write("cache");
+
+    addToCache("1", tarballs("first"));
+
+    expect(takeCached("1", tarballs("second"))).toBe(false);
+  });
+});
+
+describe("the packages of a clone", () => {
+  const origin = () => ({ library: join(parent, "clone"), isClone: true });
+  const packages = {
+    "node_modules/cdktf": { dependencies: { inner: "1" }, optionalDependencies: { "for-windows": "1" } },
+    "node_modules/cdktf/node_modules/inner": { dependencies: { "@scope/deep": "1", cdktf: "1" } },
+    "node_modules/@scope/deep": { version: "1.0.0", integrity: "a" },
+    "node_modules/cdktf-other": {
+      dependencies: { jest: "1" },
+      resolved: "https://example.com/a.tgz",
+      integrity: "b",
+    },
+    "node_modules/jest": { name: "@real/name", version: "2.0.0", integrity: "c" },
+    "node_modules/ssh2": {},
+    "node_modules/cdktf-mesos-tools": { resolved: "tools" },
+  };
+  beforeEach(() => write("clone/package-lock.json", JSON.stringify({ packages })));
+
+  it("are copied if the project needs them, with their commands", async () => {
+    write("clone/tools/package.json", JSON.stringify({ dependencies: { ssh2: "1" } }));
+    for (const place of Object.keys(packages)) write(`clone/${place}/run`);
+    fs.mkdirSync(join(parent, "clone/node_modules/.bin"));
+    for (const name of ["cdktf", "jest"])
+      fs.symlinkSync(`../${name}/run`, join(parent, "clone/node_modules/.bin", name));
+
+    await copyInstalled(join(parent, "notes"), origin(), new AbortController().signal);
+
+    const copied = (folder: string) => fs.readdirSync(join(parent, "notes/node_modules", folder));
+    expect(copied(".")).toEqual([".bin", "@scope", "cdktf", "ssh2"]);
+    expect(copied("@scope/deep")).toEqual(["run"]);
+    expect(copied(".bin")).toEqual(["cdktf"]);
+  });
+
+  it("get the addresses that the lock file omits", () => {
+    expect(Object.values(lockedPackages(origin())).flatMap(({ resolved }) => resolved ?? [])).toEqual([
+      "https://registry.npmjs.org/@scope/deep/-/deep-1.0.0.tgz",
+      "https://example.com/a.tgz",
+      "https://registry.npmjs.org/@real/name/-/name-2.0.0.tgz",
+    ]);
   });
 });

@@ -10,7 +10,7 @@ The project has a small web application with its Dockerfile in web/. Its main.ts
 application with a route, PostgreSQL with a volume and backups, and a nightly job. The cluster gets the name of the folder.
 
 The library and these tools are copied into vendor/, so every clone of the project can install them with npm ci. All other
-packages come from npm.
+packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
 
 Examples:
   $ npx ${TOOLS_COMMAND} new ../notes

@@ -1,15 +1,37 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { lockedPackages, type Versions, withDependencies } from "./lock-file";
 import type { Origin } from "./packages";
+import { readJson } from "./read-json";
 import { runStep } from "./run-step";
-
-type Versions = Readonly<Record<string, string>>;
 
 /** Packages that a project needs besides ours. It gets the versions with which the library is tested. */
 const NEEDED = [
   ...["@cdktf/provider-aws", "@cdktf/provider-null", "@types/node"],
   ...["cdktf", "cdktf-cli", "constructs", "tsx", "typescript"],
 ];
+
+/**
+ * Copies the packages that a project needs from a clone, which is several times faster than unpacking them. `install` then checks their
+ * versions, and adds or replaces what it must.
+ */
+export async function copyInstalled(project: string, origin: Origin, signal: AbortSignal): Promise<void> {
+  if (!origin.isClone) return;
+  const [from, to] = [path.join(origin.library, "node_modules"), path.join(project, "node_modules")];
+  const { dependencies } = readJson<{ dependencies: Versions }>(
+    path.join(origin.library, "tools/package.json"),
+  );
+  const names = withDependencies(lockedPackages(origin), [...NEEDED, ...Object.keys(dependencies)]);
+  const present = [...names, ".bin"].filter((name) =>
+    fs.lstatSync(path.join(from, name), { throwIfNoEntry: false })?.isDirectory(),
+  );
+  for (const scope of new Set(present.map((name) => path.dirname(name)))) {
+    fs.mkdirSync(path.join(to, scope), { recursive: true });
+    const folders = present.filter((name) => path.dirname(name) === scope);
+    await runStep(from, ["cp", "-RP", "--", ...folders, path.join(to, scope)], signal);
+  }
+  if (present.includes(".bin")) removeDeadLinks(path.join(to, ".bin"));
+}
 
 /**
  * Adds the dependencies to a project's package.json, and installs them.
@@ -27,23 +49,15 @@ export async function install(
   const needed = Object.entries(tested.devDependencies).filter(([name]) => NEEDED.includes(name));
   const dependencies = { ...Object.fromEntries(needed), ...ours };
   fs.writeFileSync(file, `${JSON.stringify({ ...readJson<object>(file), dependencies }, undefined, 2)}\n`);
-  seedLockFile(project, origin);
+  // With the origin's versions, npm finds all packages in its cache. It drops those that it does not need.
+  const lock = { lockfileVersion: 3, packages: { "": {}, ...lockedPackages(origin) } };
+  fs.writeFileSync(path.join(project, "package-lock.json"), JSON.stringify(lock, undefined, 2));
   const quick = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"];
   await runStep(project, ["npm", "install", "--include=dev", ...quick], signal);
 }
 
-/** Starts from the origin's lock file, if it has one: npm then finds all packages in its cache, and drops those it does not need. */
-function seedLockFile(project: string, { library, isClone }: Origin): void {
-  const file = path.join(library, isClone ? "." : "../..", "package-lock.json");
-  if (!fs.existsSync(file)) return;
-  const { packages = {} } = readJson<{ packages?: Record<string, { resolved?: string }> }>(file);
-  const ofRegistry = Object.entries(packages).filter(
-    ([place, { resolved = "https:" }]) => place.startsWith("node_modules/") && /^https?:/.test(resolved),
-  );
-  const lock = { lockfileVersion: 3, packages: { "": {}, ...Object.fromEntries(ofRegistry) } };
-  fs.writeFileSync(path.join(project, "package-lock.json"), JSON.stringify(lock, undefined, 2));
-}
-
-function readJson<T>(file: string): T {
-  return JSON.parse(fs.readFileSync(file, "utf8")) as T;
+function removeDeadLinks(folder: string): void {
+  for (const link of fs.readdirSync(folder).map((name) => path.join(folder, name))) {
+    if (!fs.existsSync(link)) fs.unlinkSync(link);
+  }
 }

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
-import { install } from "./install";
+import { copyInstalled, install } from "./install";
 import { findOrigin, vendorPackages } from "./packages";
 import { type ClusterKind, SECRETS_FILE, writeTemplate } from "./template-files";
 
@@ -17,12 +17,10 @@ export interface NewProjectOptions {
   readonly signal: AbortSignal;
 }
 
-const NEXT: Readonly<Record<ClusterKind, readonly string[]>> = {
-  aws: [
-    "npx cdktf-mesos rehearse   # try it on simulated machines, without an account",
-    "npx cdktf deploy           # on AWS; first put your key pair and your address into main.ts",
-  ],
-  hosts: ["npx cdktf deploy           # first put your machines and your user into main.ts"],
+/** Where a deploy goes, and what it needs first. */
+const DEPLOY: Readonly<Record<ClusterKind, string>> = {
+  aws: "on AWS; first put your key pair and your address into main.ts",
+  hosts: "on your machines; first put their addresses and your user into main.ts",
 };
 
 /**
@@ -38,9 +36,12 @@ export async function newProject({ folder, kind, print, signal }: NewProjectOpti
   try {
     step(`writing main.ts, web/ and new passwords to ${project}`);
     writeTemplate(project, kind);
-    step(`${origin.isClone ? "compiling and " : ""}packing cdktf-mesos and its tools into vendor/`);
-    const ours = await vendorPackages(project, origin, signal);
-    step("installing packages with npm, which can take a few minutes");
+    step("packing cdktf-mesos and its tools into vendor/");
+    const work = [copyInstalled(project, origin, signal), vendorPackages(project, origin, signal)] as const;
+    // if one fails, the other must end before its files are removed
+    await Promise.allSettled(work);
+    const [, ours] = await Promise.all(work);
+    step("installing packages with npm");
     await install(project, origin, ours, signal);
   } catch (error) {
     undo();
@@ -49,7 +50,11 @@ export async function newProject({ folder, kind, print, signal }: NewProjectOpti
   }
   step("done");
   print(`\nThe passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere. Next:\n`);
-  const commands = [`cd ${shellWord(folder)}`, ...NEXT[kind], "npx cdktf-mesos open       # prints the URL"];
+  const commands = [
+    `cd ${shellWord(folder)}`,
+    "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
+    `npx cdktf-mesos deploy            # ${DEPLOY[kind]}`,
+  ];
   for (const command of commands) print(`  ${command}`);
 }
 

@@ -1,8 +1,10 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { addToCache, hashSources, takeCached } from "./package-cache";
+import { readJson } from "./read-json";
 import { runStep } from "./run-step";
-import { stageLibrary, stageTools } from "./stage";
+import { DOCUMENTS, stageLibrary, stageTools } from "./stage";
 
 /** The source of the library and the tools. */
 export interface Origin {
@@ -12,6 +14,17 @@ export interface Origin {
 }
 
 const TOOLS = path.dirname(__dirname);
+
+/** All that the packages of a clone are made from. The lock file stands for the versions of the compilers. */
+const SOURCES = [
+  "lib",
+  "launcher",
+  "tools",
+  "package.json",
+  "package-lock.json",
+  "tsconfig.json",
+  ...DOCUMENTS,
+];
 
 /** Folder of a project with the two packages. */
 const VENDOR = "vendor";
@@ -44,17 +57,40 @@ export async function vendorPackages(
   { library, isClone }: Origin,
   signal: AbortSignal,
 ): Promise<Record<string, string>> {
+  signal.throwIfAborted();
   const vendor = path.join(project, VENDOR);
   fs.mkdirSync(vendor);
+  const packages = [library, TOOLS].map((folder) => {
+    const { name, version } = readJson<{ name: string; version: string }>(path.join(folder, "package.json"));
+    return { name, file: `${VENDOR}/${name}-${version}.tgz` };
+  });
+  const tarballs = packages.map(({ file }) => path.join(project, file));
+  if (isClone) await packClone(library, vendor, tarballs, signal);
+  else await pack([library, TOOLS], vendor, signal);
+  return Object.fromEntries(packages.map(({ name, file }) => [name, `file:${file}`]));
+}
+
+/** Compiles and packs a clone, unless the cache has the tarballs of the same sources. */
+async function packClone(
+  clone: string,
+  vendor: string,
+  tarballs: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const hash = hashSources(clone, SOURCES);
+  if (takeCached(hash, tarballs)) return;
   const stage = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
   try {
-    const folders = isClone ? await stageClone(library, stage, signal) : [library, TOOLS];
-    const answer = await runStep(vendor, ["npm", "pack", "--json", "--ignore-scripts", ...folders], signal);
-    const packed = JSON.parse(answer) as { name: string; filename: string }[];
-    return Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${VENDOR}/${filename}`]));
+    await pack(await stageClone(clone, stage, signal), vendor, signal);
   } finally {
     fs.rmSync(stage, { recursive: true, force: true });
   }
+  // a file that was saved meanwhile must not be cached under the earlier hash
+  if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarballs);
+}
+
+async function pack(folders: readonly string[], vendor: string, signal: AbortSignal): Promise<void> {
+  await runStep(vendor, ["npm", "pack", "--json", "--ignore-scripts", ...folders], signal);
 }
 
 /** Prepares both packages. jsii would take minutes, and only languages other than TypeScript need what it adds. */

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
 /** Documents that are published with the code of both packages. */
-const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
+export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
 
 /** Keys of package.json that are only for this repository. */
 const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];

@@ -13,7 +13,7 @@ const PLACEHOLDER = "my-app";
 /** Files that npm would not pack under their real names. */
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
 
-/** The file with the passwords. `cdktf` reads it by itself. */
+/** The file with the passwords. A deploy reads it by itself. */
 export const SECRETS_FILE = "secrets.auto.tfvars";
 
 /** The template's variables. */

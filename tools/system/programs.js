@@ -156,6 +156,7 @@ function missingProgramsMessage(missing) {
 }
 
 module.exports = {
+  cacheFolder,
   copyPrivatePrograms,
   isOnPath,
   pathFolders,
