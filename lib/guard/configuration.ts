@@ -6,9 +6,9 @@ import {
   TerraformVariable,
   Tokenization,
 } from "cdktf";
+import type { Block } from "./blocks";
 
-/** A block of a configuration in Terraform's JSON syntax. */
-export type Block = Readonly<Record<string, unknown>>;
+export { type Block, blocksOf } from "./blocks";
 
 /** The parts of a synthesized stack that the checks read, as `TerraformStack.toTerraform` returns them. */
 export interface Configuration {
@@ -81,11 +81,6 @@ export function resourcesOf({ resource = {} }: Configuration): Resource[] {
   return Object.entries(resource).flatMap(([type, blocks]) =>
     Object.values(blocks).map((block) => ({ type, block, path: pathOf(block) })),
   );
-}
-
-/** Nested blocks as a list. In the configuration there may be one, several or none. */
-export function blocksOf(value: unknown): Block[] {
-  return value === undefined ? [] : Array.isArray(value) ? (value as Block[]) : [value as Block];
 }
 
 function pathOf(block: Block): string {

@@ -8,6 +8,26 @@ const require = createRequire(__filename);
 
 const HELP = `${STACK_HELP}
 
+With --json, it prints { wouldChange, stacks }, without sensitive values. Lists are never cut. Each stack has:
+  name           its name
+  after          the stacks that it depends on and that would change; their deploy may change its plan
+  isPlanned      false if it can be planned only after that deploy; it then has none of the fields below
+  machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
+  services       items with start, restart, may-restart, scale, check, stop or forget; restarts also have hasDowntime
+  jobs           items with add, update, run, check or remove
+  routes         items with add, change or remove, named by their service
+  images         items with build or check
+  data           items with delete, may-lose, keep or move
+  cost           { before, after, difference, unknown } in US dollars a month, or null if nothing changes on AWS;
+                 unknown lists the parts without a known price
+  others         { address, type, name, action } of every other resource that changes
+  outputsChange  true or false
+  warnings       texts, for example if the masters lose their majority
+An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.
+
+Costs are AWS's on-demand list prices for machines, disks, public addresses, load balancers and NAT gateways. A group
+that AWS scales counts with its greatest size.
+
 Exit codes:
   0  a deploy would change nothing
   1  the command failed
@@ -15,7 +35,7 @@ Exit codes:
 
 Examples:
   $ npx ${TOOLS_COMMAND} diff
-  $ npx ${TOOLS_COMMAND} diff --json | jq .stacks`;
+  $ npx ${TOOLS_COMMAND} diff --json | jq '.stacks[].data'`;
 
 export const command: Command = stackCommand("diff")
   .description("Show what a deploy would change: machines, services, data and cost.")

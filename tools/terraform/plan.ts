@@ -3,6 +3,8 @@ export interface Plan {
   readonly format_version?: string;
   readonly prior_state?: { readonly values?: { readonly root_module?: StateModule } };
   readonly resource_changes?: readonly ResourceChange[];
+  readonly output_changes?: Readonly<Record<string, { readonly actions: readonly string[] }>>;
+  readonly variables?: Readonly<Record<string, { readonly value?: unknown }>>;
 }
 
 /** Resources that exist, and the modules below them. */
@@ -22,6 +24,13 @@ export interface StateResource {
 /** A planned change of a resource. */
 export interface ResourceChange {
   readonly address: string;
+  /** Set if a `moved` block gives the resource another address. */
+  readonly previous_address?: string;
+  /** `data` for a data source. */
+  readonly mode?: string;
+  readonly type?: string;
+  /** Its key, if it has `count` or `for_each`. */
+  readonly index?: string | number;
   /** Set for the old object left by an interrupted replacement. The resource itself has another entry. */
   readonly deposed?: string;
   /** Reason for the change, if Terraform gives one: `replace_by_request`, `replace_because_tainted`. */
@@ -29,7 +38,15 @@ export interface ResourceChange {
   readonly change: {
     readonly actions: readonly string[];
     readonly before?: Values | null;
+    /** It lacks the values that are known only after the deploy. */
     readonly after?: Values | null;
+    /** Shaped like `after`, with `true` for each value that is known only after the deploy. */
+    readonly after_unknown?: unknown;
+    /** Shaped like `before`, with `true` for each sensitive value. The plan has these values in clear text. */
+    readonly before_sensitive?: unknown;
+    readonly after_sensitive?: unknown;
+    /** Set if an `import` block adds the resource to the state. */
+    readonly importing?: object;
     /** Arguments whose change replaces the resource. */
     readonly replace_paths?: readonly (readonly (string | number)[])[];
   };

@@ -1,0 +1,208 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { Resource } from "@cdktf/provider-null/lib/resource";
+import { Fn, type TerraformStack, TerraformVariable } from "cdktf";
+
+import { TaskImage } from "../../../../lib/mesos/images/task-image";
+import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
+import { MesosTask } from "../../../../lib/mesos/mesos-task";
+import type { MesosTaskProps } from "../../../../lib/mesos/task-properties/mesos-task-props";
+import { UpdateStrategy } from "../../../../lib/mesos/task-properties/update-strategy";
+import { importedCluster } from "../../../support/stacks";
+import { itemsOf, planOf, summaryOf, synthesized, textOf } from "./plans";
+
+type Props = Partial<MesosTaskProps>;
+type ClusterProps = Parameters<typeof importedCluster>[1];
+
+/** A stack with the service `web` on an imported cluster. */
+function web(props: Props | ((stack: TerraformStack) => Props) = {}, cluster: ClusterProps = {}, id = "Web") {
+  return synthesized((stack) => {
+    const own = typeof props === "function" ? props(stack) : props;
+    new MesosTask(stack, id, {
+      cluster: importedCluster(stack, cluster),
+      taskName: "web",
+      image: "nginx:1.27",
+      ...own,
+    });
+  });
+}
+
+const WEB = web();
+const EMPTY = synthesized(importedCluster);
+const services = (...args: Parameters<typeof planOf>) => itemsOf(planOf(...args), "services");
+
+test("a first deploy starts a service, and a destroy or its removal stops it", () => {
+  expect(services(undefined, web({ replicas: 2 }))).toEqual(["start web: 2 replicas"]);
+  expect(services(WEB, undefined)).toEqual(["stop web"]);
+  expect(services(WEB, EMPTY)).toEqual(["stop web"]);
+  expect(services(WEB, WEB)).toEqual([]);
+});
+
+test("a service is not said to stop if no master is contacted", () => {
+  expect(services(web({}, { forget: true }), undefined)).toEqual([
+    expect.stringMatching(/^forget web: no master/),
+  ]);
+});
+
+test.each<[Props, string, boolean]>([
+  [{}, "rolling", false],
+  [{ updateStrategy: UpdateStrategy.STOP_FIRST }, "not rolling, so it is down meanwhile", true],
+  [{ updateStrategy: UpdateStrategy.STOP_FIRST, replicas: 2 }, "rolling, each replica stops first", false],
+])("a new definition restarts a service with %j", (props, how, hasDowntime) => {
+  expect(summaryOf(planOf(web(props), web({ ...props, image: "nginx:1.28" }))).services).toMatchObject([
+    {
+      name: "web",
+      cluster: "demo",
+      action: "restart",
+      detail: `new definition, with nginx:1.28; ${how}`,
+      hasDowntime,
+    },
+  ]);
+});
+
+test.each([
+  [1, 3],
+  [12, 2],
+  [400, 2],
+])("going from %i to %i replicas restarts none, and changes no routes", (from, to) => {
+  const props = { routes: [{ port: 80 }], environment: { TEXT: 'a ${b} "é" $&' } };
+  const plan = planOf(web({ ...props, replicas: from }), web({ ...props, replicas: to }));
+  expect(itemsOf(plan, "services")).toEqual([
+    `scale web: from ${from} to ${to} replicas; the others keep running`,
+  ]);
+  expect(itemsOf(plan, "routes")).toEqual([]);
+});
+
+test("a repair, a new master or another construct id restarts nothing", () => {
+  expect(services(WEB, web({}, { repair: "1" }))).toEqual(["check web: repair; running tasks continue"]);
+  const masters = [
+    { host: "198.51.100.1", instanceId: "i-1" },
+    { host: "198.51.100.2", instanceId: "i-3" },
+  ];
+  expect(services(WEB, web({}, { masters }))).toEqual(["check web: new master; running tasks continue"]);
+  expect(services(WEB, web({}, {}, "Other"))).toEqual(["check web: installed again; running tasks continue"]);
+});
+
+test("a service starts again after its only master", () => {
+  const on = (instanceId: string) => web({}, { masters: [{ host: "198.51.100.1", instanceId }] });
+  expect(services(on("i-1"), on("i-2"))).toEqual([
+    expect.stringMatching(/^restart web: the only master is new/),
+  ]);
+});
+
+test("a service whose deploy has failed may restart", () => {
+  expect(services(WEB, WEB, { tainted: /^null_resource\.Web/ })).toEqual([
+    "may-restart web: its last deploy failed; rolling",
+  ]);
+});
+
+describe("with Terraform values", () => {
+  const withValues = (replicas: number) =>
+    web((stack) => {
+      const [tag, secret] = ["tag", "secret"].map(
+        (name) => new TerraformVariable(stack, name, {}).stringValue,
+      );
+      const { id } = new Resource(stack, "Source");
+      const environment = { A: `x-${secret}`, B: Fn.join("}", [id, "x"]), C: id };
+      return { replicas, image: `nginx:${tag}`, environment };
+    });
+  const ONE = withValues(1);
+
+  test("the reason names the part with the new value, but never the value", () => {
+    expect(services(ONE, ONE, { variables: { tag: ["1", "2"] } })).toEqual([
+      "restart web: new image; rolling",
+    ]);
+    const plan = planOf(ONE, ONE, { variables: { secret: ["secret-one", "secret-two"] } });
+    expect(itemsOf(plan, "services")).toEqual(["restart web: new environment; rolling"]);
+    expect(JSON.stringify(summaryOf(plan))).not.toMatch(/secret-/);
+  });
+
+  test("a value that is not known yet may restart it", () => {
+    expect(services(ONE, ONE, { replace: /\.Source/ })).toEqual([
+      "may-restart web: its environment may change in this deploy; rolling",
+    ]);
+  });
+
+  test("more replicas restart none", () => {
+    expect(services(ONE, withValues(2))).toEqual([
+      "scale web: from 1 to 2 replicas; the others keep running",
+    ]);
+  });
+});
+
+test("routes are added, changed and removed", () => {
+  const at = (host: string) => web({ routes: [{ port: 80, host }] });
+  const first = at("a.example.com");
+  expect(itemsOf(planOf(WEB, first), "routes")).toEqual(["add web: a.example.com"]);
+  expect(itemsOf(planOf(first, WEB), "routes")).toEqual(["remove web"]);
+  const plan = planOf(first, at("b.example.com"));
+  expect(itemsOf(plan, "routes")).toEqual(["change web: b.example.com"]);
+  expect(itemsOf(plan, "services")).toEqual(["check web: new routes; running tasks continue"]);
+});
+
+test("a database without a volume loses its data in a restart, and its followers restart too", () => {
+  const shop = (image: string) =>
+    synthesized((stack) => {
+      const cluster = importedCluster(stack);
+      new MesosTask(stack, "Db", { cluster, taskName: "db", image, ports: [27017] });
+      const links = [{ taskName: "db", port: 27017, restartAfter: true }];
+      new MesosTask(stack, "User", { cluster, taskName: "user", image: "user:1", links });
+    });
+  expect(textOf(planOf(shop("mongo:3"), shop("mongo:4")))).toBe(
+    [
+      "test:",
+      "  Services  restart   db    new definition, with mongo:4; rolling",
+      "            restart   user  follows db; down meanwhile",
+      "  Data      may lose  db    has no volume, so its data ends with its task",
+    ].join("\n"),
+  );
+});
+
+test("an image from a folder is built, and is the reason for the restart", () => {
+  const folder = mkdtempSync(join(tmpdir(), "summary-"));
+  const version = (text: string, props: Props = {}, cluster: ClusterProps = {}) => {
+    writeFileSync(join(folder, "Dockerfile"), `FROM nginx:1.27\nLABEL version=${text}\n`);
+    return web({ image: TaskImage.fromFolder(folder, { name: "site" }), ...props }, cluster);
+  };
+  try {
+    const first = version("1");
+    const plan = planOf(first, version("2", { replicas: 2 }));
+    expect(itemsOf(plan, "services")).toEqual(["restart web: new image, from 1 to 2 replicas; rolling"]);
+    expect(itemsOf(plan, "images")).toEqual(["build site"]);
+    expect(services(first, version("2", { cpus: 0.7 }))).toEqual([
+      "restart web: new image and definition; rolling",
+    ]);
+    expect(itemsOf(planOf(first, version("1", {}, { repair: "1" })), "images")).toEqual([
+      "check site: repair; built only if it is missing",
+    ]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test("jobs are added, updated, run, checked and removed", () => {
+  const job = (props: object, cluster: ClusterProps = {}) =>
+    synthesized(
+      (stack) =>
+        new MesosJob(stack, "Job", {
+          cluster: importedCluster(stack, cluster),
+          jobName: "job",
+          image: "job:1",
+          ...props,
+        }),
+    );
+  const nightly = { schedule: "03:00", timeZone: "UTC" };
+  const [first, once] = [job(nightly), job({ runOnDeploy: true })];
+  const jobs = (...args: Parameters<typeof planOf>) => itemsOf(planOf(...args), "jobs");
+  expect(jobs(EMPTY, first)).toEqual(["add job"]);
+  expect(jobs(first, job({ ...nightly, image: "job:2" }))).toEqual(["update job: applies to its next run"]);
+  expect(jobs(once, job({ runOnDeploy: true, image: "job:2" }))).toEqual(["run job: in this deploy"]);
+  expect(jobs(once, job({ runOnDeploy: true }, { repair: "1" }))).toEqual(["check job: repair"]);
+  expect([jobs(first, EMPTY), jobs(first, undefined), services(first, EMPTY)]).toEqual([
+    ["remove job"],
+    ["remove job"],
+    [],
+  ]);
+});

@@ -1,0 +1,11 @@
+/** A block of a configuration in Terraform's JSON syntax, or the values of a resource in a plan. */
+export type Block = Readonly<Record<string, unknown>>;
+
+/** Nested blocks as a list. In the configuration there may be one, several or none. */
+export function blocksOf(value: unknown): Block[] {
+  return value === undefined || value === null
+    ? []
+    : Array.isArray(value)
+      ? (value as Block[])
+      : [value as Block];
+}

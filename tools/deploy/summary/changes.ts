@@ -1,0 +1,137 @@
+import { clusterSummaries } from "../../stacks/cluster-summary";
+import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
+import { constructPaths } from "../../terraform/deploy-log";
+import type { Plan, ResourceChange, Values } from "../../terraform/plan";
+import type { ResourceAction } from "./summary";
+
+/** A resource of a plan, with its configuration. */
+export interface Change {
+  readonly address: string;
+  readonly type: string;
+  /** Undefined if the resource stays as it is. */
+  readonly action?: ResourceAction;
+  /** Its values before the deploy, with `SENSITIVE` in the place of sensitive ones; undefined if it does not exist then. */
+  readonly before?: Values;
+  readonly after?: Values;
+  /** Its entry in the plan. That has sensitive values: compare them, but never print them. */
+  readonly planned: ResourceChange;
+  /** Its configuration; undefined if it was removed from the code. */
+  readonly block?: Block;
+  /** Path of its construct below the stack, or else its address without the type. */
+  readonly name: string;
+  /** Name of the cluster of which it is a part, or on which it runs. */
+  readonly cluster?: string;
+}
+
+const SENSITIVE = "(sensitive)";
+
+const ACTIONS: Readonly<Record<string, ResourceAction>> = {
+  create: "create",
+  delete: "destroy",
+  forget: "forget",
+};
+
+/** All resources of a plan, also those that stay as they are, in the order of their names. */
+export function changesOf({ resource_changes: changes = [] }: Plan, template: Template): Change[] {
+  const blocks = new Map(allResourcesOf(template).map(({ address, args }) => [address, args]));
+  const paths = constructPaths(template);
+  const clusters = clusterSummaries(template).map(([path, { name }]) => ({
+    name,
+    prefix: `${path.slice(path.indexOf("/") + 1)}/`,
+  }));
+  const clusterAt = (address: unknown) =>
+    clusters.find(({ prefix }) => paths.get(String(address))?.startsWith(prefix))?.name;
+  const read = (planned: ResourceChange): Change => {
+    const { address, type = "", change } = planned;
+    const [, base = address, key = ""] = /^([^[]+)(\[.*\])$/.exec(address) ?? [];
+    const block = blocks.get(base);
+    const launcher = listOf(block?.depends_on).find((other) => /Teardown_Services/.test(String(other)));
+    return {
+      ...{ address, type, planned, block },
+      action: actionOf(planned),
+      before: masked(change.before ?? undefined, change.before_sensitive) as Values | undefined,
+      after: masked(change.after ?? undefined, change.after_sensitive) as Values | undefined,
+      name: paths.has(base) ? `${paths.get(base)}${key}` : address.replace(`${type}.`, ""),
+      cluster: clusterAt(base) ?? clusterAt(launcher),
+    };
+  };
+  return changes
+    .filter(({ mode }) => mode !== "data")
+    .map(read)
+    .sort(byName);
+}
+
+function actionOf({
+  change: { actions, importing },
+  previous_address: moved,
+}: ResourceChange): ResourceAction | undefined {
+  if (actions.length > 1) return "replace";
+  if (actions[0] !== "no-op") return ACTIONS[actions.join()] ?? "update";
+  if (importing !== undefined) return "import";
+  return moved === undefined ? undefined : "move";
+}
+
+function masked(value: unknown, marks: unknown): unknown {
+  if (value === null || value === undefined || !marks) return value;
+  if (typeof value !== "object") return marks === true ? SENSITIVE : value;
+  const member = (key: string | number, one: unknown) =>
+    masked(one, marks === true || (marks as Values)[key]);
+  if (Array.isArray(value)) return value.map((one, index) => member(index, one));
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, member(key, one)]));
+}
+
+/** Created on first use, because that takes time which a plan without changes can save. */
+let collator: Intl.Collator | undefined;
+
+/** Sorts `agent-2` before `agent-10`. */
+export function byName(one: { readonly name: string }, other: { readonly name: string }): number {
+  return (collator ??= new Intl.Collator("en", { numeric: true })).compare(one.name, other.name);
+}
+
+/** Whether the existing object is deleted, with a successor or without. */
+export function isDeleted({ planned }: Change): boolean {
+  return planned.change.actions.includes("delete");
+}
+
+/** Whether a resource is replaced because an earlier deploy failed to create it. */
+export function isTainted({ planned }: Change): boolean {
+  return planned.action_reason === "replace_because_tainted";
+}
+
+/** Texts by their names: the triggers of a `null_resource`, or the input of a `terraform_data`. */
+export type Texts = Readonly<Record<string, string | undefined>>;
+
+/** The input of a `terraform_data`; empty for other values. */
+export function inputOf(values: Values | null | undefined): Texts {
+  return (values?.input ?? {}) as Texts;
+}
+
+/** The triggers of a `null_resource` before and after the deploy. They may be sensitive, and those that are not known yet are missing. */
+export function triggersOf({ type, planned: { change } }: Change): readonly [before: Texts, after: Texts] {
+  const of = (values?: Values | null) => ((type === "null_resource" && values?.triggers) || {}) as Texts;
+  return [of(change.before), of(change.after)];
+}
+
+/** The provisioners of one type that a resource has in its configuration. */
+export function provisionersOf({ block }: Change, type: "file" | "local-exec"): Block[] {
+  return blocksOf(block?.provisioner).flatMap((one) => blocksOf(one[type]));
+}
+
+/** The call of one of the library's local scripts; undefined if the resource has none, as with `forget`, or was removed from the code. */
+export function scriptCall(
+  change: Change,
+  script: string,
+): { args: string[]; environment: Texts } | undefined {
+  const pattern = new RegExp(`/bin/${script}["']?(?: (.*))?$`);
+  for (const { command, environment = {} } of provisionersOf(change, "local-exec")) {
+    const match = pattern.exec(String(command));
+    if (match !== null) return { args: match[1]?.split(" ") ?? [], environment: environment as Texts };
+  }
+  return undefined;
+}
+
+/** The text that Terraform uploads to a file whose path has this ending. */
+export function uploadOf(change: Change, ending: string): string | undefined {
+  const file = provisionersOf(change, "file").find(({ destination }) => String(destination).endsWith(ending));
+  return file?.content as string | undefined;
+}

@@ -1,0 +1,77 @@
+/** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/hosts/host-removal.ts`. */
+import type { Values } from "../../terraform/plan";
+import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
+import type { Item, MachineAction } from "./summary";
+
+type Host = Omit<Item, "action"> & { readonly action?: MachineAction };
+
+const REMOVAL = /^terraform_data\.(?:\w+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
+
+/** All hosts of a plan, also those that stay as they are. */
+export function hostsOf(changes: readonly Change[]): Host[] {
+  const [oldNames, newNames] = [namesOf(changes, 0), namesOf(changes, 1)];
+  const named = new Map(changes.map((one) => [one.name, one]));
+  return changes.flatMap((removal) => {
+    const { address, cluster, planned, before, after } = removal;
+    const match = REMOVAL.exec(address);
+    if (match === null || inputOf(after ?? before).root === undefined) return [];
+    const [id, names] = after
+      ? [idOf(planned.change.after), newNames]
+      : [idOf(planned.change.before), oldNames];
+    const name = match[1] === undefined ? (names.get(id) ?? String(planned.index)) : `master-${match[1]}`;
+    const setUp = named.get(removal.name.replace(/(?:AgentRemoval\["(.*)"\]|Removal)$/, "$1/Node"));
+    const addresses = setUp?.action === undefined ? [] : [setUp.address];
+    return {
+      name,
+      cluster,
+      ...effectOf(removal, setUp),
+      addresses: removal.action ? [address, ...addresses] : addresses,
+    };
+  });
+}
+
+function effectOf(removal: Change, setUp: Change | undefined): Pick<Host, "action" | "detail"> {
+  const [old, host] = [removal.before, removal.after].map(
+    (values) => inputOf(values).hosts?.split("/")[0] ?? "a new host",
+  );
+  switch (removal.action) {
+    case "destroy":
+      if (isContacted(removal)) return { action: "clean", detail: `${old}` };
+      return { action: "forget", detail: `${old}; not contacted, so nothing is removed from it` };
+    case "replace":
+      return {
+        action: "replace",
+        detail: old === host ? `${host} is cleaned and set up again` : `${old} is cleaned, ${host} is set up`,
+      };
+    default:
+      if (removal.action === "create" || setUp?.action !== undefined)
+        return { action: "set-up", detail: `${host}` };
+      return old === host
+        ? { detail: "" }
+        : { action: "update", detail: `new address ${host}, before ${old}` };
+  }
+}
+
+/** Whether the destroy of a resource logs in to its host. It does not with `forget`, or if the host is in `gone`. */
+export function isContacted(removal: Change, script = "clean-host"): boolean {
+  const call = scriptCall(removal, script);
+  const [host, , name = host] = inputOf(removal.planned.change.before).hosts?.split("/") ?? [];
+  return call !== undefined && !call.environment.GONE_HOSTS?.split(" ").includes(name ?? "");
+}
+
+/** Id of the host in a list of the format `HOST/ID/…`. */
+function idOf(values: Values | null | undefined): string | undefined {
+  return inputOf(values).hosts?.split("/")[1];
+}
+
+/**
+ * Names like `agent-1` by the ids of hosts. The resource that waits for a cluster has a trigger `agent_1` with the id.
+ *
+ * @param side 0 for the names before the deploy, 1 for those after it
+ */
+function namesOf(changes: readonly Change[], side: 0 | 1): Map<string | undefined, string> {
+  const triggers = changes
+    .filter(({ address }) => /Join_Ready_[0-9A-F]{8}$/.test(address))
+    .flatMap((ready) => Object.entries(triggersOf(ready)[side]));
+  return new Map(triggers.map(([key, id]) => [id, key.replace("_", "-")]));
+}

@@ -1,0 +1,17 @@
+import { type Change, isTainted, scriptCall } from "./changes";
+import type { Summary } from "./summary";
+import { changedTriggers, whyChecked } from "./tasks";
+
+/** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/folder-images.ts`. */
+export function imageItems(changes: readonly Change[]): Summary["images"] {
+  return changes.flatMap((change) => {
+    const { action, address, cluster } = change;
+    if (action !== "create" && action !== "replace") return [];
+    if (scriptCall(change, "(?:deploy|push)-image") === undefined) return [];
+    const item = { name: change.name.split("/").at(-2) ?? change.name, cluster, addresses: [address] };
+    const changed = changedTriggers(change);
+    if (action === "create" || changed.includes("image") || isTainted(change))
+      return { ...item, action: "build", detail: "" };
+    return { ...item, action: "check", detail: `${whyChecked(changed)}; built only if it is missing` };
+  });
+}

@@ -1,0 +1,65 @@
+/** A plan in the terms of a cluster. `diff --json` prints it, so its keys and actions must stay. It has no sensitive values. */
+export interface Summary {
+  readonly machines: readonly Item<MachineAction>[];
+  readonly services: readonly ServiceItem[];
+  readonly jobs: readonly Item<"add" | "update" | "run" | "check" | "remove">[];
+  /** By the names of their services. */
+  readonly routes: readonly Item<"add" | "change" | "remove">[];
+  readonly images: readonly Item<"build" | "check">[];
+  readonly data: readonly Item<DataAction>[];
+  /** Null if no resource of AWS changes. */
+  readonly cost: Cost | null;
+  /** Every resource that changes, and is not among the `addresses` of an item above. */
+  readonly others: readonly OtherResource[];
+  readonly outputsChange: boolean;
+  readonly warnings: readonly string[];
+}
+
+/** Something that a plan changes. */
+export interface Item<Action extends string = string> {
+  readonly name: string;
+  /** Name of its cluster; absent if it has none, or the plan does not show it. */
+  readonly cluster?: string;
+  readonly action: Action;
+  /** Reason and effect, for people. */
+  readonly detail: string;
+  /** The resources whose changes it stands for. There are none if it is the effect of other changes. */
+  readonly addresses: readonly string[];
+}
+
+/** `resize` stops a machine, and `update` does not. Hosts of your own are set up, replaced and cleaned; `forget` leaves one as it is. */
+export type MachineAction =
+  "create" | "replace" | "resize" | "update" | "remove" | "set-up" | "clean" | "forget";
+
+/** `scale` starts or stops only the last replicas, and `check` only starts those that do not run as declared. */
+export type ServiceAction = "start" | "restart" | "may-restart" | "scale" | "check" | "stop" | "forget";
+
+/** A service that a plan changes. */
+export interface ServiceItem extends Item<ServiceAction> {
+  /** Whether there is a time in which none of its replicas runs. Only restarts have this. */
+  readonly hasDowntime?: boolean;
+}
+
+/** `delete` loses the data, and `may-lose` if there is any. `keep` leaves it outside the stack, and `move` takes it to a new machine. */
+export type DataAction = "delete" | "may-lose" | "keep" | "move";
+
+/** Costs of the stack in US dollars a month, at AWS's on-demand list prices, without traffic and logs. */
+export interface Cost {
+  readonly before: number;
+  readonly after: number;
+  readonly difference: number;
+  /** Parts that are left out because their price is not known. */
+  readonly unknown: readonly string[];
+}
+
+/** Terraform's action on a resource. `forget` removes it from the state only; `import` and `move` also change only the state. */
+export type ResourceAction = "create" | "update" | "replace" | "destroy" | "forget" | "import" | "move";
+
+/** A resource that the summary has no better words for. */
+export interface OtherResource {
+  readonly address: string;
+  readonly type: string;
+  /** Path of its construct, or else its address without the type. */
+  readonly name: string;
+  readonly action: ResourceAction;
+}

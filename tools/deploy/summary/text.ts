@@ -1,0 +1,107 @@
+import { textTable } from "../../terminal/text-table";
+import { nameList } from "./name-list";
+import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";
+
+/** Number of lines for one action in a section. */
+const MOST_LINES = 20;
+
+/** Actions in the order of their lines: the harmful ones first. */
+const ORDER = "delete may-lose remove clean stop replace resize restart may-restart forget".split(" ");
+
+const PAST: Readonly<Record<ResourceAction, string>> = {
+  create: "created",
+  update: "updated",
+  replace: "replaced",
+  destroy: "destroyed",
+  forget: "forgotten",
+  import: "imported",
+  move: "moved",
+};
+
+/** Types that stand for scripts and checks. Nothing exists for them outside the state. */
+const STEPS = ["null_resource", "terraform_data"];
+
+/** Formats a summary for people. */
+export function summaryLines(stack: string, summary: Summary): string[] {
+  const { machines, services, jobs, routes, images, data, cost, others, outputsChange, warnings } = summary;
+  const sections = Object.entries({
+    Machines: machines,
+    Services: services,
+    Jobs: jobs,
+    Routes: routes,
+    Images: images,
+    Data: data,
+  });
+  const clusters = new Set(sections.flatMap(([, items]) => items.flatMap(({ cluster }) => cluster ?? [])));
+  const rows = sections.flatMap(([title, items]) =>
+    itemRows(items, clusters.size > 1).map((row, index) => [index === 0 ? title : "", ...row]),
+  );
+  const lines = [
+    ...textTable(["Machines", "", "", ""], rows).slice(1),
+    ...titled("Other", otherLines(others, outputsChange)),
+    ...titled("Cost", cost === null ? [] : costLines(cost)),
+    ...titled("WARNING", warnings),
+  ];
+  const all =
+    lines.length === 0 ? [`${stack}: no changes`] : [`${stack}:`, ...lines.map((line) => `  ${line}`)];
+  return all.map((line) => line.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "?"));
+}
+
+function titled(title: string, lines: readonly string[]): string[] {
+  return lines.map((line, index) => `${(index === 0 ? title : "").padEnd("Machines".length)}  ${line}`);
+}
+
+function itemRows(items: readonly Item[], withCluster: boolean): string[][] {
+  const rank = (action: string) =>
+    action === "check" ? ORDER.length + 1 : ORDER.includes(action) ? ORDER.indexOf(action) : ORDER.length;
+  const actions = [...new Set(items.map(({ action }) => action))].sort(
+    (one, other) => rank(one) - rank(other),
+  );
+  return actions.flatMap((action) => {
+    const same = items.filter((item) => item.action === action);
+    const word = action === "delete" ? "DELETE" : action.replace("-", " ");
+    const shown = same
+      .slice(0, MOST_LINES)
+      .map(({ name, cluster, detail }) => [
+        word,
+        withCluster && cluster ? `${cluster}/${name}` : name,
+        detail,
+      ]);
+    const rest = same.length - shown.length;
+    return rest === 0 ? shown : [...shown, [word, `${rest} more`, ""]];
+  });
+}
+
+/** Counts the resources, and names those that go. Every type of them gets a line, so that a long list cannot hide a rare one. */
+function otherLines(others: readonly OtherResource[], outputsChange: boolean): string[] {
+  const counts = Object.entries(PAST).flatMap(([action, past]) => {
+    const { length } = others.filter((one) => one.action === action);
+    return length === 0 ? [] : `${length} ${past}`;
+  });
+  const rows = (["destroy", "replace", "forget"] as const).flatMap((action) => {
+    const same = others.filter((one) => one.action === action);
+    const types = [...new Set(same.map(({ type }) => type))].sort(
+      (a, b) => Number(STEPS.includes(a)) - Number(STEPS.includes(b)) || a.localeCompare(b),
+    );
+    return types.map((type) => [
+      action,
+      type,
+      nameList(same.filter((one) => one.type === type).map(({ name }) => name.replace(/\/Resource$/, ""))),
+    ]);
+  });
+  const total = [counts.join(", "), outputsChange ? "outputs change" : ""].filter(Boolean).join("; ");
+  return total === "" ? [] : [total, ...textTable(["", "", ""], rows).slice(1)];
+}
+
+function costLines({ before, after, difference, unknown }: Cost): string[] {
+  const change = `${dollars(before)} a month now, ${dollars(after)} afterwards (${difference < 0 ? "-" : "+"}${dollars(Math.abs(difference))})`;
+  if (unknown.length === 0) return [difference === 0 ? `${dollars(after)} a month, as before` : change];
+  const list = `the price is not known for ${nameList(unknown)}`;
+  return before === 0 && after === 0
+    ? [list]
+    : [difference === 0 ? `at least ${dollars(after)} a month` : `at least ${change}`, list];
+}
+
+function dollars(amount: number): string {
+  return `$${amount.toFixed(2)}`;
+}

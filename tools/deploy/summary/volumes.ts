@@ -1,0 +1,89 @@
+import { CLUSTER_TAG, tagOf } from "../../terraform/plan";
+import { type Change, inputOf, isDeleted, scriptCall } from "./changes";
+import { isContacted } from "./hosts";
+import type { Machine } from "./machines";
+import type { DataAction, Item } from "./summary";
+
+/** A volume that exists before the deploy. */
+export interface Volume extends Omit<Item, "action"> {
+  /** Undefined if its data stays where it is. */
+  readonly action?: DataAction;
+  /** Name of its agent. */
+  readonly host: string;
+  /** Whether it stays, but its machine on AWS is replaced or stopped. */
+  readonly isInterrupted: boolean;
+}
+
+type Effect = Pick<Volume, "action" | "detail">;
+
+/** Tag of a disk with the name of its volume, the same as in `lib/mesos/volumes/disk.ts`. */
+const VOLUME_TAG = "cdktf-mesos:volume";
+
+/** The deployed volumes of a plan. Each has a resource that releases it, from `lib/mesos/volumes/volumes.ts`, and may have a disk. */
+export function volumesOf(changes: readonly Change[], machines: readonly Machine[]): Volume[] {
+  const disks = new Map<string, Change>();
+  const removals = new Map<string, Change>();
+  for (const change of changes) {
+    const { type, before = {} } = change;
+    const [name, { fate, folder }] = [tagOf(before, VOLUME_TAG), inputOf(before)];
+    if (type === "aws_ebs_volume" && name) disks.set(`${tagOf(before, CLUSTER_TAG)}/${name}`, change);
+    if (type === "terraform_data" && fate && folder)
+      removals.set(folder.split("/").slice(-2).join("/"), change);
+  }
+  // A deploy that was interrupted may have left a disk without the other resource.
+  return [...new Set([...removals.keys(), ...disks.keys()])].sort().map((key) => {
+    const [cluster = "", name = ""] = key.split("/");
+    const [disk, removal] = [disks.get(key), removals.get(key)];
+    const host = inputOf(removal?.before).resource?.split("@")[1] ?? "its agent";
+    const machine = machines.find((one) => one.cluster === cluster && one.name === host && isOnAws(one));
+    // A machine that is created was lost.
+    const isNew = machine?.action === "replace" || machine?.action === "create";
+    const effect = disk
+      ? diskEffect(disk, host, isNew)
+      : folderEffect(removal as Change, host, machine, isNew);
+    const addresses = [disk, removal].flatMap((one) =>
+      one !== undefined && isDeleted(one) ? one.address : [],
+    );
+    const isInterrupted = removal?.after !== undefined && (isNew || machine?.action === "resize");
+    return { name, cluster, ...effect, addresses, host, isInterrupted };
+  });
+}
+
+function isOnAws({ addresses }: Machine): boolean {
+  return addresses.some((address) => address.startsWith("aws_instance."));
+}
+
+/** Terraform takes `final_snapshot` from the state, not from the code. */
+function diskEffect(disk: Change, host: string, isOnNewMachine: boolean): Effect {
+  const what = `disk of ${disk.before?.size} GiB`;
+  if (!isDeleted(disk))
+    return isOnNewMachine
+      ? { action: "move", detail: `${what}; moves to the new ${host}, and its task waits for that` }
+      : { detail: "" };
+  const fate = disk.action === "replace" ? "replaced" : "deleted";
+  if (disk.before?.final_snapshot === true)
+    return { action: "keep", detail: `${what}; ${fate}, but its data is kept as a snapshot` };
+  return { action: "delete", detail: `${what}; ${fate} without a snapshot` };
+}
+
+/** @param machine its machine, if that is on AWS */
+function folderEffect(
+  removal: Change,
+  host: string,
+  machine: Machine | undefined,
+  isOnNewMachine: boolean,
+): Effect {
+  const what = `folder on ${host}`;
+  if (isOnNewMachine || machine?.action === "remove")
+    return { action: "delete", detail: `${what}; goes with that machine` };
+  if (removal.action !== "destroy") return { detail: "" };
+  const { fate, folder = "" } = inputOf(removal.before);
+  const kept = scriptCall(removal, "release-volume")?.environment.KEPT_VOLUMES?.split(" ") ?? [];
+  const isKept =
+    fate === "keep" ||
+    kept.includes(String(removal.planned.index)) ||
+    !isContacted(removal, "release-volume");
+  return isKept
+    ? { action: "keep", detail: `${what}; stays in ${folder}` }
+    : { action: "delete", detail: what };
+}
