@@ -33,7 +33,7 @@ export function costOf(
       before: 0,
       after: 0,
       difference: 0,
-      unknown: ["everything, because this version of the package cdktf-mesos is not installed"],
+      unknown: ["anything; install the npm package cdktf-mesos in the version of these tools"],
     };
   const on = (side: "before" | "after") =>
     plannedCosts(

@@ -72,25 +72,36 @@ function itemRows(items: readonly Item[], withCluster: boolean): string[][] {
   });
 }
 
-/** Counts the resources, and names those that go. Every type of them gets a line, so that a long list cannot hide a rare one. */
+/** Counts the resources, and names those that go. */
 function otherLines(others: readonly OtherResource[], outputsChange: boolean): string[] {
   const counts = Object.entries(PAST).flatMap(([action, past]) => {
     const { length } = others.filter((one) => one.action === action);
     return length === 0 ? [] : `${length} ${past}`;
   });
-  const rows = (["destroy", "replace", "forget"] as const).flatMap((action) => {
-    const same = others.filter((one) => one.action === action);
-    const types = [...new Set(same.map(({ type }) => type))].sort(
-      (a, b) => Number(STEPS.includes(a)) - Number(STEPS.includes(b)) || a.localeCompare(b),
-    );
-    return types.map((type) => [
-      action,
-      type,
-      nameList(same.filter((one) => one.type === type).map(({ name }) => name.replace(/\/Resource$/, ""))),
-    ]);
-  });
   const total = [counts.join(", "), outputsChange ? "outputs change" : ""].filter(Boolean).join("; ");
-  return total === "" ? [] : [total, ...textTable(["", "", ""], rows).slice(1)];
+  if (total === "") return [];
+  const kinds = ["destroy", "replace", "forget"].flatMap((action) => {
+    const same = others.filter((one) => one.action === action);
+    const types = [...new Set(same.map(({ type }) => type))].sort(stepsLast);
+    return types.map((type) => {
+      const names = same
+        .filter((one) => one.type === type)
+        .map(({ name }) => name.replace(/\/Resource$/, ""));
+      return { action, type, names };
+    });
+  });
+  const all = kinds.flatMap(({ action, type, names }) => names.map((name) => [action, type, name]));
+  const table = (rows: string[][]) => textTable(["", "", ""], rows).slice(1);
+  if (all.length <= MOST_LINES) return [total, ...table(all)];
+  // Every type keeps a line, so that a long list cannot hide a rare one.
+  return [
+    `${total}; --verbose lists all`,
+    ...table(kinds.map(({ action, type, names }) => [action, type, nameList(names)])),
+  ];
+}
+
+function stepsLast(type: string, other: string): number {
+  return Number(STEPS.includes(type)) - Number(STEPS.includes(other)) || type.localeCompare(other);
 }
 
 function costLines({ before, after, difference, unknown }: Cost): string[] {

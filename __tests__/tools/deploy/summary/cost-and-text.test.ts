@@ -87,7 +87,7 @@ describe("the cost", () => {
     expect(costWith("no-op", load)).toBeNull();
     expect(load).not.toHaveBeenCalled();
     expect(costWith("update", () => undefined)?.unknown).toEqual([
-      expect.stringContaining("is not installed"),
+      expect.stringContaining("install the npm package"),
     ]);
   });
 
