@@ -34,6 +34,8 @@ interface Subject {
   result: string;
   total: number;
   left: number;
+  /** When Terraform last mentioned it, which it does every 10 seconds until an action ends or fails. */
+  heardAt?: number;
   /** Steps of the actions that have begun, by the resource's address. */
   readonly active: Map<string, string>;
 }
@@ -116,9 +118,10 @@ export class Tracker {
   /** Takes a line of Terraform's output. */
   public hear(line: ApplyLine): void {
     const { address } = line;
+    const work = this.running.get(address);
+    if (work !== undefined) work.subject.heardAt = this.now();
     if (line.kind === "output") return this.read(address, line.text);
     if (line.kind === "begun") return this.begin(address, line.action);
-    const work = this.running.get(address);
     if (work === undefined || line.kind === "note") return;
     const { subject, step } = work;
     if (line.kind === "script") subject.active.set(address, step);
@@ -137,7 +140,8 @@ export class Tracker {
     const { subject, step } = work;
     const { role, row, active } = subject;
     this.running.set(address, { ...work, reader: new ScriptReader(role, this.tasks.get(role?.name ?? "")) });
-    row.began ??= this.now();
+    subject.heardAt = this.now();
+    row.began ??= subject.heardAt;
     active.set(address, step);
     this.update(subject);
   }
@@ -177,7 +181,7 @@ export class Tracker {
 
   /** Marks all that is not done. Terraform does not report a failure before it ends. */
   public end(outcome: Outcome): void {
-    for (const { row, role, result, total, left, active } of this.subjects.values()) {
+    for (const { row, role, result, total, left, active, heardAt } of this.subjects.values()) {
       if (row.state === "done" || row.state === "failed") continue;
       const [step] = active.values();
       const hasFailed = step !== undefined && outcome === "failed";
@@ -187,7 +191,7 @@ export class Tracker {
       else if (outcome === "done") row.step = result || RESULTS[role.kind];
       else if (step !== undefined) row.step = `${outcome} while ${step}`;
       else row.step = row.began === undefined ? "not started" : "not finished";
-      row.ended = this.now();
+      row.ended = outcome === "failed" ? heardAt : this.now();
     }
   }
 }
