@@ -16,6 +16,7 @@ import {
 import { Construct } from "constructs";
 
 import { ArtifactSource, MesosTask, SecurityCheck, SecurityGuard } from "../../lib";
+import { configurationOf as checkedParts } from "../../lib/guard/configuration";
 import { LOCAL_PORTS, PORT_RULES } from "../../lib/mesos/node/ports";
 import { appStacks } from "../support/app";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
@@ -66,6 +67,15 @@ describe("SecurityGuard", () => {
     expect(refusals(stack)).toEqual([
       `test/Web: 'root_block_device.encrypted' must be true, got false${HOW(SecurityCheck.VOLUME_ENCRYPTION)}`,
     ]);
+  });
+
+  it("does not resolve the whole stack for an override of a provider's version", () => {
+    const stack = instance({});
+    stack.addOverride("terraform.required_providers.aws.version", "~> 6.37");
+    const toTerraform = jest.spyOn(stack, "toTerraform");
+
+    expect(Object.keys(checkedParts(stack).resource ?? {})).toContain("aws_instance");
+    expect(toTerraform).not.toHaveBeenCalled();
   });
 
   it("guards both stacks of the app", () => {

@@ -38,9 +38,10 @@ export interface Needs {
  * @param needs resources that are needed, instead of all that a check may read
  */
 export function configurationOf(stack: TerraformStack, needs?: Needs): Configuration {
-  // An override of the whole stack may change any resource.
+  // An override of the whole stack may change any resource, unless it is in the block `terraform`, as the provider's version is.
   const { rawOverrides } = stack as unknown as { readonly rawOverrides: object };
-  if (Object.keys(rawOverrides).length > 0) return stack.toTerraform() as Configuration;
+  if (Object.keys(rawOverrides).some((key) => key !== "terraform"))
+    return stack.toTerraform() as Configuration;
   const isNeeded = (type: string) => needs?.types.includes(type) ?? !UNCHECKED.includes(type);
   const resource: Record<string, Record<string, Block>> = {};
   const variable: Record<string, Block> = {};

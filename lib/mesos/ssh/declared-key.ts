@@ -9,10 +9,11 @@ import type { Construct } from "constructs";
  */
 export function declaredKey(scope: Construct, file: string): Record<string, string> {
   if (!Token.isUnresolved(file)) return { SSH_KEY_DECLARED: file };
+  let variable: TerraformVariable | undefined;
   const ofVariable = (read: (variable: TerraformVariable) => string) =>
     Lazy.stringValue({
       produce: (context) => {
-        const variable = variableOf(scope, file, context);
+        variable ??= variableOf(scope, file, context);
         return variable === undefined ? "" : read(variable);
       },
     });
