@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { outputOf } from "../../tools/simulation/project/command-run";
+import { environmentOfApp } from "../../tools/stacks/synthesize";
 
 /** Cost of one run of a process. */
 export interface Measurement {
@@ -12,37 +13,41 @@ export interface Measurement {
   readonly peakMiB: number;
 }
 
-/** A program to measure: what follows `node` on the command line. */
+/** A program to measure. */
 export interface Program {
   readonly name: string;
-  readonly args: readonly string[];
+  /** A command for the shell that starts Node, like the `app` of a cdktf.json. */
+  readonly command: string;
+  /** Folder of the project. */
   readonly directory: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** Runs before each measurement. */
+  readonly prepare?: () => void;
 }
 
 /**
- * Runs a program once and measures it. Linux only: the peak is read from the process's own status.
+ * Runs a program once as a deploy does, and measures it. Linux only: the peak is read from the process's own status.
  *
- * @param folder folder for the files that the run creates
  * @throws Error with the output of the program, if it fails
  */
-export async function measure(program: Program, folder: string): Promise<Measurement> {
-  const peakFile = join(folder, "peak");
+export async function measure({
+  name,
+  command,
+  directory,
+  env: own,
+  prepare,
+}: Program): Promise<Measurement> {
+  const peakFile = join(directory, ".peak");
   rmSync(peakFile, { force: true });
-  const args = ["--require", join(__dirname, "peak-memory.js"), ...program.args];
+  prepare?.();
+  const env: NodeJS.ProcessEnv = { ...environmentOfApp(directory, process.env), ...own };
+  env.NODE_OPTIONS = `${env.NODE_OPTIONS} --require ${JSON.stringify(join(__dirname, "peak-memory.js"))}`;
+  env.PEAK_MEMORY_FILE = peakFile;
   const start = performance.now();
-  await run(program, args, { ...program.env, PEAK_MEMORY_FILE: peakFile, CDKTF_OUTDIR: join(folder, "out") });
-  const seconds = (performance.now() - start) / 1000;
-  return { seconds, peakMiB: Number(readFileSync(peakFile, "utf8")) / 1024 };
-}
-
-async function run(program: Program, args: string[], env: Record<string, string>): Promise<void> {
-  const child = spawn(process.execPath, args, {
-    cwd: program.directory,
-    env: { ...process.env, ...env },
-    stdio: ["ignore", "pipe", "pipe"],
-  });
+  const child = spawn(command, { cwd: directory, env, shell: true, stdio: ["ignore", "pipe", "pipe"] });
   const { code, output } = await outputOf(child);
+  const seconds = (performance.now() - start) / 1000;
   if (code !== 0)
-    throw new Error(`${program.name}: node ended with ${child.signalCode ?? code} and printed:\n${output}`);
+    throw new Error(`${name}: node ended with ${child.signalCode ?? code} and printed:\n${output}`);
+  return { seconds, peakMiB: Number(readFileSync(peakFile, "utf8")) / 1024 };
 }

@@ -1,28 +1,37 @@
-import { readFileSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { settingEnvName } from "../../lib/app/settings/schema";
+import { readCdktfJson } from "../../tools/stacks/cdktf-json";
+import { shellWord } from "../../tools/terminal/shell-word";
 import type { Program } from "./measurement";
 
-const REPOSITORY = join(__dirname, "../..");
-
-/** `main.ts`, started with the command in cdktf.json. */
-export function ourApp(name: string): Program {
-  const { app } = JSON.parse(readFileSync(join(REPOSITORY, "cdktf.json"), "utf8")) as { app: string };
-  const [node, ...args] = app.split(" ");
-  if (node !== "node") throw new Error(`cdktf.json: "app" must start node, got ${JSON.stringify(app)}`);
-  return { name, args, directory: REPOSITORY };
+/** The `app` of cdktf.json in a copy of the repository. tsx keeps its cache in that copy. */
+export function ourApp(name: string, copy: string): Program {
+  const command = readCdktfJson(copy).app as string;
+  return { name, command, directory: copy, env: { TMPDIR: temporaryFolder(copy) } };
 }
 
-/** `main.ts` with the given number of agents. */
-export function agentsApp(agents: number): Program {
-  const env = { [settingEnvName("agentCount")]: String(agents) };
-  return { ...ourApp(String(agents)), env };
+/** The same as in a new clone: without an earlier output, compiled code or a built launcher. */
+export function firstRun(name: string, copy: string): Program {
+  const caches = ["code", "launcher"].map((cache) => join(copy, `node_modules/.cache/cdktf-mesos-${cache}`));
+  const prepare = () => {
+    for (const folder of [...caches, temporaryFolder(copy), join(copy, "cdktf.out")])
+      rmSync(folder, { recursive: true, force: true });
+    mkdirSync(temporaryFolder(copy));
+  };
+  return { ...ourApp(name, copy), prepare };
+}
+
+/** Our app with the given number of agents. */
+export function agentsApp(agents: number, copy: string): Program {
+  const app = ourApp(String(agents), copy);
+  return { ...app, env: { ...app.env, [settingEnvName("agentCount")]: String(agents) } };
 }
 
 /** An app that declares the given number of tasks, in pairs of which one waits for the other. */
-export function tasksApp(tasks: number): Program {
-  const args = ["--require", "tsx/cjs", join(__dirname, "task-app.ts"), String(tasks)];
-  return { name: String(tasks), args, directory: REPOSITORY };
+export function tasksApp(tasks: number, copy: string): Program {
+  const command = `node --require tsx/cjs development/bench/task-app.ts ${tasks}`;
+  return { ...ourApp(String(tasks), copy), command };
 }
 
 /**
@@ -30,10 +39,14 @@ export function tasksApp(tasks: number): Program {
  * copying of assets are left out, in its favour.
  */
 export function stockApp(name: string, directory: string): Program {
-  return { name, args: [require.resolve("ts-node/dist/bin.js"), "main.ts"], directory };
+  return { name, command: `node ${shellWord(require.resolve("ts-node/dist/bin.js"))} main.ts`, directory };
 }
 
-/** A program that only loads cdktf: the minimum cost of any app. */
-export function bareCdktf(name: string): Program {
-  return { name, args: ["--eval", 'require("cdktf")'], directory: REPOSITORY };
+/** A program that only loads cdktf, as Node does by itself. */
+export function bareCdktf(name: string, copy: string): Program {
+  return { name, command: `node --eval 'require("cdktf")'`, directory: copy };
+}
+
+function temporaryFolder(copy: string): string {
+  return join(copy, ".tmp");
 }

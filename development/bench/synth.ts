@@ -1,38 +1,47 @@
-import { mkdirSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { stageProject } from "../../tools/simulation/project/staged-project";
+import { outputFolder } from "../../tools/stacks/stack-files";
 import { compare } from "./comparison";
 import type { Findings } from "./goal";
 import { measure, type Program } from "./measurement";
-import { agentsApp, bareCdktf, ourApp, stockApp, tasksApp } from "./programs";
+import { agentsApp, bareCdktf, firstRun, ourApp, stockApp, tasksApp } from "./programs";
 import { checkSameStacks, writeStockProject } from "./stock/stock-project";
 import { type Curve, synthTables, synthVerdicts } from "./synth-report";
 
-const FOLDER = join(__dirname, "../../dist/bench");
-const [OUR_WAY, STOCK_WAY, BARE] = ["ours", "stock template", 'bare `require("cdktf")`'];
+const REPOSITORY = join(__dirname, "../..");
+const STOCK = join(REPOSITORY, "dist/bench/stock");
+const [OUR_WAY, FIRST_RUN] = ["ours", "ours, first run in a clone"];
+const [STOCK_WAY, BARE] = ["stock template", 'bare `require("cdktf")`'];
 const ROUNDS = 5;
 const COUNTS = [10, 100, 1000];
 
-/** Measures the cost of a synth: ours compared with two others, and by the number of agents and of tasks. */
+/** Measures the cost of a synth in a fresh copy: ours compared with two others, and by the number of agents and of tasks. */
 export async function measureSynth(): Promise<Findings> {
-  const stock = await stockProject();
-  const results = {
-    ways: await compare([ourApp(OUR_WAY), stockApp(STOCK_WAY, stock), bareCdktf(BARE)], ROUNDS),
-    ourWay: OUR_WAY,
-    agents: await curve(agentsApp),
-    tasks: await curve(tasksApp),
-  };
-  return { ...synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
+  const copy = mkdtempSync(join(tmpdir(), "cdktf-mesos-bench-"));
+  try {
+    stageProject(REPOSITORY, copy);
+    const [first, stock] = [firstRun(FIRST_RUN, copy), stockApp(STOCK_WAY, STOCK)];
+    await writeEqualProject(first, stock);
+    const results = {
+      ways: await compare([ourApp(OUR_WAY, copy), first, stock, bareCdktf(BARE, copy)], ROUNDS),
+      ourWay: OUR_WAY,
+      agents: await curve((count) => agentsApp(count, copy)),
+      tasks: await curve((count) => tasksApp(count, copy)),
+    };
+    return { ...synthTables(results), verdicts: synthVerdicts(results, STOCK_WAY) };
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
 }
 
 /** Creates the stock project, and makes sure that it declares the same stacks as ours. */
-async function stockProject(): Promise<string> {
-  const [ours, stock] = [join(FOLDER, "ours"), join(FOLDER, "stock")];
-  mkdirSync(ours, { recursive: true });
-  await measure(ourApp(OUR_WAY), ours);
-  writeStockProject(stock, join(ours, "out"));
-  await measure(stockApp(STOCK_WAY, stock), stock);
-  checkSameStacks(join(ours, "out"), join(stock, "out"));
-  return stock;
+async function writeEqualProject(ours: Program, stock: Program): Promise<void> {
+  await measure(ours);
+  writeStockProject(stock.directory, outputFolder(ours.directory));
+  await measure(stock);
+  checkSameStacks(outputFolder(ours.directory), outputFolder(stock.directory));
 }
 
 async function curve(app: (count: number) => Program): Promise<Curve> {

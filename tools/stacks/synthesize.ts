@@ -47,7 +47,7 @@ export function synthesize(project: string, environment = process.env): string[]
 }
 
 /** The environment that cdktf gives a program. Both must synthesize the same, so this hides Terraform's variables too. */
-function environmentOfApp(project: string, environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+export function environmentOfApp(project: string, environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const { context, output = "cdktf.out", terraformModules = [] } = readCdktfJson(project);
   const own = Object.entries(environment).filter(([name]) => !name.startsWith("TF_VAR_"));
   const isRelative = (module: (typeof terraformModules)[number]) =>
