@@ -1,5 +1,4 @@
-import "./lib/app/stack-traces";
-import "./lib/app/plain-packages";
+import "./lib/app/preload";
 import { App } from "cdktf";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "./lib/app";
 

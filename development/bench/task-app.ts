@@ -1,5 +1,4 @@
-import "../../lib/app/stack-traces";
-import "../../lib/app/plain-packages";
+import "../../lib/app/preload";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { HealthCheck, MesosCluster, MesosTask } from "../../lib";

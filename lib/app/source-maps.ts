@@ -1,2 +1,2 @@
-/** The `main.ts` of the first release loads this file first: see `stack-traces.ts`. */
-import "./stack-traces";
+/** The `main.ts` of the first release loads this file first. */
+import "./preload";

@@ -1,10 +1,7 @@
 /**
- * Turns source maps off, and the stack trace that cdktf takes for each token; `main.ts` loads this file first. tsx turns source
- * maps on. Reading the maps of all libraries and taking those traces would need more than a third of a synth. cdktf shows
- * them only when it cannot resolve a token. Errors keep their traces.
+ * Turns off the stack trace that cdktf takes for each token, which it shows only when it cannot resolve the token. Errors keep
+ * their traces. A program must load this file before it creates tokens: see `preload.ts`.
  */
-process.setSourceMapsEnabled(false);
-
 const { captureStackTrace } = Error;
 Error.captureStackTrace = (target, below) => {
   if (target instanceof Error) captureStackTrace(target, below);
