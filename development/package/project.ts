@@ -35,7 +35,7 @@ export function inEmptyProject(trial: (project: string) => void): void {
   }
 }
 
-/** Installs both packages from `dist/` with the README's commands. */
+/** Installs both packages from `dist/` with the README's command. */
 export function installPackages(project: string): void {
   runCommands(project, commandsBelow("In your own stack", readPage("README.md")));
 }
@@ -77,18 +77,18 @@ export function checkTypes(project: string, written: Readonly<Record<string, str
 }
 
 /**
- * Saves a program as a project's `main.ts`, and runs it.
+ * Saves a program as a project's `main.ts`, and synthesizes it with the installed tools.
  *
  * @param name of the program, for messages
- * @returns the stacks that it synthesized
- * @throws Error when a command fails, or a program that calls `synth()` creates no stack
+ * @returns its stacks
+ * @throws Error when the command fails, or the program creates no stack
  */
 export function synthesize(project: string, program: string, name: string): string[] {
   writeFileSync(join(project, "main.ts"), program);
   rmSync(join(project, "cdktf.out"), { recursive: true, force: true });
-  command(project, "npx", "--no-install", "tsx", "main.ts");
-  const stacks = synthesizes(program) ? readdirSync(join(project, "cdktf.out/stacks")) : [];
-  if (synthesizes(program) && stacks.length === 0) throw new Error(`${name} synthesized no stack`);
-  process.stdout.write(`${name}: ${stacks.length === 0 ? "compiles and runs" : stacks.join(", ")}\n`);
+  command(project, "npx", "--no-install", "cdktf-mesos", "synth");
+  const stacks = readdirSync(join(project, "cdktf.out/stacks"));
+  if (stacks.length === 0) throw new Error(`${name} synthesized no stack`);
+  process.stdout.write(`${name}: ${stacks.join(", ")}\n`);
   return stacks;
 }

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { command } from "./command";
+import { commandsBelow } from "./documented";
+import { readPage, runCommands } from "./project";
 
 /** Environment variables that keep a trial off the network, and its output free of colours. */
 const QUIET = { CHECKPOINT_DISABLE: "1", DISABLE_VERSION_CHECK: "1", FORCE_COLOR: "0" };
@@ -37,26 +39,32 @@ export function planStack(project: string, stack: string): number {
 }
 
 /**
- * Deploys a project's stack `payments` twice with the installed tools, as described in the README, and destroys it. What happened is
- * read from the simulated cloud, because cdktf sometimes loses the end of Terraform's output.
+ * Deploys a project's stack `payments` with the installed tools. Then it adds the cdktf command as the manual describes, deploys again
+ * with that, and destroys the stack. What happened is read from the simulated cloud, because cdktf sometimes loses the end of its output.
  *
  * @returns the number of deployed objects
  * @throws Error when a command fails, the second deploy finds something to change, or anything is left
  */
 export function tryProvider(project: string): number {
-  const first = cloudAfter(project, "deploy");
+  const first = cloudAfter(project, "cdktf-mesos", "deploy");
   if (first.length === 0) throw new Error("the first deploy created nothing");
-  const second = cloudAfter(project, "deploy");
+  runCommands(project, commandsBelow("The cdktf command", readPage("docs/install.md")));
+  const second = cloudAfter(project, "cdktf", "deploy", "--skip-provider-lock");
   if (JSON.stringify(second) !== JSON.stringify(first))
     throw new Error("the second deploy changed something");
-  const left = cloudAfter(project, "destroy");
+  const left = cloudAfter(project, "cdktf-mesos", "destroy");
   if (left.length > 0) throw new Error(`destroy must remove all, got ${JSON.stringify(left)} left`);
   return first.length;
 }
 
 /** Deploys or destroys the stack, and returns what the simulated cloud holds then. */
-function cloudAfter(project: string, verb: "deploy" | "destroy"): unknown[] {
-  withProvider(project, "npx", "cdktf", verb, "payments", "--skip-provider-lock", "--auto-approve");
+function cloudAfter(
+  project: string,
+  program: string,
+  verb: "deploy" | "destroy",
+  ...options: string[]
+): unknown[] {
+  withProvider(project, "npx", "--no-install", program, verb, "payments", "--auto-approve", ...options);
   return JSON.parse(readFileSync(join(project, ".cdktf-mesos-tools/cloud.json"), "utf8")) as unknown[];
 }
 

@@ -8,7 +8,7 @@ import { tryPython } from "./try-python";
 
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
-/** These share a project, in which the README's commands have installed both packages. The last one moves it to cdktn. */
+/** These share a project, in which the README's command has installed both packages. The last one moves it to cdktn. */
 const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, cdktn: tryCdktn };
 
 /** Each of these begins in an empty folder. */

@@ -6,8 +6,8 @@ import { planStack } from "./simulated-cloud";
 
 const EXAMPLES = join(REPOSITORY, "examples");
 
-/** Other trials rehearse the programs of the README and of a new project. Hosts of your own cannot be rehearsed. */
-const ONLY_PLANNED = ["minimal", "own-application", "own-hosts"];
+/** Other trials rehearse the programs of the README and of a new project. */
+const ONLY_PLANNED = ["minimal", "own-application"];
 
 /** Tries every example in TypeScript. Those with tasks of their own are deployed onto simulated machines, the others only planned. */
 export function tryExamples(project: string): void {

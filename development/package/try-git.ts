@@ -13,9 +13,8 @@ export function tryGit(project: string): void {
     join(project, "package.json"),
     JSON.stringify({ name: "trial", private: true, type: "module" }),
   );
-  const prepare = commandsBelow("In your own stack", readPage("README.md")).replace(/^npm install .*$/m, "");
   const install = commandsBelow("From git", readPage("docs/install.md"));
-  runCommands(project, prepare + install.replaceAll("/path/to/cdktf-mesos", REPOSITORY));
+  runCommands(project, install.replaceAll("/path/to/cdktf-mesos", REPOSITORY));
 
   const program = readmeProgram().replaceAll('/lib/provider"', '/lib/provider/index.js"');
   checkTypes(project, { program });

@@ -1,7 +1,7 @@
-import { readdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { programs } from "./documented";
-import { checkTypes, readPage, REPOSITORY, synthesize } from "./project";
+import { checkTypes, readmeProgram, readPage, REPOSITORY, synthesize } from "./project";
 import { checkLauncher, checkScripts, checkWhole } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
 
@@ -21,10 +21,20 @@ export function tryPacked(project: string): void {
   ofReadme.forEach((program, index) => {
     synthesize(project, program, `README.md, ts block ${index + 1}`);
   });
+  tryEsModule(project);
   synthesize(project, network, "a network");
   rmSync(join(project, "cdktf.out"), { recursive: true });
   const count = tryProvider(project);
   process.stdout.write(`cdktf-mesos-tools provider: ${count} resources deployed, unchanged, destroyed\n`);
+}
+
+/** Synthesizes the README's program, unchanged, in a project of ES modules. */
+function tryEsModule(project: string): void {
+  const folder = join(project, "es-module");
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
+  synthesize(folder, readmeProgram(), "README.md, as an ES module");
+  rmSync(folder, { recursive: true });
 }
 
 function checkInstalled(modules: string): void {

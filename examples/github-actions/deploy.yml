@@ -39,7 +39,7 @@ jobs:
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
           terraform_version: 1.15.5
-          # The wrapper adds to Terraform's output, which cdktf reads.
+          # The wrapper adds to Terraform's output, which the deploy reads.
           terraform_wrapper: false
       - run: npm ci --ignore-scripts
 
@@ -68,7 +68,7 @@ jobs:
           # one line for each secret variable of your program
           TF_VAR_database_password: ${{ secrets.DATABASE_PASSWORD }}
           TF_VAR_backup_password: ${{ secrets.BACKUP_PASSWORD }}
-        run: npx cdktf deploy '*' --auto-approve
+        run: npx cdktf-mesos deploy --auto-approve
 
       - name: Check the services
         run: npx cdktf-mesos status

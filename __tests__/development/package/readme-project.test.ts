@@ -2,13 +2,18 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { commandsBelow } from "../../../development/package/documented";
+import { readPage } from "../../../development/package/project";
 
 const REPOSITORY = join(__dirname, "../../..");
-const SECTION = /^## In your own stack\n[\s\S]*?^```sh\n([\s\S]*?)^```$/m;
 
-describe("the README's commands for a stack of one's own", () => {
+it("the README installs the packages with one command", () => {
+  expect(commandsBelow("In your own stack", readPage("README.md"))).toMatch(/^npm install [^\n;&|]+\n$/);
+});
+
+describe("the manual's commands that add the cdktf command", () => {
   const folder = mkdtempSync(join(tmpdir(), "cdktf-mesos-readme-"));
-  const [, commands = ""] = SECTION.exec(readFileSync(join(REPOSITORY, "README.md"), "utf8")) ?? [];
+  const commands = commandsBelow("The cdktf command", readPage("docs/install.md"));
 
   function bash(script: string) {
     const { status, stdout } = spawnSync("bash", ["-ec", script], { cwd: folder, encoding: "utf8" });
