@@ -61,9 +61,18 @@ function simpleValue(text: unknown, { stack, env }: ExpressionOptions): string |
 }
 
 function dependsOnValuesOnly(text: string): boolean {
-  const withoutStrings = text.replace(/"(?:[^"\\$]|\\.|\$(?!\{))*"/g, '""');
+  // text outside of all expressions may look like a reference, as `weave.local` does
+  const expressions = text.replace(/(?<=^|\})(?:[^$%{}]|[$%](?!\{))*(?=[$%]\{|$)/g, (literal, at: number) =>
+    isOutside(text.slice(0, at)) ? " " : literal,
+  );
+  const withoutStrings = expressions.replace(/"(?:[^"\\$]|\\.|\$(?!\{))*"/g, '""');
   const roots = [...withoutStrings.matchAll(/(?<![\w.\])-])([A-Za-z_][\w-]*)\.[A-Za-z_]/g)];
   return roots.every(([, root = ""]) => EVALUABLE.includes(root));
+}
+
+/** Whether all braces in the beginning of a text are closed. */
+function isOutside(beginning: string): boolean {
+  return beginning.split("{").length === beginning.split("}").length;
 }
 
 async function askTerraform(
@@ -73,7 +82,8 @@ async function askTerraform(
   const folder = fs.mkdtempSync(path.join(directory, "values-"));
   try {
     const asked = Object.fromEntries(texts.map((text, index) => [`rehearsal_${index}`, text]));
-    const { variable = {}, locals = {} } = stack;
+    // Terraform refuses an empty block of variables
+    const { variable, locals = {} } = stack;
     const values = { variable, locals: { ...neededLocals([variable, asked], locals), ...asked } };
     fs.writeFileSync(path.join(folder, "main.tf.json"), JSON.stringify(values));
     const answers = texts.map((_text, index) => ask(terraform, folder, env, `local.rehearsal_${index}`));

@@ -18,4 +18,12 @@ describeTerraform("texts of a stack", () => {
       undefined,
     ]);
   });
+
+  it("are evaluated in a stack without variables, also between words that look like references", async () => {
+    const options = { stack: {}, env: process.env, terraform: "terraform", directory };
+
+    expect(await evaluate(['A="a.example ${upper("b.c")}" B="weave.local"'], options)).toEqual([
+      'A="a.example B.C" B="weave.local"',
+    ]);
+  });
 });
