@@ -16,7 +16,7 @@ export interface ImageManifest {
 /** An image, and how tasks run in it. */
 export interface RunnableImage {
   readonly manifest: ImageManifest;
-  /** Whether it takes the place of an image without a stand-in. Then it ignores the task's command, and only waits. */
+  /** Whether it takes the place of an image without a stand-in. Then it ignores the task's command, and only answers on its ports. */
   readonly isPlaceholder?: boolean;
   /** Whether it comes from a registry, with all its programs. Those of a stand-in need the machine's. */
   readonly isWhole?: boolean;

@@ -76,9 +76,15 @@ export function containerProgram(
   return { argv: taskArgv(command, image?.manifest), env, workdir };
 }
 
-/** In place of an unknown image, a service only waits. A task that is meant to end succeeds, and says that nothing was run. */
-function placeholderCommand({ max_completion_time: limit, name }: TaskInfo): CommandInfo {
-  if (limit === undefined && !RUN_BY_HAND.includes(name)) return { shell: false };
+/** In place of an unknown image, a service only answers on its ports. A task that is meant to end succeeds, and says that nothing was run. */
+function placeholderCommand(task: TaskInfo): CommandInfo {
+  const { max_completion_time: limit, name, discovery, health_check: check } = task;
+  const declared = (discovery?.ports?.ports ?? []).map(({ number }) => number);
+  const ports = [...declared, check?.tcp?.port, check?.http?.port].flatMap((port) =>
+    port ? String(port) : [],
+  );
+  if (limit === undefined && !RUN_BY_HAND.includes(name))
+    return { shell: false, arguments: [...new Set(ports)] };
   return {
     shell: true,
     value: "echo 'this image is simulated, so its command was not run; to run it, give the image by --image'",

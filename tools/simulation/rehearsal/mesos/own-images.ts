@@ -36,7 +36,7 @@ export interface ImagePlace {
 export class OwnImages implements ImageHost {
   /** Whether tasks run in the images that a deploy has built from folders. */
   public runsFolderImages = false;
-  /** Images of tasks that ran a program which only waits. */
+  /** Images of tasks that ran a placeholder. */
   public readonly replaced = new Set<string>();
   /** Folders of the repositories whose images ran. */
   private readonly used = new Set<string>();
@@ -66,7 +66,7 @@ export class OwnImages implements ImageHost {
     const fix = [...this.replaced].some(isFolderImage)
       ? "So your stacks were tested, but not your application."
       : "To run one, save it (docker save --output FILE NAME), and add --image FILE.";
-    return `${useless}Programs that only wait took the place of these images: ${names}. ${fix}`;
+    return `${useless}Placeholders ran instead of these images: ${names}. ${fix}`;
   }
 
   public runFolderImages(): void {

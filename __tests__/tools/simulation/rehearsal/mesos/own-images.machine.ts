@@ -114,7 +114,7 @@ describe("a rehearsal without an image", () => {
     expect(images.advice).toBeUndefined();
     expect(images.runs(task("registry.example/me/web:1"))).toBe(false);
     expect(images.advice).toBe(
-      "Programs that only wait took the place of these images: registry.example/me/web:1. " +
+      "Placeholders ran instead of these images: registry.example/me/web:1. " +
         "To run one, save it (docker save --output FILE NAME), and add --image FILE.",
     );
   });

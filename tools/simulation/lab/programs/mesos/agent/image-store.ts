@@ -46,8 +46,7 @@ export class ImageStore {
   }
 
   /**
-   * Returns an image, which is pulled unless it is there already. If the lab does not have its registry, a program that only waits takes
-   * its place.
+   * Returns an image, which is pulled unless it is there already. If the lab does not have its registry, a placeholder takes its place.
    *
    * @param isCached whether one that is there may be out of date
    * @throws Error when its registry refuses it
