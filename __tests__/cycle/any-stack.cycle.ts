@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { programs } from "../../development/package/documented";
 import { type NamespaceMode, namespaceMode } from "../../tools/simulation/aws/account/namespace";
 import { describeTerraform } from "../support/terraform";
+import { linkModules } from "../tools/simulation/rehearsal/small-project";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -112,15 +113,3 @@ describeTerraform("any stack, on a computer with an SSH server", () => {
     expect({ status, called }).toEqual({ status: 0, called: "listening\n" });
   });
 });
-
-/** The installed modules, and this library under its name, as the README imports it. */
-function linkModules(modules: string): void {
-  mkdirSync(join(modules, "cdktf-mesos"), { recursive: true });
-  writeFileSync(
-    join(modules, "cdktf-mesos/index.js"),
-    `module.exports = require(${JSON.stringify(join(REPOSITORY, "lib"))});\n`,
-  );
-  for (const name of ["@cdktf", "cdktf", "cdktf-cli", "constructs", "tsx"]) {
-    symlinkSync(join(REPOSITORY, "node_modules", name), join(modules, name));
-  }
-}

@@ -15,6 +15,9 @@ cloud-init, systemd, sshd and apt. Their network has no connection to any other.
 created once, from the mirror that this host uses. At the end everything is destroyed and checked for leftovers. If a boot
 fails, the logs of all machines are kept in .lab/logs.
 
+Each host of a HostCluster becomes a plain Debian machine with its address, user and port, which the deploy sets up as it
+would the real one. Your real hosts are never contacted.
+
 Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which also gets the images of the other tasks.
 
 It works on a copy of the project, so states of a real deployment are not touched.
@@ -58,8 +61,8 @@ export const command: Command = new Command("lab")
   )
   .argument("[stacks...]", "stacks, in the order they are deployed (default: mesos, or else all)")
   .option("--project <directory>", "folder of the cdktf.json", ".")
-  .option("--masters <number>", "number of masters of the Sock Shop app", count, 1)
-  .option("--agents <number>", "number of agents of the Sock Shop app", count, 2)
+  .option("--masters <number>", "number of masters of the Sock Shop app on AWS", count, 1)
+  .option("--agents <number>", "number of agents of the Sock Shop app on AWS", count, 2)
   .addOption(systemOption())
   .addOption(programsOption())
   .addOption(imageOption())

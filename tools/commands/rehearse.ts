@@ -4,6 +4,7 @@ import { Command, Option } from "commander";
 import { imageOption, noBuildOption } from "../command-line/simulation-options";
 import { requireProject } from "../simulation/project/staged-project";
 import { showVisit } from "../sock-shop/show-visit";
+import { readCdktfJson } from "../stacks/cdktf-json";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
@@ -11,18 +12,19 @@ import { textTable } from "../terminal/text-table";
 const require = createRequire(__filename);
 
 const HELP = `
-The stacks are synthesized and deployed by the real cdktf and Terraform. Instances are machines on this computer, each
-with a root directory, processes and an SSH server of its own. They run what would run on AWS, except that systemd and
-Mesos are simulated. At the end everything is destroyed, and the command reports anything that is left.
+The stacks are deployed by "${TOOLS_COMMAND} deploy", with the real Terraform. Instances, and the hosts of a HostCluster, are
+machines on this computer, each with a root directory, processes and an SSH server of its own. They run what would run on
+real ones, except that systemd and Mesos are simulated. At the end everything is destroyed, and the command reports anything
+that is left.
 
 Your stacks need no changes: keys, ports and bastions in their connections are replaced. Terraform and the scripts it runs
-reach only the machines of the rehearsal, never your own computer. A connection to any other host is refused by name.
+reach only the machines of the rehearsal, never your own computer or your hosts. Any other connection is refused by name.
 
 Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which may use the network. As root, they also
 run, together with the images of the other tasks. Without a builder, or with --no-build, they are simulated.
 
 With --fault, the stacks are first deployed with that failure. Then it is removed, and they are deployed again and destroyed.
-The failures are written for this project's own stacks, mesos and sock-shop.
+The failures are written for this project's own stacks, mesos and sock-shop, on AWS.
 
 With --real-provider, the real AWS provider runs, and moto takes the place of AWS. Use this for stacks with AWS resources that the
 simulated provider does not know well, such as a database. It never reaches a real account. It also needs Python 3.10 with pip, and
@@ -81,6 +83,11 @@ async function run(given: readonly string[], options: Options): Promise<void> {
   const source = resolve(project);
   const named = fault === undefined ? undefined : faults().rehearsalFault(fault);
   requireProject(source);
+  if (named !== undefined && readCdktfJson(source).context?.hosts !== undefined) {
+    throw new Error(
+      `rehearse: '--fault' needs a cluster on AWS, got "hosts" in cdktf.json; leave out the option, or remove that key`,
+    );
+  }
   // printed before the code of rehearsals is loaded, which takes seconds on a slow computer
   show("A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.");
   const { rehearse } =

@@ -4,9 +4,12 @@ import { withDisks } from "../aws/account/disks";
 import { keptKeyPair } from "../aws/account/key-pair";
 import { LoopbackCloud } from "../aws/account/loopback-cloud";
 import { LoopbackNetwork, refuse } from "../aws/account/loopback-network";
+import { namespaceMode } from "../aws/account/namespace";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { endProcessesOf } from "../aws/account/stale-processes";
 import { type CloudHooks, groupOf } from "../aws/provider";
+import { Bastions } from "../rehearsal/bastions";
+import type { Forwarding } from "../rehearsal/ssh-server";
 import {
   type Circumstances,
   type CircumstancesByAddress,
@@ -20,6 +23,7 @@ import { LoopDisks } from "./loop-disks";
 import { imageHost } from "./image-host";
 import { forward, LabMachine } from "./machine";
 import { privatePlace } from "./network-settings";
+import { OwnHosts } from "./own-hosts";
 import { RESOLVER } from "./cloud-init-seed";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
@@ -90,9 +94,10 @@ async function openAccount(
 ): Promise<Lab> {
   const { directory, tree } = options;
   const key = keptKeyPair(directory, "lab");
+  const mode = await namespaceMode();
   const network = await LoopbackNetwork.claim();
   const cloud = new LoopbackCloud(network, (object, subnet) => {
-    const place = privatePlace(object.private_ip, subnet?.cidr_block);
+    const place = privatePlace(object.private_ip, subnet?.cidr_block, subnet?.gateway);
     services.register(object);
     return LabMachine.boot({
       directory: path.join(directory, MACHINES),
@@ -109,21 +114,19 @@ async function openAccount(
     });
   });
   const disks = new LoopDisks(lab, path.join(directory, DISKS));
+  const hooks = withDisks(hooksOf(cloud, services, circumstances), disks);
+  const machine = (id: string) => cloud.instance(id);
+  const own = new OwnHosts({ hooks, machine, names: services.names, publicKey: key.publicKey });
+  const bastions = new Bastions({ ...key, directory, mode, forwardTo: forwardingTo(own, cloud) });
   return {
-    ...key,
-    hooks: withDisks(hooksOf(cloud, services, circumstances), disks),
-    sshPort: network.sshPort,
-    sshPorts: new Set([22, network.sshPort]),
-    ...sshServers(cloud, lab),
-    addBastion: async (address) => {
-      throw new Error(`lab: a bastion must be a machine of the stack, got ${JSON.stringify(address)}`);
-    },
+    ...{ ...key, hooks, machine },
+    ...{ sshPort: network.sshPort, sshPorts: new Set([22, network.sshPort]) },
+    ...sshServers({ cloud, own, bastions }, lab),
     addCluster: async ([master]) => {
       throw new Error(`lab: a master must be a machine of the stack, got ${JSON.stringify(master?.name)}`);
     },
     images: imageHost(services, options.artifacts ?? path.join(directory, "artifacts")),
     machines: () => cloud.machines(),
-    machine: (id) => cloud.instance(id),
     network: lab,
     addName: (name, address) => services.names.register(address, name),
     hide: (subnet, host) => lab.hide(subnet, host),
@@ -134,6 +137,7 @@ async function openAccount(
       await lab.isolate(address, RESOLVER, wanted.resolverSilent === true);
     },
     close: async () => {
+      await bastions.powerOff();
       await cloud.close();
       services.close();
       await lab.close();
@@ -143,16 +147,32 @@ async function openAccount(
   };
 }
 
+/** Where a jump host outside the stacks leads. It only forwards connections, so it need not boot. */
+function forwardingTo(own: OwnHosts, cloud: LoopbackCloud<LabMachine>): Forwarding {
+  return (host, port) => own.places.at(host, port) ?? cloud.sshServerAt(host) ?? "refused";
+}
+
 /** The SSH servers of the machines, or else the forwarded ones. Any address may then be a machine behind a jump host. */
 function sshServers(
-  cloud: LoopbackCloud<LabMachine>,
+  { cloud, own, bastions }: { cloud: LoopbackCloud<LabMachine>; own: OwnHosts; bastions: Bastions },
   lab: LabNamespace,
-): Pick<Lab, "sshServerAt" | "forwardSsh"> {
+): Pick<Lab, "sshServerAt" | "forwardSsh" | "addHosts" | "addBastion"> {
   let forwarded: ReadonlyMap<string, SshTarget> | undefined;
+  // a drill that has booted machines before, or forwards SSH, provides the hosts itself
+  let providesHosts: boolean | undefined;
   return {
+    addHosts: async (hosts) => {
+      if (hosts.length === 0) return;
+      providesHosts ??= !hosts.some(({ address }) => forwarded ?? cloud.sshServerAt(address));
+      if (providesHosts) await own.add(hosts);
+    },
+    addBastion: async (address, user) => {
+      if (forwarded === undefined) await bastions.add(address, user);
+    },
     forwardSsh: (places) => void (forwarded = places),
     sshServerAt: (address, port) => {
-      if (forwarded === undefined) return cloud.sshServerAt(address);
+      if (forwarded === undefined)
+        return own.places.at(address, port) ?? bastions.at(address) ?? cloud.sshServerAt(address);
       if (port === undefined) return refuse;
       const target = forwarded.get(`${address}:${port}`);
       return target && ((socket) => forward(socket, lab.connect(target.address, target.port)));

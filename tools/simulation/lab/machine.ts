@@ -1,8 +1,9 @@
 import { ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import * as net from "node:net";
+import type * as net from "node:net";
 import * as path from "node:path";
+import type { Duplex } from "node:stream";
 import { eventually } from "../aws/account/eventually";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { refuse } from "../aws/account/loopback-network";
@@ -194,8 +195,13 @@ export class LabMachine implements CloudMachine {
   }
 
   /** Forwards a connection to its SSH server. */
-  public accept(socket: net.Socket): void {
-    forward(socket, this.connect(SSH_PORT));
+  public accept(socket: Duplex, port = SSH_PORT): void {
+    forward(socket, this.connect(port));
+  }
+
+  /** Id of its systemd on the host, which changes at each boot; undefined if it is off. */
+  public get pid(): number | undefined {
+    return this.firstProcess();
   }
 
   /** Path at which the host can read one of its files; undefined if it is off. */
@@ -262,7 +268,7 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
 }
 
 /** Forwards a connection to another one, and refuses it if that cannot be made. */
-export function forward(socket: net.Socket, inside: Promise<net.Socket>): void {
+export function forward(socket: Duplex, inside: Promise<net.Socket>): void {
   inside.then(
     (other) => joinSockets(socket, other),
     () => refuse(socket),

@@ -16,10 +16,11 @@ export interface PrivatePlace {
  *
  * @param address its private address
  * @param subnet the range of its subnet
+ * @param gateway its router, if that is not where AWS has it
  * @throws Error when one of them is invalid
  * @see https://docs.aws.amazon.com/vpc/latest/userguide/subnet-sizing.html
  */
-export function privatePlace(address: unknown, subnet: unknown): PrivatePlace {
+export function privatePlace(address: unknown, subnet: unknown, gateway?: unknown): PrivatePlace {
   const number = parseAddress(String(address));
   const cidr = parseCidr(String(subnet));
   if (number === undefined || cidr === undefined) {
@@ -31,7 +32,7 @@ export function privatePlace(address: unknown, subnet: unknown): PrivatePlace {
   return {
     address: formatAddress(number),
     prefix: cidr.prefix,
-    gateway: formatAddress(cidr.first + 1),
+    gateway: typeof gateway === "string" ? gateway : formatAddress(cidr.first + 1),
     // 02 marks a locally administered address
     mac: ["02", "00", ...octets.map((octet) => octet.toString(16).padStart(2, "0"))].join(":"),
   };

@@ -1,19 +1,33 @@
 import { type ForwardedPort, forwardPort } from "../project/forward-port";
+import { Connector } from "./connector";
 import type { Lab } from "./index";
 
 const HTTP_PORT = 80;
 
-/** Forwards each connection to the first agent that answers on port 80. This computer reaches the machines only by SSH otherwise. */
-export function openRoutes(lab: Lab): Promise<ForwardedPort> {
-  return forwardPort(async () => {
+/**
+ * Forwards each connection to the first agent that answers on port 80. This computer reaches the machines only by SSH otherwise.
+ *
+ * It connects from inside that agent, because the firewall of a host may let in only the user's own networks.
+ */
+export async function openRoutes(lab: Lab): Promise<ForwardedPort> {
+  const connectors = new Map<number, Connector>();
+  const connect = (pid: number, address: string) => {
+    const connector = connectors.get(pid) ?? new Connector(pid);
+    connectors.set(pid, connector);
+    return connector.connect(address, HTTP_PORT).catch(() => undefined);
+  };
+  const forwarded = await forwardPort(async () => {
     // a master may answer there too, but only with challenges for certificates
     for (const { id } of lab.machines().filter(({ name }) => !/master-?\d+$/i.test(name))) {
-      const machine = lab.machine(id);
-      const socket =
-        machine?.running &&
-        (await lab.network.connect(machine.address, HTTP_PORT).catch(() => false as const));
+      const { pid, address = "" } = lab.machine(id) ?? {};
+      const socket = pid === undefined ? undefined : await connect(pid, address);
       if (socket) return socket;
     }
     return undefined;
   });
+  const close = () => {
+    forwarded.close();
+    for (const connector of connectors.values()) connector.close();
+  };
+  return { url: forwarded.url, close };
 }

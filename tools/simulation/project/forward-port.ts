@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import * as net from "node:net";
+import type { Duplex } from "node:stream";
 
 /** A URL on this computer that forwards to a port of a simulated machine. */
 export interface ForwardedPort {
@@ -34,7 +35,7 @@ export async function forwardPort(dial: () => Promise<net.Socket | undefined>): 
 }
 
 /** Joins two connections; when one breaks, so does the other. */
-export function joinSockets(one: net.Socket, other: net.Socket): void {
+export function joinSockets(one: Duplex, other: Duplex): void {
   if (one.destroyed) return void other.destroy();
   one.on("error", () => other.destroy()).on("close", () => other.destroy());
   other.on("error", () => one.destroy()).on("close", () => one.destroy());

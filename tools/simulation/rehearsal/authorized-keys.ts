@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { ParsedKey, utils } from "ssh2";
-import { USERS } from "../aws/account/machine-root";
+import { userLine, USERS } from "../aws/account/machine-root";
 
 /** Home directories of root and of the other users of a machine. */
 export const HOMES = ["/root", ...USERS.map((user) => `/home/${user}`)];
@@ -51,6 +51,20 @@ export function authorize(root: string, homes: readonly string[], publicKey: str
     fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
     fs.appendFileSync(path.join(directory, "authorized_keys"), `${publicKey.trim()}\n`, { mode: 0o600 });
   }
+}
+
+/**
+ * Adds a user who may log in with a key, unless the machine has that user. Like all others, the user has the id 0.
+ *
+ * @param root the machine's root directory
+ */
+export function addUser(root: string, user: string, publicKey: string): void {
+  const passwd = path.join(root, "etc/passwd");
+  if (loginOf(fs.readFileSync(passwd, "utf8"), user) !== undefined) return;
+  if (!/^\w[\w.-]*$/.test(user))
+    throw new Error(`'user' must be the name of a user, got ${JSON.stringify(user)}`);
+  fs.appendFileSync(passwd, `${userLine(user)}\n`);
+  authorize(root, [`/home/${user}`], publicKey);
 }
 
 function isKey(key: ParsedKey | ParsedKey[] | Error | undefined): key is ParsedKey {

@@ -1,7 +1,7 @@
 import * as path from "node:path";
 import type { Duplex } from "node:stream";
 import type { NamespaceMode } from "../aws/account/namespace";
-import { authorize, HOMES } from "./authorized-keys";
+import { addUser, authorize, HOMES } from "./authorized-keys";
 import { Machine } from "./machine";
 import { type Forwarding, SshServer } from "./ssh-server";
 
@@ -23,10 +23,10 @@ export class Bastions {
 
   constructor(private readonly options: BastionOptions) {}
 
-  /** Gives the machine another address. The first call boots it. */
-  public async add(address: string): Promise<void> {
+  /** Gives the machine another address, and another user. The first call boots it. */
+  public async add(address: string, user = "root"): Promise<void> {
     this.machine ??= this.boot();
-    await this.machine;
+    addUser((await this.machine).root, user, this.options.publicKey);
     this.addresses.add(address);
   }
 

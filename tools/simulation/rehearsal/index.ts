@@ -9,6 +9,7 @@ import { LoopbackCloud, type MachineSummary } from "../aws/account/loopback-clou
 import { LoopbackNetwork } from "../aws/account/loopback-network";
 import { type NamespaceMode, namespaceMode } from "../aws/account/namespace";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
+import type { CloudObject } from "../aws/provider";
 import { addImageArchive } from "../mesos/registry/image-archive";
 import { isOnPath } from "../../terminal/find-program";
 import { Bastions } from "./bastions";
@@ -20,6 +21,8 @@ import type { ClusterOptions } from "./mesos/cluster";
 import { Clusters, Placement } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
 import { OwnImages } from "./mesos/own-images";
+import { ADOPT_HOST } from "./node-stand-ins";
+import { OwnHosts } from "./own-hosts";
 import type { Forwarding } from "./ssh-server";
 
 export type { CommandOptions, CommandResult, Machine } from "./machine";
@@ -43,7 +46,7 @@ export interface RehearsalOptions extends Pick<ClusterOptions, "seed" | "startDe
 
 /** A simulated AWS account whose instances are machines on loopback. */
 export interface Rehearsal extends SimulatedAccount {
-  /** Machines of existing clusters, which no stack creates. */
+  /** Machines that no stack creates: those of existing clusters, and those in the place of the user's own hosts. */
   existingMachines(): MachineSummary[];
   /** A running machine by its id. */
   machine(id: string): Machine | undefined;
@@ -85,42 +88,40 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const clusters = new Clusters(clusterOptions(options, images));
   const sshPorts = new Set([SSH_PORT, network.sshPort]);
   const forwardTo: Forwarding = (host, port) =>
-    sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined;
+    own.places.at(host, port) ?? (sshPorts.has(port) ? (sshServerAt(host) ?? "refused") : undefined);
   const ofMachines = { directory: machines, mode, publicKey, forwardTo };
   const bastions = new Bastions(ofMachines);
   const existing = new ExistingHosts({ ...ofMachines, clusters });
+  const own = new OwnHosts({ ...ofMachines, clusters }, network);
   let faults: Faults = {};
-  const cloud = new LoopbackCloud<Instance>(network, ({ id, private_ip, user_data_base64 }) =>
-    Instance.launch({
-      ...ofMachines,
-      id,
-      faults,
-      clusters,
-      files: userDataFiles(user_data_base64),
-      address: typeof private_ip === "string" ? private_ip : undefined,
-    }),
+  const cloud = new LoopbackCloud<Instance>(network, (object) =>
+    Instance.launch({ ...ofMachines, ...instanceOptions(object), faults, clusters }),
   );
   const sshServerAt = (address: string) => existing.at(address) ?? cloud.sshServerAt(address);
-  const instance = (id: string) => existing.instance(id) ?? cloud.instance(id);
+  const instance = (id: string) => existing.instance(id) ?? own.instance(id) ?? cloud.instance(id);
+  const instances = () => [...cloud.instances(), ...existing.instances(), ...own.instances()];
   const disks = new FolderDisks(path.join(directory, "disks"), (id) => instance(id)?.machine);
   return {
     hooks: withDisks(cloud, disks),
     sshPort: network.sshPort,
     sshPorts,
-    sshServerAt: (address) => bastions.at(address) ?? sshServerAt(address),
-    addBastion: (address) => bastions.add(address),
+    sshServerAt: (address, port) =>
+      own.places.at(address, port) ?? bastions.at(address) ?? sshServerAt(address),
+    addBastion: (address, user) => bastions.add(address, user),
+    addHosts: (hosts) => own.add(hosts),
+    adoptHost: ADOPT_HOST,
     addCluster: (masters) => existing.add(masters),
     ...{ privateKeyFile, publicKey, images },
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
-    routers: () => withRouters(cloud.instances()),
+    routers: () => withRouters(instances()),
     imageAdvice: () => images.advice,
-    existingMachines: () => existing.machines(),
+    existingMachines: () => [...existing.machines(), ...own.machines()],
     machine: (id) => instance(id)?.machine,
     dial: (id, port, address) => dialTasks(instance(id), port, address),
     plan: (planned) => {
       faults = planned;
-      for (const one of [...cloud.instances(), ...existing.instances()]) planFaults(one.machine.root, faults);
+      for (const one of instances()) planFaults(one.machine.root, faults);
     },
     hang: (hangs) => cloud.hang(hangs),
     connections: (id) => cloud.connections(id),
@@ -129,10 +130,16 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
       disks.clear();
       await bastions.powerOff();
       await existing.powerOff();
+      await own.powerOff();
       clusters.close();
       unlockDirectory(directory, "rehearsal");
     },
   };
+}
+
+/** Id, files and address of the machine for an `aws_instance`. */
+function instanceOptions({ id, private_ip: address, user_data_base64: userData }: CloudObject) {
+  return { id, files: userDataFiles(userData), address: typeof address === "string" ? address : undefined };
 }
 
 /** Tasks in real images need a network. `connected` is a getter, because only the synth shows whether such images will run. */

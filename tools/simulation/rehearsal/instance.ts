@@ -13,7 +13,7 @@ import { API_PORTS, ApiServer } from "./mesos/http/api-server";
 import { mesosAgent } from "./mesos/mesos-agent";
 import { mesosExecute } from "./mesos/mesos-execute";
 import { type NodeSettings, nodeSettings } from "./mesos/node-settings";
-import { standInForNode } from "./node-stand-ins";
+import { standInForHost, standInForNode } from "./node-stand-ins";
 import { Router, ROUTER_PORT } from "./router/router";
 import { type Forwarding, SshServer } from "./ssh-server";
 import { StandIns } from "./stand-in/stand-ins";
@@ -49,6 +49,12 @@ export interface InstanceOptions {
    * @default - none: it is not a node, but a cluster of its own
    */
   readonly files?: readonly UserDataFile[];
+  /**
+   * Whether it is a host of the user's own. It then gets those files, and starts Mesos, only when a deploy makes it a node.
+   *
+   * @default false
+   */
+  readonly isOwnHost?: boolean;
   /**
    * Its part in a Mesos cluster.
    *
@@ -91,16 +97,16 @@ export class Instance implements CloudMachine {
   }
 
   private static async equip(machine: Machine, folder: string, options: InstanceOptions): Promise<Instance> {
-    const { publicKey, faults = {}, clusters, files = [], node, forwardTo } = options;
+    const { publicKey, faults = {}, clusters, files = [], node, forwardTo, isOwnHost = false } = options;
     planFaults(machine.root, faults);
     authorize(machine.root, HOMES, publicKey);
     const sshServer = new SshServer(machine, forwardTo);
     const supervisor = new Supervisor(machine, new Journal(path.join(folder, "journal.log")));
     const fromUserData = nodeSettings(files);
     const settings = node ?? fromUserData;
-    writeUserDataFiles(machine.root, files);
+    if (!isOwnHost) writeUserDataFiles(machine.root, files);
     if (fromUserData !== undefined) standInForNode(machine);
-    const membership = clusters.join(machine, settings);
+    const membership = clusters.join(machine, settings, !isOwnHost);
     if (settings?.role === "agent") await connect(machine, membership.cluster);
     const router = addNode(machine, membership.cluster, fromUserData?.role);
     const standIns = StandIns.install(machine, {
@@ -108,6 +114,7 @@ export class Instance implements CloudMachine {
       journalctl: journalctl(supervisor.journal, machine.name),
       "mesos-execute": mesosExecute(machine, membership.cluster),
       ...(fromUserData?.role === "agent" && { "mesos-agent": mesosAgent(machine, membership) }),
+      ...(isOwnHost && { "simulated-mesos": standInForHost(machine, membership) }),
       ...(router && { "simulated-router": router.program }),
     });
     const apiServer = new ApiServer(machine, membership.cluster, settings === undefined);

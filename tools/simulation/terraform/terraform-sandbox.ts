@@ -2,12 +2,14 @@ import * as fs from "node:fs";
 import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
+import { formatAddress, parseAddress } from "../../stacks/ipv4";
 import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
 import { terraformProgram } from "../../terraform/provide-terraform";
 import type { RealProvider } from "./real-provider/real-provider";
 import { addressesIn } from "./connections";
+import { adoptHostsWith, declaredHosts } from "./declared-hosts";
 import { keepImagesOnMasters } from "./ecr-images";
 import { type ExistingCluster, existingClusters } from "./existing-clusters";
 import { type Evaluate, evaluate } from "./expressions";
@@ -28,7 +30,7 @@ export interface TerraformSandboxOptions {
   readonly home: string;
   readonly account: Pick<
     SimulatedAccount,
-    "privateKeyFile" | "sshPorts" | "sshServerAt" | "addBastion" | "addCluster"
+    "privateKeyFile" | "sshPorts" | "sshServerAt" | "addBastion" | "addCluster" | "addHosts" | "adoptHost"
   >;
   /** Addresses of servers that the providers need, or of the providers themselves, as `host:port`. */
   readonly providers: readonly string[];
@@ -50,8 +52,8 @@ export interface TerraformSandboxOptions {
   readonly warn: (line: string) => void;
 }
 
-/** Unused addresses for hosts outside the stacks that are given by name. */
-const UNUSED_ADDRESSES = "192.0.2.";
+/** First of the addresses for hosts outside the stacks that are given by name. The range is reserved, so no real host is in it. */
+const UNUSED_ADDRESS = parseAddress("240.0.0.1") as number;
 
 /** Folder of a rehearsal for the builder of images. It is removed with the sandbox. */
 export function builderFolder(directory: string): string {
@@ -121,7 +123,7 @@ export class TerraformSandbox {
   }
 
   private addressOf(name: string): string | undefined {
-    return this.provided.get(name) ?? this.options.recordOf(name);
+    return this.provided.get(name.toLowerCase()) ?? this.options.recordOf(name);
   }
 
   /** Prepares one stack after another, because Terraform may work on several at once. */
@@ -139,36 +141,61 @@ export class TerraformSandbox {
     const foreign = keepStatesIn(this.options.project, stacks);
     const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
     const problems: string[] = [];
+    // first, because other stacks may launch tasks on these hosts
+    for (const name of names) problems.push(...(await this.addHosts(name, { stacks, variables })));
+    if (problems.length > 0) return errorLines(problems);
     for (const name of names) {
       problems.push(...(foreign.get(name) ?? []));
       problems.push(...(await this.prepareStack(name, folder, { stacks, variables })));
     }
-    if (problems.length > 0) return problems.map((problem) => `Error: ${problem}`).join("\n");
+    if (problems.length > 0) return errorLines(problems);
     await this.options.prepareImages?.([...stacks.values()]);
     writeStacksAround(folder, stacks);
     this.done.set(folder, state());
     return "";
   }
 
+  private evaluatorOf(stack: Template, variables: Project["variables"]): Evaluate {
+    const { directory, home } = this.options;
+    const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
+    const terraform = findOriginal(terraformProgram());
+    return (texts) => evaluate(texts, { stack, env, terraform, directory });
+  }
+
+  /** Provides machines for the hosts of a stack's `HostCluster`s, and for their jump hosts. @returns the problems */
+  private async addHosts(stack: string, { stacks, variables }: Project): Promise<readonly string[]> {
+    const { account } = this.options;
+    const configuration = stacks.get(stack) ?? {};
+    const declared = await declaredHosts(configuration, this.evaluatorOf(configuration, variables));
+    const made = addressesMade(stacks);
+    const hosts = declared.hosts.filter(({ host }) => !made.has(host));
+    if (account.adoptHost !== undefined) {
+      const created = declared.hosts.filter(({ host }) => made.has(host)).map(({ name }) => name);
+      const unknown = [...declared.unknown, ...created];
+      if (unknown.length > 0) return unknown.map((host) => `${stack}: ${host}: ${UNKNOWN_HOST}`);
+      adoptHostsWith(account.adoptHost, configuration);
+    }
+    await account.addHosts(hosts.map((one) => ({ ...one, address: this.provideAddress(one.host) })));
+    for (const { host, user } of declared.bastions.filter((one) => !made.has(one.host)))
+      await account.addBastion(this.provideAddress(host), user);
+    return [];
+  }
+
   private async prepareStack(
     stack: string,
     folder: string,
-    { stacks, variables }: { stacks: Stacks; variables: Readonly<Record<string, string>> },
+    { stacks, variables }: Project,
   ): Promise<readonly string[]> {
-    const { account, directory, home } = this.options;
+    const { account } = this.options;
     const configuration = stacks.get(stack) ?? {};
     makeUpPasswords(configuration);
-    const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
-    const terraform = findOriginal(terraformProgram());
     const isMachine = (host: string) => account.sshServerAt(this.addressFor(host)) !== undefined;
-    const evaluateTexts: Evaluate = (texts) =>
-      evaluate(texts, { stack: configuration, env, terraform, directory });
+    const evaluateTexts = this.evaluatorOf(configuration, variables);
     keepImagesOnMasters(configuration);
     await this.options.realProvider?.prepare(configuration, evaluateTexts, variables);
-    const made = new Set([...stacks.values()].flatMap((one) => [...addressesIn(one)]));
+    const made = addressesMade(stacks);
     for (const cluster of await existingClusters(configuration, evaluateTexts)) {
       const isOwn = cluster.hosts.some((host) => isMachine(host) || made.has(host));
-      if (!isOwn && setsUpHosts(configuration)) return [NO_HOSTS];
       if (!isOwn) await this.addCluster(cluster);
     }
     const needs = await prepareConnections(configuration, {
@@ -203,16 +230,17 @@ export class TerraformSandbox {
   }
 
   /** Finds an address for a host that the rehearsal provides. */
-  private provideAddress(host: string): string {
-    const address = host === "localhost" ? "127.0.0.1" : `${UNUSED_ADDRESSES}${this.provided.size + 1}`;
-    const known = this.provided.get(host) ?? (isAddress(host) ? host : address);
+  private provideAddress(written: string): string {
+    const host = written.toLowerCase();
+    const address = host === "localhost" ? "127.0.0.1" : formatAddress(UNUSED_ADDRESS + this.provided.size);
+    const known = this.provided.get(host) ?? addressInName(host) ?? (isAddress(host) ? host : address);
     this.provided.set(host, known);
     return known;
   }
 
   /** The address of a host, if it is known, or else the host itself. */
   private addressFor(host: string): string {
-    return this.provided.get(host) ?? addressInName(host) ?? host;
+    return this.provided.get(host.toLowerCase()) ?? addressInName(host) ?? host;
   }
 
   /** Puts the rehearsal's key where the stack expects one. @returns the reason if that is impossible */
@@ -234,13 +262,25 @@ export class TerraformSandbox {
   }
 }
 
-/** Whether a stack installs Mesos on hosts that are there already. */
-function setsUpHosts(configuration: object): boolean {
-  return JSON.stringify(configuration).includes("/bin/adopt-host");
+/** All stacks of a project, and the `TF_VAR_…` variables of Terraform. */
+interface Project {
+  readonly stacks: Stacks;
+  readonly variables: Readonly<Record<string, string>>;
 }
 
-const NO_HOSTS =
-  "the stack installs Mesos on hosts of your own, which a rehearsal cannot simulate; deploy it to virtual machines instead";
+const UNKNOWN_HOST =
+  "a rehearsal must know each host of a HostCluster before the deploy, got one that depends on a resource or on a variable " +
+  "without a value; write its address, user and port into the program or set TF_VAR_NAME. " +
+  "If the stack creates it on AWS, run: sudo npx cdktf-mesos lab";
+
+/** Addresses and names that the stacks give to their own resources. */
+function addressesMade(stacks: Stacks): Set<string> {
+  return new Set([...stacks.values()].flatMap((one) => [...addressesIn(one)]));
+}
+
+function errorLines(problems: readonly string[]): string {
+  return problems.map((problem) => `Error: ${problem}`).join("\n");
+}
 
 function isAddress(host: string): boolean {
   return /^[\d.]+$/.test(host);

@@ -72,7 +72,17 @@ export function writeSmallProject(folder: string, app = APP): void {
   symlinkSync(MODULES, join(folder, "node_modules"));
 }
 
-/** The same, with a program in the place of cdktf that runs this JavaScript. */
+/** The installed modules and commands, and this library under its name, as users import it. */
+export function linkModules(modules: string): void {
+  mkdirSync(join(modules, "cdktf-mesos"), { recursive: true });
+  symlinkSync(join(MODULES, "../lib"), join(modules, "cdktf-mesos/lib"));
+  writeFileSync(join(modules, "cdktf-mesos/index.js"), 'module.exports = require("./lib");\n');
+  for (const name of [".bin", "@cdktf", "cdktf", "cdktf-cli", "constructs", "tsx"]) {
+    symlinkSync(join(MODULES, name), join(modules, name));
+  }
+}
+
+/** A project with a program in the place of cdktf that runs this JavaScript. */
 export function writeProjectWithCli(folder: string, cli: string): void {
   const bin = join(folder, "node_modules/cdktf-cli/bundle/bin");
   mkdirSync(bin, { recursive: true });

@@ -1,4 +1,3 @@
-import * as net from "node:net";
 import type { Duplex } from "node:stream";
 import type { CloudHooks, CloudObject } from "../provider";
 import { publicDns } from "../provider/aws/naming";
@@ -159,7 +158,7 @@ export class LoopbackCloud<M extends CloudMachine> implements CloudHooks {
 
   private connect(id: string, socket: Duplex): void {
     const instance = this.running.get(id);
-    if (instance === undefined) return socket instanceof net.Socket ? refuse(socket) : void socket.destroy();
+    if (instance === undefined) return refuse(socket);
     this.opened.set(id, this.connections(id) + 1);
     if (this.hangs) this.leaveUnanswered(socket);
     else instance.accept(socket);

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import * as net from "node:net";
+import type { Duplex } from "node:stream";
 
 /** Ports a rehearsal may choose: above the system ports and below the default range of outgoing connections. */
 const PORTS = { from: 20_000, to: 32_000 };
@@ -96,8 +97,9 @@ export function loopbackAddress(range: number, number: number): string {
 }
 
 /** Resets a connection, like a host on which nothing listens on that port. */
-export function refuse(socket: net.Socket): void {
-  socket.resetAndDestroy();
+export function refuse(socket: Duplex): void {
+  if (socket instanceof net.Socket) socket.resetAndDestroy();
+  else socket.destroy();
 }
 
 function listen(address: string, port: number, accept: (socket: net.Socket) => void): Promise<net.Server> {

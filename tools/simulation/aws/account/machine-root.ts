@@ -99,10 +99,7 @@ export function emptyVolatile(root: string): void {
  */
 export function etcFiles({ name, users }: MachineRootOptions): Record<string, string> {
   return {
-    passwd: lines(
-      "root:x:0:0:root:/root:/bin/bash",
-      ...users.map((user) => `${user}:x:0:0:${user}:/home/${user}:/bin/bash`),
-    ),
+    passwd: lines("root:x:0:0:root:/root:/bin/bash", ...users.map(userLine)),
     group: lines("root:x:0:", "tty:x:5:", "nogroup:x:65534:"),
     hostname: lines(name),
     hosts: lines("127.0.0.1 localhost", `127.0.1.1 ${name}`, "::1 localhost ip6-localhost"),
@@ -110,6 +107,11 @@ export function etcFiles({ name, users }: MachineRootOptions): Record<string, st
     "nsswitch.conf": lines("passwd: files", "group: files", "hosts: files dns"),
     "resolv.conf": "",
   };
+}
+
+/** Line of `/etc/passwd` for a login name. */
+export function userLine(user: string): string {
+  return `${user}:x:0:0:${user}:/home/${user}:/bin/bash`;
 }
 
 function lines(...texts: string[]): string {

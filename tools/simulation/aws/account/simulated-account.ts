@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import type { CloudHooks } from "../provider";
 import type { MachineSummary } from "./loopback-cloud";
+import type { OwnHost } from "./own-hosts";
 
 /** A host of an existing Mesos cluster on which Terraform installs the launcher. */
 export interface ExistingMaster {
@@ -43,16 +44,26 @@ export interface SimulatedAccount {
   /** Its public half, as one line of `authorized_keys`. */
   readonly publicKey: string;
   readonly images: ImageHost;
+  /** Script on those machines that takes the place of the uploaded `adopt-host`; undefined if that itself can run. */
+  readonly adoptHost?: string;
   /** The machines that run now. */
   machines(): MachineSummary[];
-  /** The SSH server of the machine at an address, public or private, if there is one. Only a lab may heed the port. */
+  /** The SSH server of the machine at an address, public or private, if there is one. Hosts of the user's own answer only on their port. */
   sshServerAt(address: string, port?: number): ((socket: Socket) => void) | undefined;
   /**
    * Provides a machine at this address that only forwards connections, for a bastion that the stacks do not create.
    *
+   * @param user one that may log in, besides those of the images on AWS
    * @throws Error when this account cannot provide one
    */
-  addBastion(address: string): Promise<void>;
+  addBastion(address: string, user?: string): Promise<void>;
+  /**
+   * Provides a machine for each host of the user's own. A host that has one keeps it.
+   *
+   * @param hosts masters first
+   * @throws Error with the fix, when this account cannot provide one
+   */
+  addHosts(hosts: readonly OwnHost[]): Promise<void>;
   /**
    * Provides an existing Mesos cluster with these masters.
    *

@@ -53,15 +53,16 @@ export class Clusters {
    * Makes a machine master or agent of its cluster.
    *
    * @param settings undefined for a machine that is no node: it is a cluster of its own, master and agent at once
+   * @param starts whether the Mesos of a node starts now
    */
-  public join(machine: Machine, settings: NodeSettings | undefined): Membership {
+  public join(machine: Machine, settings: NodeSettings | undefined, starts = true): Membership {
     if (settings === undefined) return this.joinAlone(machine);
     const key = keyOf(settings);
     const cluster = this.clusterOf(key, settings);
     const members = this.members.get(key) ?? new Set();
     this.members.set(key, members.add(machine.name));
     const part = settings.role === "agent" ? asAgent(cluster, machine, settings) : asMaster(cluster, machine);
-    part.start();
+    if (starts) part.start();
     const leave = () => {
       part.leave();
       members.delete(machine.name);

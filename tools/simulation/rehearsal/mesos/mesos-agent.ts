@@ -8,6 +8,7 @@ import type { Membership } from "./clusters";
 const UNIT = `[Service]
 Type=oneshot
 EnvironmentFile=/etc/cdktf-mesos/node.env
+EnvironmentFile=/etc/cdktf-mesos/facts.env
 ExecStart=/usr/local/bin/mesos-agent \${MESOS_RESOURCES}
 `;
 

@@ -12,7 +12,8 @@ export interface NodeSettings {
   readonly resources: Resources;
 }
 
-const FILE = "/etc/cdktf-mesos/node.env";
+/** Path of the file with the settings of a node. */
+export const NODE_SETTINGS = "/etc/cdktf-mesos/node.env";
 
 /**
  * Reads a node's settings from a file in its user-data.
@@ -20,7 +21,7 @@ const FILE = "/etc/cdktf-mesos/node.env";
  * @returns undefined for a machine that is not a node
  */
 export function nodeSettings(files: readonly UserDataFile[]): NodeSettings | undefined {
-  const text = files.find(({ path }) => path === FILE)?.content;
+  const text = files.find(({ path }) => path === NODE_SETTINGS)?.content;
   if (text === undefined) return undefined;
   const lines = text.matchAll(/^([A-Z0-9_]+)="(.*)"$/gm);
   const { CLUSTER_NAME, NODE_ROLE, MASTERS, MESOS_QUORUM, MESOS_RESOURCES } = Object.fromEntries(

@@ -1,0 +1,67 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { describeTerraform } from "../support/terraform";
+import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+
+const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";
+
+describeTerraform("a rehearsal of the template for hosts of your own", () => {
+  const { directory, remove } = temporaryDirectory();
+  let kept: KeptProject;
+  beforeAll(async () => {
+    writeHostsProject(directory);
+    kept = await KeptProject.start("rehearse", directory);
+  });
+  afterAll(async () => {
+    await kept.end();
+    remove();
+  });
+
+  /** Changes the program of the rehearsal's copy. */
+  async function edit(text: string, replacement: string): Promise<void> {
+    const file = join((await kept.shell("pwd")).output, "main.ts");
+    const program = readFileSync(file, "utf8");
+    expect(program).toContain(text);
+    writeFileSync(
+      file,
+      program.replace(text, () => replacement),
+    );
+  }
+
+  it("shows the services on the declared hosts, and its URL answers", async () => {
+    expect(kept.output).toMatch(/^database-1 +TASK_RUNNING .* 192\.0\.2\.12 +192\.0\.2\.11$/m);
+    expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
+  });
+
+  it("lets the commands work in a second shell", async () => {
+    const { code, output } = await kept.shell("for c in status open 'logs web'; do npx cdktf-mesos $c; done");
+
+    expect(output).toContain("3 of 3 are");
+    expect(output).toContain(kept.url);
+    expect(output).toContain("TASK_RUNNING for task 'web-1-");
+    expect(code).toBe(0);
+  });
+
+  it("replaces an agent by one with a name and a login of its own, behind a jump host", async () => {
+    const login = 'port: 2202, user: "j.doe", privateKeyFile: "/etc/no/such/key"';
+    await edit('{ host: "192.0.2.13" }', `{ name: "new", host: "Gate.example.com", ${login} }`);
+    await edit('user: "me"', 'user: "me", bastionHost: "gate.example.com", bastionUser: "jump"');
+
+    const { code, output } = await kept.shell(
+      "npx cdktf-mesos deploy --auto-approve\nnpx cdktf-mesos ssh new -- 'echo logged in as $USER'",
+    );
+
+    expect(output).toContain("logged in as j.doe");
+    expect(code).toBe(0);
+  });
+
+  it("destroys everything, and leaves nothing", async () => {
+    const { code, output } = await kept.end();
+
+    expect(output).not.toContain("refused a connection");
+    expect(output.split("\n").slice(-2)).toEqual(["every state is empty", NOTHING_LEFT]);
+    expect(code).toBe(0);
+  });
+});
