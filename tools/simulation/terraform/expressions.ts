@@ -113,7 +113,9 @@ async function ask(
   env: ExpressionOptions["env"],
   name: string,
 ): Promise<string | undefined> {
-  const running = promisify(execFile)(terraform, ["console"], { cwd, env: { ...env, TF_CLI_ARGS: "" } });
+  // a state for each, because Terraform locks it, and several ask at once
+  const args = ["console", `-state=${name}.tfstate`];
+  const running = promisify(execFile)(terraform, args, { cwd, env: { ...env, TF_CLI_ARGS: "" } });
   running.child.stdin?.end(`jsonencode(tostring(${name}))\n`);
   const { stdout } = await running.catch(() => ({ stdout: UNKNOWN }));
   // problems with other values are printed before the answer

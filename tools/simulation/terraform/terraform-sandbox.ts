@@ -171,8 +171,8 @@ export class TerraformSandbox {
     const hosts = declared.hosts.filter(({ host }) => !made.has(host));
     if (account.adoptHost !== undefined) {
       const created = declared.hosts.filter(({ host }) => made.has(host)).map(({ name }) => name);
-      const unknown = [...declared.unknown, ...created];
-      if (unknown.length > 0) return unknown.map((host) => `${stack}: ${host}: ${UNKNOWN_HOST}`);
+      const [unknown] = [...declared.unknown, ...created];
+      if (unknown !== undefined) return [`${stack}: ${unknown}: ${UNKNOWN_HOST}`];
       adoptHostsWith(account.adoptHost, configuration);
     }
     await account.addHosts(hosts.map((one) => ({ ...one, address: this.provideAddress(one.host) })));

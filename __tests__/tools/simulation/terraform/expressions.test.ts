@@ -19,6 +19,13 @@ describeTerraform("texts of a stack", () => {
     ]);
   });
 
+  it("are all evaluated when there are many", async () => {
+    const options = { stack: {}, env: process.env, terraform: "terraform", directory };
+    const texts = [..."abcdef"].map((letter) => `\${upper("${letter}")}`);
+
+    expect(await evaluate(texts, options)).toEqual([..."ABCDEF"]);
+  });
+
   it("are evaluated in a stack without variables, also between words that look like references", async () => {
     const options = { stack: {}, env: process.env, terraform: "terraform", directory };
 
