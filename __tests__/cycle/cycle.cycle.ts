@@ -324,7 +324,7 @@ describe("a deployment that was cut short", () => {
     expectEmptyStates();
   });
 
-  it("by Ctrl-C in cdktf may lose the state: machines no state knows are found and named", async () => {
+  it("by Ctrl-C in a cdktf without npx may lose the state: machines no state knows are found and named", async () => {
     const deployed = await interruptAtFirstMachine((options) =>
       project.cdktf(["deploy", "mesos", ...RUN], options),
     );

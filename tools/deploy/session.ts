@@ -2,8 +2,10 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { type ListedStack, readManifest } from "../stacks/manifest";
+import { stackFolder, stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
+import { awaitStopped } from "../terraform/interrupted-terraform";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { SafeStop } from "../terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
@@ -44,6 +46,8 @@ export async function inSession(
 ): Promise<void> {
   const project = process.cwd();
   provideTerraform();
+  // before the synth, which reads the states
+  for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
   if (!options.skipSynth) {
     progress("synthesizing the stacks");
     synthesize(project).forEach(progress);

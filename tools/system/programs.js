@@ -97,7 +97,15 @@ function copyPrivatePrograms(local) {
  * @returns {boolean} whether it is on `PATH`
  */
 function isOnPath(name) {
-  return pathFolders().some((folder) => fs.existsSync(path.join(folder, name)));
+  return pathFolders().some((folder) => isProgram(path.join(folder, name)));
+}
+
+/**
+ * @param {string} file
+ * @returns {boolean} whether it exists, and is not the wrapper that npm links as `terraform` and `tofu`
+ */
+function isProgram(file) {
+  return fs.existsSync(file) && path.basename(fs.realpathSync(file)) !== "safe-terraform";
 }
 
 /** @returns {string[]} the folders of `PATH` */
@@ -159,6 +167,7 @@ module.exports = {
   cacheFolder,
   copyPrivatePrograms,
   isOnPath,
+  isProgram,
   pathFolders,
   privateProgramsFolder,
   provideSystemPrograms,

@@ -1,6 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
-import { pathFolders } from "../system/programs";
+import { isProgram, pathFolders } from "../system/programs";
 
 export { isOnPath } from "../system/programs";
 
@@ -14,7 +13,7 @@ const SYSTEM_DIRECTORIES = ["/usr/bin", "/bin", "/usr/sbin", "/sbin"];
  */
 export function findProgram(name: string): string {
   return (
-    [...onPath(name), ...SYSTEM_DIRECTORIES.map((directory) => path.join(directory, name))].find(isThere) ??
+    [...onPath(name), ...SYSTEM_DIRECTORIES.map((directory) => path.join(directory, name))].find(isProgram) ??
     name
   );
 }
@@ -26,13 +25,9 @@ export const OWN_PROGRAMS = "rehearsal-bin";
 export function findOriginal(name: string): string {
   if (path.isAbsolute(name)) return name;
   const isOwn = (file: string) => path.basename(path.dirname(file)) === OWN_PROGRAMS;
-  return onPath(name).find((file) => isThere(file) && !isOwn(file)) ?? name;
+  return onPath(name).find((file) => isProgram(file) && !isOwn(file)) ?? name;
 }
 
 function onPath(name: string): string[] {
   return pathFolders().map((folder) => path.join(folder, name));
-}
-
-function isThere(file: string): boolean {
-  return fs.existsSync(file);
 }

@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
+import { interruptOnAbort } from "./interrupted-terraform";
 import { terraformProgram } from "./provide-terraform";
 
 /** Options for one run of Terraform. */
@@ -19,7 +20,7 @@ export interface RunOptions {
 
 /** A run of Terraform that has ended. */
 export interface TerraformRun {
-  /** Its exit code; 1 if a signal has ended it. */
+  /** Its exit code; 1 if it was interrupted or killed. */
   readonly code: number;
   /** Lines of its standard output. */
   readonly output: readonly string[];
@@ -28,8 +29,7 @@ export interface TerraformRun {
 }
 
 /**
- * Runs Terraform in a session of its own, where no signal of the terminal reaches it. It gets at most one SIGINT, because a second
- * would make it exit without its state.
+ * Runs Terraform in a session of its own, where no signal of the terminal reaches it.
  *
  * @throws Error if it cannot be started
  */
@@ -47,17 +47,15 @@ export async function runTerraform(
     createInterface(stream).on("line", (line) => void (lines.push(line), onLine?.(line)));
     return lines;
   }) as [string[], string[]];
-  const interrupt = () => void child.kill("SIGINT");
-  signal.addEventListener("abort", interrupt);
+  interruptOnAbort(child, folder, signal);
   try {
     const [code] = (await once(child, "close")) as [number | null];
-    return { code: code ?? 1, output, errors };
+    // after an interrupt, Terraform may report success for the part that it has done
+    return { code: signal.aborted ? 1 : (code ?? 1), output, errors };
   } catch (error) {
     throw new Error(
       `${program} could not be started (${(error as Error).message}); install it, and put it on PATH`,
       { cause: error },
     );
-  } finally {
-    signal.removeEventListener("abort", interrupt);
   }
 }

@@ -1,4 +1,6 @@
+import { closeSync } from "node:fs";
 import { constants } from "node:os";
+import { isatty } from "node:tty";
 import { oncePerInterrupt } from "../terminal/interrupt";
 import { progress } from "../terminal/print";
 
@@ -22,6 +24,12 @@ export class SafeStop {
 
   constructor() {
     for (const name of SIGNALS) process.on(name, this.listener);
+    if (process.env.npm_lifecycle_event === "npx") this.followParent();
+    // At its exit, Node 20 restores the modes of each terminal, and dumps core if one was closed meanwhile.
+    const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+    process.once("exit", () => {
+      for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+    });
   }
 
   /** Aborts at the first signal. */
@@ -32,6 +40,16 @@ export class SafeStop {
   /** Gives signals their usual effect again. After one has come, they stay ignored: npx passes the same Ctrl-C on a little later. */
   public end(): void {
     if (!this.signal.aborted) for (const name of SIGNALS) process.off(name, this.listener);
+  }
+
+  /** npx passes SIGTERM on to a shell. If that is dash, it exits, and this process gets no signal. */
+  private followParent(): void {
+    const parent = process.ppid;
+    const timer = setInterval(() => {
+      if (process.ppid === parent) return;
+      clearInterval(timer);
+      if (!this.signal.aborted) this.listener("SIGTERM");
+    }, 200).unref();
   }
 
   private stop(): void {

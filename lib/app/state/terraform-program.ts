@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { basename, delimiter, join } from "node:path";
 import type { Environment } from "./aws-credentials";
 
 /** Shown at synth when there is no Terraform: a deploy then ends with nothing but `execvp(3) failed`. */
@@ -10,5 +10,10 @@ export const NO_TERRAFORM =
 /** Whether Terraform is on `PATH`. Always true if the environment has no `PATH`, or `TERRAFORM_BINARY_NAME` names another program. */
 export function hasTerraform({ PATH, TERRAFORM_BINARY_NAME: name }: Environment): boolean {
   if (PATH === undefined || (name && name !== "terraform")) return true;
-  return PATH.split(delimiter).some((folder) => existsSync(join(folder || "..", "terraform")));
+  return PATH.split(delimiter).some((folder) => isTerraform(join(folder || "..", "terraform")));
+}
+
+/** The tools link a wrapper into `node_modules/.bin` under that name. */
+function isTerraform(file: string): boolean {
+  return existsSync(file) && basename(realpathSync(file)) !== "safe-terraform";
 }

@@ -17,10 +17,11 @@ const INSTALL_TERRAFORM = "https://developer.hashicorp.com/terraform/install";
 export function requirePrograms(): string {
   provideSystemPrograms();
   provideTerraform();
-  const { error, stdout } = spawnSync(findOriginal(terraformProgram()), ["version", "-json"]);
-  if (error !== undefined) {
+  const { error, status, stdout, stderr } = spawnSync(findOriginal(terraformProgram()), ["version", "-json"]);
+  // 127 is from the wrapper in node_modules/.bin, if it finds no program either
+  if (error !== undefined || status === 127) {
     throw new Error(
-      `rehearsal: TERRAFORM_BINARY_NAME must name a program, got ${JSON.stringify(terraformProgram())}: ${error.message}`,
+      `rehearsal: TERRAFORM_BINARY_NAME must name a program, got ${JSON.stringify(terraformProgram())}: ${error?.message ?? stderr.toString().trim()}`,
     );
   }
   return recentTerraform(stdout.toString());

@@ -1,0 +1,62 @@
+/** How Terraform is interrupted, and how the next command waits for it. */
+import type { ChildProcess } from "node:child_process";
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { progress } from "../terminal/print";
+
+/** File in a stack's folder with the process id of a Terraform that was interrupted and still runs. */
+const STOPPING = ".terraform-stopping";
+
+/** How long a command waits for such a Terraform, in milliseconds. After that, the lock of the state decides. */
+const WAIT_MS = 120_000;
+
+/**
+ * Interrupts Terraform when the signal aborts. It gets only one SIGINT, because a second would make it exit without its state.
+ *
+ * @param child a Terraform that was started as `detached`, so that no signal of the terminal reaches it
+ * @param folder in which it runs
+ */
+export function interruptOnAbort(child: ChildProcess, folder: string, signal: AbortSignal): void {
+  const { pid } = child;
+  if (pid === undefined) return;
+  const file = path.join(folder, STOPPING);
+  const interrupt = () => {
+    // to its whole group, as a terminal does: Terraform would leave the children of its scripts running
+    unlessFailing(() => process.kill(-pid, "SIGINT"));
+    unlessFailing(() => fs.writeFileSync(file, String(pid)));
+    child.once("close", () => fs.rmSync(file, { force: true }));
+  };
+  signal.addEventListener("abort", interrupt);
+  child.once("close", () => signal.removeEventListener("abort", interrupt));
+}
+
+/** Waits until a Terraform that was interrupted in this folder has ended, and says so. */
+export async function awaitStopped(folder: string, signal?: AbortSignal): Promise<void> {
+  const pid = stoppingIn(folder);
+  if (pid === undefined) return;
+  progress(
+    `${path.basename(folder)}: waiting for an interrupted Terraform (process ${pid}) to write its state`,
+  );
+  const end = performance.now() + WAIT_MS;
+  while (stoppingIn(folder) !== undefined && !signal?.aborted && performance.now() < end) await sleep(100);
+}
+
+function stoppingIn(folder: string): number | undefined {
+  const pid = Number(unlessFailing(() => fs.readFileSync(path.join(folder, STOPPING), "utf8")));
+  return isAlive(pid) ? pid : undefined;
+}
+
+/** Whether this user has a process with that id. */
+export function isAlive(pid: number): boolean {
+  return pid > 0 && unlessFailing(() => process.kill(pid, 0)) === true;
+}
+
+/** The process may just have ended, and the file may be gone. Neither must keep Terraform from stopping in order. */
+function unlessFailing<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
