@@ -54,7 +54,8 @@ export async function applyPlan(
 ): Promise<void> {
   const display = startProgress(planned, { verbose });
   const { signal, tell } = stop;
-  stop.tell = display.tell;
+  // Ctrl-C also ends the reader of a pipe, such as tee
+  if (process.stdout.isTTY) stop.tell = display.tell;
   let isDone = false;
   try {
     await runner.apply(planned.plan ?? {}, {

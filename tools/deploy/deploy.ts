@@ -11,7 +11,7 @@ import type { PlannedStack, StackRunner } from "./stack-runner";
  */
 export async function deploy(names: readonly string[], options: ApplyOptions): Promise<void> {
   requireTerminal(options);
-  const afterStop = `stopped; the state has everything that was created. To continue, run npx ${TOOLS_COMMAND} deploy again`;
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} deploy again`;
   await inSession(names, options, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);

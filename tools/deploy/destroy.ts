@@ -11,7 +11,7 @@ import type { PlannedStack, StackRunner } from "./stack-runner";
  */
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
   requireTerminal(options);
-  const afterStop = `stopped; the state has everything that is left. To continue, run npx ${TOOLS_COMMAND} destroy again`;
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} destroy again`;
   await inSession(names, options, afterStop, async (session) => {
     const { signal } = session.stop;
     await refuseDeployedDependents(session);
