@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { printFailure, runNarrated } from "../project/narrated-run";
 import type { SimulatedProject } from "../project/simulated-project";
+import { readCdktfJson } from "../../stacks/cdktf-json";
 import type { Interrupt } from "../../terminal/interrupt";
 import { timedLine } from "../../terminal/timed-line";
 import { bootVerdict, isHealthy, NamedVerdict, verdictLines } from "./boot-verdict";
@@ -48,10 +49,12 @@ export class LabRun {
     private readonly options: LabRunOptions,
     private readonly interrupt: Interrupt,
   ) {
-    this.settings = {
+    const counts = {
       CDKTF_MESOS_MASTER_COUNT: String(options.masters),
       CDKTF_MESOS_AGENT_COUNT: String(options.agents),
     };
+    // the app refuses them beside a list of hosts
+    this.settings = readCdktfJson(project.project).context?.hosts === undefined ? counts : {};
   }
 
   /** Runs all steps, and returns whether they succeeded. */
