@@ -5,6 +5,7 @@ import { isProject } from "../stacks/cdktf-json";
 import { stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
+import { requireSimulatedShell } from "../terraform/aws-environment";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
 import { jobNames } from "./jobs";
@@ -43,6 +44,7 @@ export function deployedProject(): DeployedProject {
 
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */
 export function stackOf(project: string): string {
+  requireSimulatedShell(project);
   if (stackNames(project).length === 0 && isProject(project)) {
     progress("synthesizing, because this folder has no synthesized stacks yet");
     provideTerraform();

@@ -5,6 +5,7 @@ import { type ListedStack, readManifest } from "../stacks/manifest";
 import { stackFolder, stackNames } from "../stacks/stack-files";
 import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
+import { requireSimulatedShell } from "../terraform/aws-environment";
 import { awaitStopped } from "../terraform/interrupted-terraform";
 import { provideTerraform } from "../terraform/provide-terraform";
 import { SafeStop } from "../terraform/safe-stop";
@@ -45,6 +46,7 @@ export async function inSession(
   work: (session: Session) => Promise<void>,
 ): Promise<void> {
   const project = process.cwd();
+  requireSimulatedShell(project);
   provideTerraform();
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));

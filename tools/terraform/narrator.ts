@@ -9,7 +9,7 @@ const RUNNING = /^wait-service: (\S+) is TASK_RUNNING$/;
 
 /** Lines that are hidden: Terraform's notes on its scripts, and the launcher's other messages on whether a task runs. */
 const HIDDEN =
-  /^(?:Executing: |Connecting to|Connected!|  [A-Z][\w ]+: |wait-service: \S+ (?:has been TASK_RUNNING |is not running$))/;
+  /^(?:Executing: |Connecting to|Connected!|Using configured bastion host|  [A-Z][\w ]+: |wait-service: \S+ (?:has been TASK_RUNNING |is not running$))/;
 
 /** Spinner and progress lines that cdktf redraws all the time. */
 const DECORATION = /^\s*(?:[⠁-⣿]|\d+ Stacks? deploying )/;
