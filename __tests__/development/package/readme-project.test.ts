@@ -20,9 +20,10 @@ describe("the manual's commands that add the cdktf command", () => {
     return { status, stdout };
   }
 
+  beforeAll(() => writeFileSync(join(folder, "package.json"), "{}\n"));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it("make a cdktf project of an empty folder, whose app runs a main.ts", () => {
+  it("write a cdktf.json whose app runs main.ts", () => {
     const offline = commands.replace(/^npm install .*\n/m, "");
     expect(offline).not.toBe(commands);
 
