@@ -7,7 +7,6 @@ import { synthesize } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
 import { requireSimulatedShell } from "../terraform/aws-environment";
 import { awaitStopped } from "../terraform/interrupted-terraform";
-import { provideTerraform } from "../terraform/provide-terraform";
 import { SafeStop } from "../terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
 import { explained } from "./failure";
@@ -47,7 +46,6 @@ export async function inSession(
 ): Promise<void> {
   const project = process.cwd();
   requireSimulatedShell(project);
-  provideTerraform();
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
   if (!options.skipSynth) {
