@@ -39,7 +39,7 @@ reads cdktf.json, terraform.tfvars, *.auto.tfvars and the TF_… variables. With
 
 /** The help on interrupts and exit codes of a command that changes something. */
 export const APPLY_HELP = `
-After Ctrl-C, Terraform finishes what it has begun and writes its state. Run the command again to continue.
+After Ctrl-C, Terraform ends its running steps and writes its state. Run the command again to continue.
 
 Exit codes:
   0    done

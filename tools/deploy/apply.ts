@@ -61,6 +61,8 @@ export async function applyPlan(
     await runner.apply(planned.plan ?? {}, {
       signal,
       onLine: (line) => {
+        // the interrupt has ended ssh too, which is no news about the machine
+        if (signal.aborted && /could not be reached at |trying again in /.test(line)) return;
         display.hear(line);
         onLine?.(line);
       },

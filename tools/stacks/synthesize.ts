@@ -28,7 +28,10 @@ export function synthesize(project: string, environment = process.env): string[]
   };
   const { status, stdout, stderr } = spawnSync(app, { ...options, encoding: "utf8" });
   const printed = `${stdout}${stderr}`.trim();
-  if (status !== 0) throw new Error(`the synth has failed:\n${printed || `${app} printed nothing`}`);
+  if (status !== 0)
+    throw new Error(
+      `the synth has failed:\n${withoutTraces(printed, environment) || `${app} printed nothing`}`,
+    );
   if (written() === before) throw new Error(`the program has synthesized nothing; end it with app.synth()`);
   const stacks = readManifest(project);
   removeOtherStacks(
@@ -44,6 +47,21 @@ export function synthesize(project: string, environment = process.env): string[]
   const errors = notes.filter((note) => note.startsWith("ERROR "));
   if (errors.length > 0) throw new Error(`the synth has failed:\n${errors.join("\n")}`);
   return [...(printed ? [printed] : []), ...notes];
+}
+
+/** Node's account of where a library has thrown an error, its stack frames outside the program, and cdktf's advice to skip validations. */
+const TRACES = [
+  /^\S*\/node_modules\/.*:\d+\n.*\n *\^+\n+/gm,
+  /^ +at .*(?:\/node_modules\/|\(?node:|\(<anonymous>\)).*\n/gm,
+  /^If you wish to ignore these validations.*\n/gm,
+  /\n*^Node\.js v[\d.]+$/gm,
+];
+
+/** Shortens a program's output to its error, and the lines of the program that have led to it. */
+function withoutTraces(printed: string, { CDKTF_LOG_LEVEL: level }: NodeJS.ProcessEnv): string {
+  return level === "debug"
+    ? printed
+    : TRACES.reduce((text, trace) => text.replace(trace, ""), printed).replace(/\n\s*\n/g, "\n");
 }
 
 /** The environment that cdktf gives a program. Both must synthesize the same, so this hides Terraform's variables too. */

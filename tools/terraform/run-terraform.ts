@@ -10,7 +10,7 @@ export interface RunOptions {
   readonly folder: string;
   /** More environment variables. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Makes Terraform finish what it has begun, write its state, and exit. */
+  /** Makes Terraform end its running steps, write its state, and exit. */
   readonly signal: AbortSignal;
   /** Called with each line of both outputs. */
   readonly onLine?: (line: string) => void;

@@ -40,8 +40,7 @@ export async function supervise(program: string, args: readonly string[]): Promi
   interruptOnAbort(child, folder, stop.signal);
   const changes = args[0] !== "plan";
   stop.signal.addEventListener("abort", () => {
-    if (changes)
-      tell(`${stack}: Terraform finishes what it has begun in the background, and writes its state`);
+    if (changes) tell(`${stack}: Terraform ends its running steps in the background, and writes its state`);
   });
 
   const [code] = (await once(child, "close")) as [number | null];

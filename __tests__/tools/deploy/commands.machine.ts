@@ -16,7 +16,7 @@ const COMMAND = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
 const APP = `
 const { Annotations, App, S3Backend, TerraformResource, TerraformStack, TerraformVariable } = require("cdktf");
 const app = new App();
-const { s3, problem } = app.node.getAllContext();
+const { s3, problem, invalid } = app.node.getAllContext();
 if (process.env.TF_VAR_secret) throw new Error("the synth sees a variable");
 const [top, base] = ["app", "base"].map((name) => new TerraformStack(app, name));
 function resource(stack, input, more = "") {
@@ -37,6 +37,7 @@ secret.addOverride("ephemeral", true);
 const size = resource(base, variable(base, "size", "small").stringValue).getStringAttribute("triggers_replace");
 resource(top, \`\${size}-\${variable(top, "colour", "red")}\`, \` \${secret}\`);
 Annotations.of(base)[problem ? "addError" : "addWarning"](problem ?? "take care");
+if (invalid) base.node.addValidation({ validate: () => [invalid] });
 app.synth();
 `;
 
@@ -200,6 +201,20 @@ describe("our own commands", () => {
 
     const exists = (file: string) => existsSync(join(project, "out/stacks", file));
     expect(["old", "kept/cdk.tf.json", "kept/errored.tfstate"].map(exists)).toEqual([false, false, true]);
+  });
+
+  it("show an error of the program with its place, but without the frames of libraries", async () => {
+    setContext({ invalid: "too many replicas" });
+
+    const { code, output } = await run("synth");
+
+    expect([code, ...output.split("\n")]).toEqual([
+      1,
+      "cdktf-mesos: the synth has failed:",
+      "Error: Validation failed with the following errors:",
+      "  [base] too many replicas",
+      expect.stringMatching(/^ +at .*my project\/main\.js:\d+/),
+    ]);
   });
 
   it("move the states to S3 only when asked, and destroy dependents first", async () => {

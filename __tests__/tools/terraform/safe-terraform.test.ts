@@ -154,7 +154,7 @@ it.each([
   const shown = printed(terminal);
 
   await shown("cdktf has exited");
-  await shown("shop: Terraform finishes what it has begun in the background, and writes its state");
+  await shown("shop: Terraform ends its running steps in the background, and writes its state");
   for (const name of [file, "go"].filter(Boolean)) writeFileSync(path("shop", name), "");
   await shown(message);
   terminal.stdin.end("\n");

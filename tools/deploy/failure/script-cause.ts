@@ -1,5 +1,6 @@
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
+import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import type { Diagnostic } from "../../terraform/diagnostics";
 import { applyLine } from "../progress/apply-line";
 import type { Role, Roles } from "../progress/roles";
@@ -116,8 +117,9 @@ function commandsFor({ kind, name }: Role, lines: readonly string[]): string[] {
   const word = shellWord(name);
   // without a verdict, it has not reached the launcher, and neither would these commands
   const hasRun = lines.some((line) => /^wait-(?:service|run): /.test(line));
-  // the last lines are now those of the previous version
-  const since = lines.some((line) => line.startsWith(`${name}: the update has failed`)) ? " --since 30m" : "";
+  // the last lines are now those of the previous version; a rehearsal keeps no older ones
+  const wasUndone = lines.some((line) => line.startsWith(`${name}: the update has failed`));
+  const since = wasUndone && !process.env[SIMULATED_VARIABLE] ? " --since 30m" : "";
   if (kind === "service" || kind === "job")
     return hasRun ? [`logs ${word}${since}`, `events ${word}`, "status"] : [];
   // ssh knows the agents of a group only by their number in the whole cluster

@@ -23,7 +23,7 @@ export function summarize({ plan = {}, template, folder }: PlannedStack): Summar
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
-  const tasks = tasksOf(changes);
+  const tasks = tasksOf(changes, clusters);
   const services = serviceItems(tasks, { changes, volumes, clusters });
   const items = {
     machines: machines.flatMap(({ name, cluster, action, detail, addresses }) =>

@@ -65,7 +65,7 @@ function addressesOf(...changes: (Change | undefined)[]): string[] {
 function effectOf(service: Service, tasks: Tasks, images: ReadonlyMap<string, string>): Effect | undefined {
   const { name, resource, definition } = service;
   if (resource.action !== "create" && resource.action !== "replace") return undefined;
-  if (isTainted(resource)) return restart("may-restart", "its last deploy failed", definition);
+  if (isTainted(resource)) return restart("may-restart", "its last deploy did not finish", definition);
   if (resource.action === "replace") return update(service, resource, images);
   if (tasks.teardownOf(name, resource.cluster)?.before === undefined)
     return { action: "start", detail: plural(definition.replicas, "replica") };

@@ -1,4 +1,5 @@
 /** Finds the resources of services and jobs in a plan. */
+import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { type Change, inputOf, scriptCall, triggersOf, uploadOf } from "./changes";
 import { type Definition, readDefinition } from "./definitions";
 
@@ -22,7 +23,7 @@ export interface Tasks {
 }
 
 /** Finds the services and jobs of a plan. */
-export function tasksOf(changes: readonly Change[]): Tasks {
+export function tasksOf(changes: readonly Change[], clusters: readonly ClusterSummary[]): Tasks {
   const services = changes.flatMap(serviceOf);
   const removed = changes.filter((one) => one.block === undefined && isService(one));
   const teardowns = changes.flatMap((teardown) => {
@@ -31,10 +32,14 @@ export function tasksOf(changes: readonly Change[]): Tasks {
   });
   const byName = new Map(teardowns.map(({ name, teardown }) => [`${teardown.cluster}/${name}`, teardown]));
   const jobs = new Set(changes.map((one) => scriptCall(one, "deploy-job")?.args[1]));
-  const declared = new Set(services.map(({ name }) => name));
-  // Once a construct is gone, its name does not show its kind. But it cannot be a service if none is removed.
+  const declared = new Set(
+    [...services, ...clusters.flatMap(({ tasks = [] }) => tasks)].map(({ name }) => name),
+  );
+  const isRenamed = ({ name, resource }: Service) =>
+    resource.action === "replace" && byName.get(`${resource.cluster}/${name}`)?.action === "create";
+  // A name that the code no longer has does not show its kind. But it is no service if none is removed or renamed.
   const isJob = (name: string) =>
-    jobs.has(name) || (!declared.has(name) && removed.length === 0 && changes.some(isOldJob));
+    jobs.has(name) || (!declared.has(name) && removed.length === 0 && !services.some(isRenamed));
   return {
     services,
     removed,
@@ -56,11 +61,6 @@ function serviceOf(resource: Change): Service[] {
 function isService(change: Change): boolean {
   const [before] = triggersOf(change);
   return "definition" in before && "repair" in before;
-}
-
-function isOldJob(change: Change): boolean {
-  const [before] = triggersOf(change);
-  return change.block === undefined && "version" in before && "repair" in before;
 }
 
 /** Names of the triggers that differ, or may differ, after the deploy. */

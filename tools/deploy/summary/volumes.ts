@@ -2,6 +2,7 @@ import { CLUSTER_TAG, tagOf } from "../../terraform/plan";
 import { type Change, inputOf, isDeleted, scriptCall } from "./changes";
 import { isContacted } from "./hosts";
 import type { Machine } from "./machines";
+import { nameList } from "./name-list";
 import type { DataAction, Item } from "./summary";
 
 /** A volume that exists before the deploy. */
@@ -30,6 +31,13 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     if (type === "terraform_data" && fate && folder)
       removals.set(folder.split("/").slice(-2).join("/"), change);
   }
+  // A volume that is renamed starts empty.
+  const added = changes.flatMap(({ type, action, after }) => {
+    const { fate, folder } = inputOf(after);
+    return type === "terraform_data" && action === "create" && fate && folder
+      ? folder.replace(/.*\//, "")
+      : [];
+  });
   // A deploy that was interrupted may have left a disk without the other resource.
   return [...new Set([...removals.keys(), ...disks.keys()])].sort().map((key) => {
     const [cluster = "", name = ""] = key.split("/");
@@ -38,12 +46,12 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     const machine = machines.find((one) => one.cluster === cluster && one.name === host && isOnAws(one));
     // A machine that is created was lost.
     const isNew = machine?.action === "replace" || machine?.action === "create";
-    const effect = disk
-      ? diskEffect(disk, host, isNew)
-      : folderEffect(removal as Change, host, machine, isNew);
+    let effect = disk ? diskEffect(disk, host, isNew) : folderEffect(removal as Change, host, machine, isNew);
     const addresses = [disk, removal].flatMap((one) =>
       one !== undefined && isDeleted(one) ? one.address : [],
     );
+    if (removal?.action === "destroy" && added.length > 0)
+      effect = { ...effect, detail: `${effect.detail}; no data goes to the new ${nameList(added)}` };
     const isInterrupted = removal?.after !== undefined && (isNew || machine?.action === "resize");
     return { name, cluster, ...effect, addresses, host, isInterrupted };
   });
@@ -62,7 +70,7 @@ function diskEffect(disk: Change, host: string, isOnNewMachine: boolean): Effect
       : { detail: "" };
   const fate = disk.action === "replace" ? "replaced" : "deleted";
   if (disk.before?.final_snapshot === true)
-    return { action: "keep", detail: `${what}; ${fate}, but its data is kept as a snapshot` };
+    return { action: "keep", detail: `as a snapshot, for which you pay; the ${what} is ${fate}` };
   return { action: "delete", detail: `${what}; ${fate} without a snapshot` };
 }
 

@@ -39,6 +39,8 @@ export function howToDeploy(
     `  npx cdktf-mesos deploy ${names}`,
     `  npx cdktf-mesos destroy ${names}`,
     ...folders.map((folder) => `  terraform -chdir=${shellWord(folder)} state list`),
+    "",
+    "That folder is a copy of your project, and is deleted afterwards. To try a change, make it there.",
   ];
 }
 

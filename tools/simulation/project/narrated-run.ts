@@ -45,6 +45,7 @@ export async function runNarrated(
   const narrator = new Narrator(print);
   if (!args.includes(SKIP_SYNTH)) narrator.tell("synthesizing the stacks");
   let child: ChildProcess | undefined;
+  let isAdvice = false;
   const run = await project.cdktfMesos([verb, ...stacks, "--auto-approve", "--verbose", ...args], {
     env,
     onStart: (started) => {
@@ -52,7 +53,9 @@ export async function runNarrated(
       interrupt.passTo(started);
     },
     onLine: (line) => {
-      narrator.hear(line);
+      // the commands to try next would work on the real account
+      isAdvice ||= line === "Next:";
+      if (!isAdvice) narrator.hear(line);
       if (child !== undefined) onLine?.(narrator, child);
     },
   });

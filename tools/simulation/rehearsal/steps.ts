@@ -165,7 +165,7 @@ export class Play {
     print("");
     const shop = await openShop(this.project.account);
     howToReach(this.project, stacks, { directory, shopUrl: shop.url }).forEach(print);
-    print(`Your application, or Sock Shop: ${shop.url}`);
+    print(`Your application: ${shop.url}`);
     if (this.project.account.routers().length > 0)
       print(`Any route, over HTTP: curl --header 'Host: NAME' ${shop.url}`);
     print("");

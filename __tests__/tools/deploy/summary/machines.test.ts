@@ -77,8 +77,15 @@ describe("on AWS", () => {
   test("removed volumes are deleted, or kept as a snapshot", () => {
     expect(itemsOf(planOf(VOLUMES, TWO), "data")).toEqual([
       "delete cache: folder on agent-2",
-      "keep data: disk of 10 GiB; deleted, but its data is kept as a snapshot",
+      "keep data: as a snapshot, for which you pay; the disk of 10 GiB is deleted",
       "delete scratch: disk of 5 GiB; deleted without a snapshot",
+    ]);
+  });
+
+  test("a renamed volume starts empty", () => {
+    const named = (name: string) => onAws({}, (cluster) => cluster.addVolume(name, { sizeGiB: 10 }));
+    expect(itemsOf(planOf(named("old"), named("fresh")), "data")).toEqual([
+      expect.stringMatching(/^keep old: .*; no data goes to the new fresh$/),
     ]);
   });
 

@@ -94,7 +94,7 @@ test("a service starts again after its only master", () => {
 
 test("a service whose deploy has failed may restart", () => {
   expect(services(WEB, WEB, { tainted: /^null_resource\.Web/ })).toEqual([
-    "may-restart web: its last deploy failed; rolling",
+    "may-restart web: its last deploy did not finish; rolling",
   ]);
 });
 
@@ -200,6 +200,7 @@ test("jobs are added, updated, run, checked and removed", () => {
   expect(jobs(first, job({ ...nightly, image: "job:2" }))).toEqual(["update job: applies to its next run"]);
   expect(jobs(once, job({ runOnDeploy: true, image: "job:2" }))).toEqual(["run job: in this deploy"]);
   expect(jobs(once, job({ runOnDeploy: true }, { repair: "1" }))).toEqual(["check job: repair"]);
+  expect(jobs(first, job({ ...nightly, jobName: "other" }))).toEqual(["remove job", "add other"]);
   expect([jobs(first, EMPTY), jobs(first, undefined), services(first, EMPTY)]).toEqual([
     ["remove job"],
     ["remove job"],

@@ -36,6 +36,8 @@ describe("howToReach", () => {
       "  npx cdktf-mesos destroy mesos",
       "  terraform -chdir=cdktf.out/stacks/mesos state list",
       "",
+      "That folder is a copy of your project, and is deleted afterwards. To try a change, make it there.",
+      "",
       "The machines, by SSH, and as root without SSH:",
       "",
       "  master-1",
