@@ -34,6 +34,9 @@ export interface NarratedRun extends CommandRun {
 /** Argument for stacks that are synthesized already. */
 export const SKIP_SYNTH = "--skip-synth";
 
+/** How Terraform ends a saved plan, even if that destroys the stack. */
+const APPLIED = "Apply complete! Resources: 0 added, 0 changed,";
+
 /** Deploys or destroys stacks and prints the progress. */
 export async function runNarrated(
   project: SimulatedProject,
@@ -55,7 +58,8 @@ export async function runNarrated(
     onLine: (line) => {
       // the commands to try next would work on the real account
       isAdvice ||= line === "Next:";
-      if (!isAdvice) narrator.hear(line);
+      if (!isAdvice)
+        narrator.hear(verb === "destroy" ? line.replace(APPLIED, "Destroy complete! Resources:") : line);
       if (child !== undefined) onLine?.(narrator, child);
     },
   });
