@@ -106,14 +106,18 @@ describe.each([
 
     if (index !== 1) return;
     it(`has deployed a cluster for which ${other} plans no change`, async () => {
-      const states = () => STACKS.map((stack) => project.state(stack).resources);
-      const before = states();
+      // only ids: cdktf also saves attributes that AWS has changed, such as the machine of an address
+      const ids = () =>
+        STACKS.flatMap((stack) => project.state(stack).resources).flatMap(({ instances }) =>
+          instances.map(({ attributes }) => attributes.id),
+        );
+      const before = ids();
       const output = await succeeded(start([process.execPath, ...COMMANDS[other]("deploy")]));
 
       expect(plainText(output).match(/No changes\. Your infrastructure matches/g)).toHaveLength(
         STACKS.length,
       );
-      expect(states()).toEqual(before);
+      expect(ids()).toEqual(before);
     });
   });
 });
