@@ -1,4 +1,5 @@
 import { hasDeclared, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
+import { outputsInLocalState } from "../../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { print, progress } from "../../terminal/print";
@@ -37,8 +38,7 @@ export class Results {
     this.clusters = servingClusters(chosen, all);
     this.own = new Map(chosen.map(({ name, template }) => [name, ownOutputNames(template)]));
     for (const { name } of all) {
-      if (this.own.get(name)?.length || this.clusters.some(({ stack }) => stack === name))
-        void this.read(name);
+      if (this.own.get(name)?.length || this.clusters.some(({ stack }) => stack === name)) this.begin(name);
     }
   }
 
@@ -50,7 +50,7 @@ export class Results {
 
   /** Reads the outputs of a stack again, after an apply. */
   public changed(stack: string): void {
-    if (this.outputs.has(stack)) void this.read(stack);
+    if (this.outputs.has(stack)) this.begin(stack);
   }
 
   /** Prints the results. It never fails, because the deploy has succeeded. */
@@ -58,7 +58,7 @@ export class Results {
     const [values, urls]: [string[], string[]] = [[], []];
     for (const [stack, early] of this.outputs) {
       // the first attempt fails if the stack needed an init
-      const outputs = (await early) ?? (await this.read(stack));
+      const outputs = (await early) ?? this.fromFile(stack) ?? (await this.read(stack));
       const clusters = this.clusters.filter((one) => one.stack === stack);
       try {
         if (outputs === undefined) throw new Error("terraform output has failed");
@@ -85,16 +85,23 @@ export class Results {
     });
   }
 
+  /** Starts Terraform if it is needed. A file is read at the end. */
+  private begin(stack: string): void {
+    this.outputs.set(stack, this.fromFile(stack) ? Promise.resolve(undefined) : this.read(stack));
+  }
+
+  private fromFile(stack: string): StackOutputs | undefined {
+    return outputsInLocalState(stackFolder(this.session.project, stack)) as StackOutputs | undefined;
+  }
+
   private read(stack: string): Promise<StackOutputs | undefined> {
     const { project, stop } = this.session;
-    const outputs = runTerraform(["output", "-no-color", "-json"], {
+    return runTerraform(["output", "-no-color", "-json"], {
       folder: stackFolder(project, stack),
       signal: stop.signal,
     })
       .then(({ code, output }) => (code === 0 ? (JSON.parse(output.join("\n")) as StackOutputs) : undefined))
       .catch(() => undefined);
-    this.outputs.set(stack, outputs);
-    return outputs;
   }
 }
 
