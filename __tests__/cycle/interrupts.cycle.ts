@@ -42,7 +42,7 @@ const INTERRUPTS = {
 };
 type Interrupt = keyof typeof INTERRUPTS;
 
-/** What is interrupted, when, at which line of Terraform, and what comes next. Each begins where the one before has ended. */
+/** Each row has the change, the moment, the line of Terraform that marks it, and the next command. The rows depend on their order. */
 const MOMENTS: readonly (readonly ["first deploy" | "update" | "destroy", string, RegExp, Verb])[] = [
   ["first deploy", "the network is created", /aws_vpc\..*Creation complete/, "destroy"],
   ["first deploy", "machines are created", /aws_instance\..*Creation complete/, "deploy"],

@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { readStack, stackFolder } from "../stacks/stack-files";
+import { dataFolder, readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import type { Plan } from "../terraform/plan";
@@ -80,8 +80,7 @@ export class StackRunner {
    * @throws TerraformFailure
    */
   public async prepare(signal: AbortSignal): Promise<boolean> {
-    const data = path.resolve(this.folder, process.env.TF_DATA_DIR || ".terraform");
-    if (!fs.existsSync(data) || this.options.migrateState) await this.init(signal);
+    if (!fs.existsSync(dataFolder(this.folder)) || this.options.migrateState) await this.init(signal);
     return this.isInitDone;
   }
 

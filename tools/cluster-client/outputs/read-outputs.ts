@@ -1,7 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import { dataFolder, hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { progress } from "../../terminal/print";
 import { provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
@@ -37,7 +37,7 @@ export function readOutputs(project: string, stack: string): StackOutputs {
  * @returns undefined if there is no state to read, or if Terraform was initialized in the folder and so knows better where the state is
  */
 function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefined {
-  const record = path.resolve(folder, process.env.TF_DATA_DIR || ".terraform", "terraform.tfstate");
+  const record = path.join(dataFolder(folder), "terraform.tfstate");
   const place = hasStack(folder) && !fs.existsSync(record) ? placeOfState(folder) : undefined;
   if (place === undefined) return undefined;
   const reader = path.join(folder, READER);

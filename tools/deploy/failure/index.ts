@@ -4,6 +4,7 @@ import { program } from "commander";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import { TOOLS_COMMAND } from "../../terminal/command-name";
+import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
 import { shellWord } from "../../terminal/shell-word";
 import { type Diagnostic, diagnosticsIn, isCondition } from "../../terraform/diagnostics";
@@ -128,6 +129,6 @@ function grouped(causes: readonly Cause[]): Cause[] {
 }
 
 function headline({ names = [], text }: Cause): string {
-  const sorted = [...new Set(names)].sort(new Intl.Collator("en", { numeric: true }).compare);
+  const sorted = [...new Set(names)].sort(naturalOrder);
   return names.length === 0 ? text : `${sorted.join(", ")}: ${text}`;
 }

@@ -1,6 +1,6 @@
 import { printable } from "../../terminal/printable";
 
-/** What Terraform does to a resource, in the words of a plan. */
+/** An action on a resource, as a plan names it. */
 export type Action = "create" | "update" | "delete";
 
 /** A line that `terraform apply` prints about a resource. */

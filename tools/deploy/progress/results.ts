@@ -14,7 +14,7 @@ const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|cross-stack-o
 /** Outputs of the library's app, which the commands read. */
 const OF_APP = ["cluster", "master_addresses", "agent_addresses", "ssh", "exports", "shop_urls"];
 
-/** The end of a deploy: the user's own outputs, and the URLs. It reads the outputs while Terraform plans. */
+/** The end of a deploy: the user's own outputs, and the URLs. Remote states are read while Terraform plans. */
 export class Results {
   private readonly clusters: readonly ServingCluster[];
   /** Names of the user's own outputs, by stack. */

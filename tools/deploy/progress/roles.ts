@@ -16,7 +16,7 @@ export interface Role extends Steps {
   readonly cluster?: string;
 }
 
-/** What happens while a resource is created, changed or deleted. An action without a step takes no time. */
+/** The step to show while a resource is created, changed or deleted. An action without a step takes no time. */
 interface Steps {
   readonly create?: string;
   readonly update?: string;

@@ -3,7 +3,7 @@ import type { Role } from "./roles";
 
 /** The meaning of a line that a script has printed. With none of these, it is routine. */
 export interface Reading {
-  /** What happens now. */
+  /** The current step. */
   readonly step?: string;
   /** A message that the user must see. */
   readonly message?: string;

@@ -1,4 +1,5 @@
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
+import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
 import type { PlannedStack } from "../stack-runner";
 import type { Action, ApplyLine } from "./apply-line";
@@ -82,9 +83,8 @@ export class Tracker {
       for (const action of change.actions) if (action in VERBS) this.add(address, action as Action, role);
     }
     const rank = ({ role }: Subject) => (role === undefined ? KINDS.length : KINDS.indexOf(role.kind));
-    const { compare } = new Intl.Collator("en", { numeric: true });
     this.rows = [...this.subjects.values()]
-      .sort((one, other) => rank(one) - rank(other) || compare(one.row.name, other.row.name))
+      .sort((one, other) => rank(one) - rank(other) || naturalOrder(one.row.name, other.row.name))
       .map(({ row }) => row);
   }
 

@@ -1,5 +1,6 @@
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
+import { naturalOrder } from "../../terminal/natural-order";
 import { constructPaths } from "../../terraform/deploy-log";
 import type { Plan, ResourceChange, Values } from "../../terraform/plan";
 import type { ResourceAction } from "./summary";
@@ -80,12 +81,9 @@ function masked(value: unknown, marks: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, member(key, one)]));
 }
 
-/** Created on first use, because that takes time which a plan without changes can save. */
-let collator: Intl.Collator | undefined;
-
 /** Sorts `agent-2` before `agent-10`. */
 export function byName(one: { readonly name: string }, other: { readonly name: string }): number {
-  return (collator ??= new Intl.Collator("en", { numeric: true })).compare(one.name, other.name);
+  return naturalOrder(one.name, other.name);
 }
 
 /** Whether the existing object is deleted, with a successor or without. */
