@@ -31,6 +31,9 @@ const OWN: PropertyKinds<MesosJobProps> = {
 const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
   ...{ cluster: true, image: true, shellCommand: true, command: true, args: true, user: true },
   ...{ environment: true, secrets: true, secretsVersion: true, cpus: true, memoryMiB: true, volumes: true },
+  ...{ workingDirectory: true, stopSignal: true, memoryLimitMiB: true, ulimits: true, capabilities: true },
+  ...{ files: true, tmpfs: true, sharedMemoryMiB: true, readOnlyRoot: true },
+  ...{ application: true, aliases: true, localHostName: true, extraHosts: true },
   ...{
     labels: true,
     links: true,

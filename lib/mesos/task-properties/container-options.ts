@@ -1,11 +1,15 @@
 import type { IMesosCluster } from "../i-mesos-cluster";
 import type { DefaultsVersion } from "./defaults-version";
+import type { LimitOptions } from "./limit-options";
+import type { MountOptions } from "./mount-options";
+import type { NameOptions } from "./name-options";
+import type { ProcessOptions } from "./process-options";
 import type { TaskLink } from "./task-link";
 import type { TaskSecret } from "./task-secret";
 import type { TaskVolume } from "./task-volume";
 
 /** Properties that services and jobs share. Mesos runs both as tasks. */
-export interface ContainerOptions {
+export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOptions, NameOptions {
   /** The cluster that runs the task. */
   readonly cluster: IMesosCluster;
   /** Docker image of the task, with a tag or a digest, like `weaveworksdemos/catalogue:0.3.5`; or `TaskImage.fromFolder(…)`. */

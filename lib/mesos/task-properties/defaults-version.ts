@@ -19,6 +19,8 @@ export enum DefaultsVersion {
   V5 = 5,
   /** As `V5`, a `MesosCluster` refuses to be the second of its name (see `allowSameName`), and the monitoring page names machines. */
   V6 = 6,
+  /** As `V6`, and tasks follow Docker: `args` replace the image's whole command, and only the main process gets the image's `STOPSIGNAL`. */
+  V7 = 7,
 }
 
 /** Defaults that differ between versions. */
@@ -41,6 +43,7 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10 },
 };
 
 /** The version for new clusters. */

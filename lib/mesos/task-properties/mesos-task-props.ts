@@ -1,5 +1,6 @@
 import type { ContainerOptions } from "./container-options";
 import type { HealthCheck } from "./health-check";
+import type { PublishedPort } from "./published-port";
 import type { TaskRoute } from "./task-route";
 import type { UpdateStrategy } from "./update-strategy";
 
@@ -34,6 +35,12 @@ export interface MesosTaskProps extends ContainerOptions {
    * @default - none: only other tasks reach it
    */
   readonly routes?: TaskRoute[];
+  /**
+   * TCP and UDP ports of the cluster that lead to the task, for the networks that each of them names.
+   *
+   * @default - none
+   */
+  readonly publishedPorts?: PublishedPort[];
   /**
    * Time that open requests of `routes` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
    *

@@ -20,6 +20,18 @@ export interface TaskVolume {
    * @default false
    */
   readonly readOnly?: boolean;
+  /**
+   * Folder within the volume that the task gets, like `uploads`. It is created if it is missing.
+   *
+   * @default - the whole volume
+   */
+  readonly subPath?: string;
+  /**
+   * Whether several replicas of the task may write to it at once.
+   *
+   * @default false
+   */
+  readonly allowConcurrentWriters?: boolean;
 }
 
 /** Highest number of volumes of a task: `fill-volumes` of the launcher has an exit code for each. */
