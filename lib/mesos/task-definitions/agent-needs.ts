@@ -1,0 +1,45 @@
+/** The one place that says which properties of a task need an agent that a later release has set up. */
+import type { TaskSpec } from "../task-properties/task-rules";
+import { type TaskInfo, USER_VARIABLE } from "./definition-format";
+
+/** A property that a task uses, and the least level of an agent that carries it out. Agents of earlier releases have level 0. */
+export interface AgentNeed {
+  readonly property: string;
+  readonly level: number;
+}
+
+/** Start of the names of the variables that tell an agent how to start a task. */
+const PREFIX = "CDKTF_MESOS_";
+
+/**
+ * What each such variable stands for. One that is not listed needs level 1, and is named like its property: `CDKTF_MESOS_STOP_SIGNAL`
+ * stands for `stopSignal`.
+ */
+const VARIABLES: Readonly<Record<string, AgentNeed>> = {
+  [USER_VARIABLE]: { property: "user", level: 0 },
+};
+
+/** Properties that need a renewed agent, although they set no such variable. */
+const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
+  { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
+];
+
+/** The properties of a task that agents of earlier releases would ignore. */
+export function agentNeeds(spec: TaskSpec, { command }: Pick<TaskInfo, "command">): AgentNeed[] {
+  const names = (command.environment?.variables ?? []).map(({ name }) => name);
+  const needs = [
+    ...names.filter((name) => name.startsWith(PREFIX)).map(needOfVariable),
+    ...OTHERS.filter((other) => other.isUsed(spec)).map(({ property, level }) => ({ property, level })),
+  ];
+  return needs.filter(({ level }) => level > 0);
+}
+
+function needOfVariable(name: string): AgentNeed {
+  const words = name.slice(PREFIX.length).toLowerCase();
+  return (
+    VARIABLES[name] ?? {
+      property: words.replace(/_(.)/g, (_, first: string) => first.toUpperCase()),
+      level: 1,
+    }
+  );
+}
