@@ -19,6 +19,9 @@ describe("the mesos-containerizer of an agent", () => {
     sandbox.command("chown", "");
     sandbox.command("mount", `[[ $3 == /etc/group ]] || cp "$2" '${sandbox.path("users")}'`);
     sandbox.command("unshare", 'printf "%s\\n" "$MESOS_CONTAINERIZER_LAUNCH_INFO"');
+    // its /etc is that of the image, or a target of the simulated mount
+    const users = "opt/cdktf-mesos/lib/task-user.sh";
+    sandbox.write(users, sandbox.read(users).replaceAll(sandbox.path("etc"), "/etc"));
     const script = sandbox.read(PROGRAM);
     sandbox.write(PROGRAM, script.replace(/^PATH=.*$/m, `PATH='${sandbox.path("bin")}':$PATH`));
   });

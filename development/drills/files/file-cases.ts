@@ -425,6 +425,12 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
       ].map((file) => [file, "is only needed to pull an image, and those of this drill are simulated"]),
     ),
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
+    ...Object.fromEntries(
+      ["lib/launch-info.sh", "lib/task-user.sh"].map((file) => [
+        `${OPT}/${file}`,
+        "is only needed by tasks that the launcher starts, and this drill starts its own",
+      ]),
+    ),
     [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     "/etc/systemd/journald@mesos-tasks.conf": "sets limits of a journal that works without them",
     [`${SYSTEMD}/mesos-agent.socket`]:
