@@ -73,7 +73,9 @@ describe("enter-task", () => {
   it("says so if the agent has no such container", () => {
     expect(enter("absent", "true")).toMatchObject({
       status: 2,
-      stderr: expect.stringMatching(/^sock-shop: the agent has no container of this task: .* rehearsal/),
+      stderr: expect.stringMatching(
+        /^sock-shop: the agent has no container of this task; it may have just ended/,
+      ),
     });
   });
 

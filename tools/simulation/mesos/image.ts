@@ -22,6 +22,14 @@ export interface RunnableImage {
   readonly isWhole?: boolean;
 }
 
+/** The kinds of images, as `container.sh` names them. */
+export type ImageKind = "whole" | "simulated" | "placeholder";
+
+export function kindOf({ isWhole, isPlaceholder }: RunnableImage): ImageKind {
+  if (isWhole) return "whole";
+  return isPlaceholder ? "placeholder" : "simulated";
+}
+
 /** A stand-in image: a folder with `image.json` and programs at their paths in the image. */
 export interface Image extends RunnableImage {
   /** Folder of its files. */

@@ -3,6 +3,8 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
 import { diskLink, type DiskStore } from "../aws/account/disks";
+import type { NamespaceMode } from "../aws/account/namespace";
+import { removeTree } from "../aws/account/remove-tree";
 import type { Machine } from "./machine";
 
 const PROGRAMS = path.join(__dirname, "stand-in/disk-programs.sh");
@@ -17,6 +19,7 @@ export class FolderDisks implements DiskStore {
   constructor(
     private readonly directory: string,
     private readonly machine: (id: string) => Machine | undefined,
+    private readonly mode: NamespaceMode,
   ) {
     this.clear();
   }
@@ -32,7 +35,8 @@ export class FolderDisks implements DiskStore {
   }
 
   public async snapshot(id: string, snapshotId: string): Promise<void> {
-    await promisify(execFile)("cp", ["--archive", `${this.folder(id)}/.`, this.folder(snapshotId)]);
+    const copy = ["cp", "--archive", `${this.folder(id)}/.`, this.folder(snapshotId)];
+    await promisify(execFile)("env", [...this.mode.asRoot, ...copy]);
   }
 
   public async attach(id: string, instanceId: string): Promise<void> {
@@ -52,12 +56,12 @@ export class FolderDisks implements DiskStore {
   }
 
   public async remove(id: string): Promise<void> {
-    fs.rmSync(this.folder(id), { recursive: true, force: true });
+    removeTree(this.folder(id));
   }
 
   /** Deletes all that are not attached. */
   public clear(): void {
-    fs.rmSync(this.directory, { recursive: true, force: true });
+    removeTree(this.directory);
   }
 
   private folder(id: string): string {

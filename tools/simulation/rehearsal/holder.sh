@@ -64,14 +64,18 @@ main() {
   local pid rest
   read -r pid rest </proc/self/stat
 
+  mount --bind "$root" "$root"
   hostname "$2"
   connect_network "$3"
   mount_usr
   mount_node "$4"
   mount_devices
   mount_proc
+  # Containers need namespaces of their own, which Linux refuses to processes whose root is not that of all mounts.
+  cd "$root"
+  mount --no-mtab --move . /
   # shellcheck disable=SC2016 # expanded by the shell inside
-  exec chroot "$root" /bin/bash -c 'cd / && echo "ready $0" && while read -r _; do :; done' "$pid"
+  exec chroot . /bin/bash -c 'cd / && echo "ready $0" && while read -r _; do :; done' "$pid"
 }
 
 main "$@"

@@ -11,7 +11,6 @@ import { type NamespaceMode, namespaceMode } from "../aws/account/namespace";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import type { CloudObject } from "../aws/provider";
 import { addImageArchive } from "../mesos/registry/image-archive";
-import { isOnPath } from "../../terminal/find-program";
 import { Bastions } from "./bastions";
 import { FolderDisks } from "./disks";
 import { ExistingHosts } from "./existing-hosts";
@@ -20,7 +19,7 @@ import { Machine, sweepMachines } from "./machine";
 import type { ClusterOptions } from "./mesos/cluster";
 import { Clusters, Placement } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
-import { OwnImages } from "./mesos/own-images";
+import { lackedForImages, NEEDS_ALL_USERS, OwnImages } from "./mesos/own-images";
 import { ADOPT_HOST } from "./node-stand-ins";
 import { OwnHosts } from "./own-hosts";
 import type { Forwarding } from "./ssh-server";
@@ -37,7 +36,7 @@ export interface RehearsalOptions extends Pick<ClusterOptions, "seed" | "startDe
   /** Folder for its keys and the machines' root directories, used by nothing else. Created if it is missing. */
   readonly directory: string;
   /**
-   * Archives with images, in which tasks run as they are. This needs root.
+   * Archives with images, in which tasks run as they are.
    *
    * @default - all images are simulated
    */
@@ -100,7 +99,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
   const sshServerAt = (address: string) => existing.at(address) ?? cloud.sshServerAt(address);
   const instance = (id: string) => existing.instance(id) ?? own.instance(id) ?? cloud.instance(id);
   const instances = () => [...cloud.instances(), ...existing.instances(), ...own.instances()];
-  const disks = new FolderDisks(path.join(directory, "disks"), (id) => instance(id)?.machine);
+  const disks = new FolderDisks(path.join(directory, "disks"), (id) => instance(id)?.machine, mode);
   return {
     hooks: withDisks(cloud, disks),
     sshPort: network.sshPort,
@@ -158,20 +157,13 @@ async function ownImages(
   { directory, images: archives = [] }: RehearsalOptions,
   mode: NamespaceMode,
 ): Promise<OwnImages> {
-  const lacks = lackedForImages(mode);
+  const lacks = lackedForImages();
   if (lacks !== undefined) return new OwnImages(undefined, lacks, archives);
   const registries = path.join(directory, "registries");
   if (archives.length > 0) fs.mkdirSync(registries, { recursive: true, mode: 0o700 });
   const names: string[] = [];
   for (const archive of archives) names.push(...(await addImageArchive(archive, registries)));
-  return new OwnImages(registries, undefined, names);
-}
-
-/** The missing requirement of this host for tasks in images, if any. Their files belong to many users, and a user namespace has only one. */
-function lackedForImages(mode: NamespaceMode): string | undefined {
-  if (mode.unshare.includes("--user")) return "root; use sudo";
-  if (process.arch !== "x64") return "an x86 processor, as agents have";
-  return isOnPath("python3") ? undefined : "the program python3";
+  return new OwnImages(registries, mode.hasAllUsers ? undefined : NEEDS_ALL_USERS, names);
 }
 
 /** Ids of the instances that serve routes. */

@@ -8,6 +8,7 @@ import { listenInside } from "../aws/account/machine-listener";
 import { createMachineRoot, emptyVolatile, USERS } from "../aws/account/machine-root";
 import { NamespaceMode } from "../aws/account/namespace";
 import { commandLineOf, FAMILY_VARIABLE, orIfGone, signalProcess } from "../aws/account/process-family";
+import { removeTree } from "../aws/account/remove-tree";
 import type { Outcome } from "../mesos/status-update";
 import { findProgram } from "../../terminal/find-program";
 import { MachineCommand } from "./machine-command";
@@ -102,7 +103,7 @@ export class Machine {
     if (fs.existsSync(root)) emptyVolatile(root);
     else createMachineRoot(root, { name: options.name, users: USERS });
     const holder = await holdMachine(root, options).catch((error: unknown) => {
-      fs.rmSync(options.directory, { recursive: true, force: true });
+      removeTree(options.directory);
       throw error;
     });
     fs.writeFileSync(holderFile(options.directory), `${holder.pid}\n`);
@@ -126,6 +127,11 @@ export class Machine {
     this.name = options.name;
     this.address = options.address ?? EXAMPLE_ADDRESS;
     this.root = path.join(options.directory, "root");
+  }
+
+  /** The kind of its namespaces. */
+  public get mode(): NamespaceMode {
+    return this.options.mode;
   }
 
   /** Whether it has power and its first process still runs. */
@@ -232,7 +238,7 @@ export class Machine {
   /** Cuts the power and removes the machine's folder. */
   public async powerOff(): Promise<void> {
     await this.cutPower();
-    fs.rmSync(this.options.directory, { recursive: true, force: true });
+    removeTree(this.options.directory);
   }
 }
 
@@ -249,7 +255,7 @@ export async function sweepMachine(directory: string): Promise<void> {
     signalProcess(pid, "SIGKILL");
     await processGone(pid, machineName(path.basename(directory)));
   }
-  fs.rmSync(directory, { recursive: true, force: true });
+  removeTree(directory);
 }
 
 /** Sweeps every machine that a killed rehearsal left in its directory, and returns the folder for machines. */

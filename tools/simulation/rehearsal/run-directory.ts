@@ -1,5 +1,5 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
+import { removeTree } from "../aws/account/remove-tree";
 import { endProcessesOf } from "../aws/account/stale-processes";
 import { makeRunDirectory } from "../project/run-directory";
 import { requireProject } from "../project/staged-project";
@@ -24,5 +24,5 @@ export async function makeRehearsalDirectory(source: string): Promise<string> {
 async function sweepRehearsal(directory: string): Promise<void> {
   await sweepMachines(directory);
   await endProcessesOf(directory);
-  fs.rmSync(directory, { recursive: true, force: true });
+  removeTree(directory);
 }

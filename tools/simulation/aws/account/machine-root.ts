@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { copyPrivatePrograms } from "../../../system/programs";
+import { removeTree } from "./remove-tree";
 
 /** Options for creating a machine's root directory. */
 export interface MachineRootOptions {
@@ -87,7 +88,7 @@ export function createMachineRoot(root: string, options: MachineRootOptions): vo
 export function emptyVolatile(root: string): void {
   for (const directory of ["run", "tmp"]) {
     const names = fs.readdirSync(path.join(root, directory));
-    for (const name of names) fs.rmSync(path.join(root, directory, name), { recursive: true, force: true });
+    for (const name of names) removeTree(path.join(root, directory, name));
   }
   fs.mkdirSync(path.join(root, "run/lock"));
 }

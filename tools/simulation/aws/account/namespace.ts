@@ -11,6 +11,10 @@ export interface NamespaceMode {
   readonly nsenter: readonly string[];
   /** Options of `nsenter(1)` to enter only the machine's network, and keep the host's files and processes. */
   readonly network: readonly string[];
+  /** Whether machines have other user ids than that of root. */
+  readonly hasAllUsers: boolean;
+  /** Start of a command line that has the rights of a machine's root on the host's files. */
+  readonly asRoot: readonly string[];
 }
 
 const ROOT_MODE: NamespaceMode = {
@@ -18,6 +22,8 @@ const ROOT_MODE: NamespaceMode = {
   unshare: ["--mount", "--pid", "--uts", "--net"],
   nsenter: ["--mount", "--pid", "--uts", "--net"],
   network: ["--net"],
+  hasAllUsers: true,
+  asRoot: [],
 };
 
 const USER_MODE: NamespaceMode = {
@@ -25,6 +31,17 @@ const USER_MODE: NamespaceMode = {
   unshare: ["--user", "--map-root-user", ...ROOT_MODE.unshare],
   nsenter: ["--user", "--preserve-credentials", ...ROOT_MODE.nsenter],
   network: ["--user", "--preserve-credentials", ...ROOT_MODE.network],
+  hasAllUsers: false,
+  asRoot: ["unshare", "--map-root-user"],
+};
+
+/** Needs `newuidmap`, a range in `/etc/subuid` and `/etc/subgid`, and util-linux 2.38. */
+const SUBORDINATE_MODE: NamespaceMode = {
+  ...USER_MODE,
+  name: "user namespaces with subordinate ids",
+  unshare: ["--map-auto", ...USER_MODE.unshare],
+  hasAllUsers: true,
+  asRoot: [...USER_MODE.asRoot, "--map-auto"],
 };
 
 /** Tries everything that setting up a machine does and a host may forbid. Harmless, because the mounts are private. */
@@ -57,7 +74,7 @@ export async function namespaceMode(): Promise<NamespaceMode> {
   for (const mode of modesFor(process.getuid?.())) {
     const refusal = await refusalOf(mode);
     if (refusal === undefined) return mode;
-    refusals.push(`${mode.name}: ${JSON.stringify(refusal)}`);
+    if (mode !== SUBORDINATE_MODE) refusals.push(`${mode.name}: ${JSON.stringify(refusal)}`);
   }
   throw new Error(refusalMessage(refusals));
 }
@@ -68,7 +85,7 @@ export async function namespaceMode(): Promise<NamespaceMode> {
  * @param uid the caller's user id, undefined where there is none
  */
 export function modesFor(uid: number | undefined): NamespaceMode[] {
-  return uid === 0 ? [ROOT_MODE, USER_MODE] : [USER_MODE];
+  return uid === 0 ? [ROOT_MODE, USER_MODE] : [SUBORDINATE_MODE, USER_MODE];
 }
 
 /**

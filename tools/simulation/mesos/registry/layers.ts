@@ -7,15 +7,18 @@ import { promisify } from "node:util";
 const WHITEOUT = ".wh.";
 const OPAQUE = ".wh..wh..opq";
 
+/** Start of a command line that may read and write the files of all users of an image. Empty for root. */
+export type AsRoot = readonly string[];
+
 /**
  * Unpacks a layer into an empty folder, with the arguments of Mesos 1.11.
  *
  * @throws Error with the message of Mesos
  * @see https://github.com/apache/mesos/blob/1.11.0/src/common/command_utils.cpp
  */
-export async function unpackLayer(archive: string, directory: string): Promise<void> {
+export async function unpackLayer(archive: string, directory: string, asRoot: AsRoot): Promise<void> {
   const args = ["-x", "-f", archive, "-C", directory];
-  await promisify(execFile)("tar", args).catch(({ stderr }: { readonly stderr: string }) => {
+  await run([...asRoot, "tar", ...args]).catch(({ stderr }: { readonly stderr: string }) => {
     throw new Error(`Subprocess '${["tar", "tar", ...args].join(", ")}' failed: ${stderr}`);
   });
 }
@@ -26,38 +29,44 @@ export async function unpackLayer(archive: string, directory: string): Promise<v
  * @param layers folders, from the lowest layer to the highest
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/provisioner/backends/copy.cpp
  */
-export async function copyLayers(layers: readonly string[], root: string): Promise<void> {
+export async function copyLayers(layers: readonly string[], root: string, asRoot: AsRoot): Promise<void> {
+  const remove = async (names: readonly string[]) => {
+    const paths = names.map((name) => `${path.join(root, name)}\0`).join("");
+    if (paths !== "") await run([...asRoot, "xargs", "--null", "rm", "-rf", "--"], paths);
+  };
   fs.mkdirSync(root, { recursive: true });
   for (const layer of layers) {
-    const whiteouts = makeRoom(layer, root);
-    await promisify(execFile)("cp", ["-aT", layer, root]);
-    for (const whiteout of whiteouts) fs.rmSync(path.join(root, whiteout));
+    const [own, below] = await Promise.all([entriesOf(layer, asRoot), entriesOf(root, asRoot)]);
+    await remove(inTheWay(own, below));
+    await run([...asRoot, "cp", "-aT", layer, root]);
+    await remove([...own.keys()].filter((name) => path.basename(name).startsWith(WHITEOUT)));
   }
 }
 
-/** Removes what a layer removes or replaces by something of another kind. Returns the names of its whiteouts. */
-function makeRoom(layer: string, root: string): readonly string[] {
-  const whiteouts: string[] = [];
-  const remove = (name: string) => fs.rmSync(path.join(root, name), { recursive: true, force: true });
-  for (const [name, entry] of entriesOf(layer)) {
-    const folder = path.dirname(name);
-    if (entry.name.startsWith(WHITEOUT)) {
-      whiteouts.push(name);
-      remove(entry.name === OPAQUE ? folder : path.join(folder, entry.name.slice(WHITEOUT.length)));
-      continue;
-    }
-    const below = fs.lstatSync(path.join(root, name), { throwIfNoEntry: false });
+/** Types of files, as `find` prints them, by their paths in a folder. */
+type Entries = ReadonlyMap<string, string>;
+
+/** The files that a layer removes, or replaces by something of another kind. */
+function inTheWay(layer: Entries, below: Entries): string[] {
+  const names = [...layer].flatMap(([name, type]) => {
+    const { dir, base } = path.parse(name);
+    if (base === OPAQUE) return [dir];
+    if (base.startsWith(WHITEOUT)) return [path.join(dir, base.slice(WHITEOUT.length))];
     // a link is replaced, or the copy would follow it out of the container
-    if (below && (below.isSymbolicLink() || below.isDirectory() !== entry.isDirectory())) remove(name);
-  }
-  return whiteouts;
+    const old = below.get(name);
+    return old === "l" || (old === "d") !== (type === "d") ? [name] : [];
+  });
+  return names.filter((name) => below.has(name));
 }
 
-/** Everything in a folder, each folder before what is in it. */
-function* entriesOf(directory: string, below = ""): Generator<readonly [name: string, entry: fs.Dirent]> {
-  for (const entry of fs.readdirSync(path.join(directory, below), { withFileTypes: true })) {
-    const name = path.join(below, entry.name);
-    yield [name, entry];
-    if (entry.isDirectory()) yield* entriesOf(directory, name);
-  }
+async function entriesOf(directory: string, asRoot: AsRoot): Promise<Entries> {
+  const lines = (await run([...asRoot, "find", directory, "-printf", "%y%P\\0"])).split("\0").slice(0, -1);
+  return new Map(lines.map((line) => [line.slice(1), line.charAt(0)]));
+}
+
+async function run([program = "", ...args]: readonly string[], input = ""): Promise<string> {
+  const running = promisify(execFile)(program, args, { maxBuffer: Infinity });
+  // a program may end without reading it
+  running.child.stdin?.on("error", () => undefined).end(input);
+  return (await running).stdout;
 }

@@ -1,10 +1,11 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { removeTree } from "../../aws/account/remove-tree";
 import type { ImageManifest } from "../image";
 import type { DockerFetcher, ImageParts } from "./docker-fetcher";
 import { partsOf } from "./docker-fetcher";
 import { type ImageName } from "./image-name";
-import { copyLayers, unpackLayer } from "./layers";
+import { type AsRoot, copyLayers, unpackLayer } from "./layers";
 
 /** The configuration of an image, limited to what Mesos reads. */
 interface Configuration {
@@ -21,7 +22,10 @@ export class LayerStore {
   private readonly layers: string;
   private readonly staging: string;
 
-  constructor(directory: string) {
+  constructor(
+    directory: string,
+    private readonly asRoot: AsRoot = [],
+  ) {
     this.layers = path.join(directory, "layers");
     this.staging = path.join(directory, "staging");
   }
@@ -44,7 +48,7 @@ export class LayerStore {
       missing.forEach((layer) => removeArchive(`${archive(layer)}-archive`));
       fs.renameSync(archive(parts.config), path.join(this.layers, parts.config));
     } finally {
-      fs.rmSync(staging, { recursive: true, force: true });
+      removeTree(staging);
     }
     return parts;
   }
@@ -69,6 +73,7 @@ export class LayerStore {
     await copyLayers(
       layers.map((layer) => this.filesOf(layer)),
       root,
+      this.asRoot,
     );
   }
 
@@ -90,7 +95,7 @@ export class LayerStore {
     fs.renameSync(archive, `${archive}-archive`);
     const files = path.join(archive, "rootfs");
     fs.mkdirSync(files, { recursive: true });
-    await unpackLayer(`${archive}-archive`, files);
+    await unpackLayer(`${archive}-archive`, files, this.asRoot);
     if (!fs.existsSync(this.filesOf(layer))) fs.renameSync(archive, path.join(this.layers, layer));
   }
 }

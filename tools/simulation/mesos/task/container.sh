@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
-# Sets up a container's files and runs its program: its files in /etc, its root directory with the machine's programs in it, its
-# sandbox at the path that Mesos uses.
+# Mounts the files of a container, as an agent does before the executor starts, and then starts its task.
 #
-# Runs in a mount namespace of its own, as bash -c. Arguments: root (/ without an image), sandbox, directory of the files for /etc
-# (may be empty), working directory, program, its arguments. TASK_PATH becomes the program's PATH, and
-# TASK_RIGHTS has options of setpriv with its user and capabilities. If TASK_IMAGE is "whole", the image has all its programs, and the
-# given program enters it by itself.
+# Runs in a mount namespace of its own. Arguments: kind of image, root (/ without an image), sandbox, directory of the files for /etc, host
+# name (may be empty), and a program with its arguments. That program is mesos-containerizer if TASK_LAUNCH_INFO is set. Otherwise it is the
+# task's, which starts in TASK_FOLDER with TASK_PATH as its PATH.
 set -euo pipefail
+shopt -s nullglob
 
-readonly root=$1 sandbox=$2 files=$3 workdir=$4
-shift 4
+readonly kind=$1 root=$2 sandbox=$3 files=$4 hostname=$5
+shift 5
 
 bind_file() {
-  local target
-  target=$(realpath --canonicalize-missing "$root$2")
+  local target=$root$2
+  if [[ -L $target ]]; then target=$(realpath --canonicalize-missing "$target"); fi
   [[ -d ${target%/*} ]] || mkdir -p "${target%/*}"
   [[ -e $target ]] || : >"$target"
   mount --bind "$1" "$target"
@@ -23,33 +22,56 @@ bind_directory() {
   mount --rbind -o X-mount.mkdir "$1" "$root$2"
 }
 
+# A simulated image borrows the programs of the machine.
 bind_programs() {
   local directory
   for directory in bin sbin lib lib32 lib64 libexec share; do
     if [[ -d /usr/$directory ]]; then bind_directory "/usr/$directory" "/usr/$directory"; fi
   done
-  # the same for directories the distribution has not merged into /usr
+}
+
+# A placeholder gets links to as few of them as it needs. Its task may have files, volumes and a working directory anywhere in /usr.
+link_programs() {
+  bind_directory /usr /placeholder/usr
+  mount -o remount,bind,ro "$root/placeholder/usr"
+  link_into bin /usr/bin/*
+  link_into lib /usr/lib/{*.so*,*-linux-*}
+  link_into lib64 /usr/lib64/*
+  link_into share /usr/share/{node*,icu*}
+}
+
+link_into() {
+  local directory=$root/usr/$1
+  shift
+  mkdir -p "$directory"
+  # it fails for names at which a volume is mounted
+  ln --symbolic --target-directory "$directory" "${@/#//placeholder}" 2>/dev/null || true
+}
+
+borrow_programs() {
+  local directory node=/usr/local/bin/node
+  if [[ $kind == placeholder ]]; then
+    link_programs
+    node=/placeholder/node
+  else
+    bind_programs
+  fi
+  # directories that the distribution has not merged into /usr
   for directory in bin sbin lib lib64; do
     if [[ -d /$directory && ! -L /$directory ]]; then bind_directory "/$directory" "/$directory"; fi
   done
   # programs of the image need Node, and the folders mounted above may not contain the machine's
-  if [[ -x /usr/local/bin/node ]]; then bind_file /usr/local/bin/node /usr/local/bin/node; fi
+  if [[ -x /usr/local/bin/node ]]; then bind_file /usr/local/bin/node "$node"; fi
 }
 
 # Devices of the container's own, as Mesos makes them. Programs in images often write to /dev/stdout, and need shared memory.
 make_devices() {
   local device number=0
-  mkdir -p "$root/dev"
-  mount -t tmpfs -o mode=0755,nosuid tmpfs "$root/dev"
-  for device in full null random tty urandom zero; do
-    : >"$root/dev/$device"
-    mount --bind "/dev/$device" "$root/dev/$device"
-  done
-  mkdir "$root/dev/pts" "$root/dev/shm"
-  mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
-  mount -t tmpfs -o mode=1777,nosuid,nodev tmpfs "$root/dev/shm"
-  ln --symbolic pts/ptmx "$root/dev/ptmx"
-  ln --symbolic /proc/self/fd "$root/dev/fd"
+  mount -t tmpfs -o mode=0755,nosuid,X-mount.mkdir tmpfs "$root/dev"
+  for device in full null random tty urandom zero; do bind_file "/dev/$device" "/dev/$device"; done
+  mount -t devpts -o newinstance,ptmxmode=0666,X-mount.mkdir devpts "$root/dev/pts"
+  mount -t tmpfs -o mode=1777,nosuid,nodev,X-mount.mkdir tmpfs "$root/dev/shm"
+  ln --symbolic pts/ptmx /proc/self/fd "$root/dev"
   for device in stdin stdout stderr; do ln --symbolic "/proc/self/fd/$((number++))" "$root/dev/$device"; done
 }
 
@@ -62,28 +84,23 @@ remove_links() {
 }
 
 main() {
-  local file bound=()
+  local file info=${TASK_LAUNCH_INFO:-} folder=${TASK_FOLDER:-} path=${TASK_PATH:-}
+  unset TASK_LAUNCH_INFO TASK_FOLDER TASK_PATH
+  if [[ -n $hostname ]]; then hostname "$hostname"; fi
   if [[ $root != / ]]; then
-    if [[ ${TASK_IMAGE:-} == whole ]]; then
-      remove_links
-      make_devices
-    else
-      bind_programs
-      bind_directory /dev /dev
-    fi
+    if [[ $kind == whole ]]; then remove_links; else borrow_programs; fi
+    if [[ -n $info ]]; then make_devices; else bind_directory /dev /dev; fi
     bind_directory /sys /sys
     bind_directory /proc /proc
     bind_directory "$sandbox" /mnt/mesos/sandbox
   fi
   for file in hosts hostname resolv.conf; do
-    if [[ -n $files && -e $files/$file ]]; then bind_file "$files/$file" "/etc/$file"; fi
+    if [[ -e $files/$file ]]; then bind_file "$files/$file" "/etc/$file"; fi
   done
-  if [[ ${TASK_IMAGE:-} == whole ]]; then exec "$@"; fi
-  if [[ -n ${TASK_RIGHTS:-} ]]; then read -ra bound <<<"/usr/bin/setpriv $TASK_RIGHTS"; fi
-  export PATH=${TASK_PATH:-$PATH}
-  unset TASK_PATH TASK_RIGHTS
+  # only now an argument, because it has secrets and the processes above this one stay
+  if [[ -n $info ]]; then TASK_IMAGE=$kind exec "$@" launch "--launch_info=$info" --unshare_namespace_mnt; fi
   # shellcheck disable=SC2016 # expanded by the shell inside
-  exec /usr/sbin/chroot "$root" "${bound[@]}" /bin/sh -c 'cd -- "$0" && exec "$@"' "$workdir" "$@"
+  PATH=$path exec /usr/sbin/chroot "$root" /bin/sh -c 'cd -- "$0" && exec "$@"' "$folder" "$@"
 }
 
 main "$@"

@@ -1,5 +1,3 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
@@ -17,12 +15,6 @@ const RUN_BY_HAND = ["cdktf-mesos-run", "sock-shop-run"];
 const SANDBOX = "/mnt/mesos/sandbox";
 
 const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-/** `PATH` of the programs that set up a container. */
-const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
-
-/** Programs beside this file that start tasks on an agent: `mesos-containerizer`, and what it needs. */
-export const TASK_PROGRAMS = ["mesos-containerizer", "first-process.sh", "container.sh", "run-in-image.py"];
 
 /** The program of a task, as its container runs it. */
 export interface ContainerProgram {
@@ -88,31 +80,5 @@ function placeholderCommand(task: TaskInfo): CommandInfo {
   return {
     shell: true,
     value: "echo 'this image is simulated, so its command was not run; to run it, give the image by --image'",
-  };
-}
-
-/** Files of a container. */
-export interface ContainerFiles {
-  /** Its root directory, already filled; `/` for a task without an image. */
-  readonly root: string;
-  readonly sandbox: string;
-  /**
-   * Directory with files that replace those in its `/etc`.
-   *
-   * @default - none are replaced
-   */
-  readonly files?: string;
-}
-
-/** Command line that enters a container and runs its program, for a mount namespace of its own. */
-export function enterContainer(
-  { root, sandbox, files = "" }: ContainerFiles,
-  { argv, env, workdir }: ContainerProgram,
-): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
-  // the machine of a rehearsal does not have this file
-  const script = fs.readFileSync(path.join(__dirname, "container.sh"), "utf8");
-  return {
-    argv: ["bash", "-c", script, "container", root, sandbox, files, workdir, ...argv],
-    env: { ...env, TASK_PATH: env.PATH ?? DEFAULT_PATH, PATH: SYSTEM_PATH },
   };
 }

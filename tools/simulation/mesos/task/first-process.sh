@@ -6,7 +6,7 @@ set -uo pipefail
 mount -t proc proc /proc
 "$@" &
 task=$!
-trap 'kill -TERM -1' TERM
+trap 'kill -TERM -1 2>/dev/null' TERM
 wait "$task"
 code=$?
 while kill -0 "$task" 2>/dev/null; do

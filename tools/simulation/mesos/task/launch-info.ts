@@ -3,17 +3,17 @@ import type { Outcome } from "../status-update";
 import type { ContainerProgram } from "./container";
 
 /**
- * The arguments with which Mesos' executor calls `mesos-containerizer` to start a task.
+ * The JSON with which Mesos' executor calls `mesos-containerizer` to start a task.
  *
  * @param root the container's files; undefined without an image
  * @param capabilities all that the task may have, if the agent limits them
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp
  */
-export function launchArguments(
+export function launchInfo(
   { argv, env, workdir }: ContainerProgram,
   root?: string,
   capabilities?: readonly string[],
-): readonly string[] {
+): string {
   const info = {
     command: { shell: false, value: argv[0], arguments: argv },
     rootfs: root,
@@ -21,7 +21,7 @@ export function launchArguments(
     environment: { variables: Object.entries(env).map(([name, value]) => ({ name, type: "VALUE", value })) },
     bounding_capabilities: capabilities && { capabilities },
   };
-  return ["launch", `--launch_info=${JSON.stringify(info)}`, "--unshare_namespace_mnt"];
+  return JSON.stringify(info);
 }
 
 /** Exit code or signal of a command. The shells that start it report a signal as an exit code: 128 plus its number. */

@@ -1,6 +1,6 @@
 """Runs a task's program in its image, as the last steps of the real `mesos-containerizer launch` do: root, folder, user, rights, program.
 
-It reads the task from MESOS_CONTAINERIZER_LAUNCH_INFO. Images may have no shell, and none of the programs that this needs.
+Like that, it reads the task from --launch_info or a variable. Images may have no shell, and none of the programs that this needs.
 https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/launch.cpp
 """
 
@@ -20,6 +20,7 @@ SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFC
 BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE""".split()
 PR_SET_KEEPCAPS, PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE = 8, 23, 24, 47, 2
 VERSION_3 = 0x20080522
+CLONE_NEWUSER = 0x10000000
 
 libc = ctypes.CDLL(None, use_errno=True)
 
@@ -72,8 +73,29 @@ def find(program, folder):
     return here if os.path.isfile(here) and os.access(here, os.X_OK) else program
 
 
+def has_one_user():
+    """Whether this is a rehearsal in a user namespace without subordinate ids."""
+    with open("/proc/self/uid_map") as ranges:
+        return ranges.read().split()[2:] == ["1"]
+
+
+def appear_as(user):
+    """Gives the only user that there is another number. All files then belong to it."""
+    # its capabilities will not count in this network
+    write("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0")
+    call(libc.unshare, CLONE_NEWUSER)
+    write("/proc/self/uid_map", f"{user.pw_uid} 0 1")
+    write("/proc/self/gid_map", f"{user.pw_gid} 0 1")
+
+
+def write(name, text):
+    with open(name, "w") as file:
+        file.write(text)
+
+
 def main():
-    task = json.loads(os.environ["MESOS_CONTAINERIZER_LAUNCH_INFO"])
+    given = [argument.partition("=")[2] for argument in sys.argv if argument.startswith("--launch_info=")]
+    task = json.loads(given[-1] if given else os.environ["MESOS_CONTAINERIZER_LAUNCH_INFO"])
     # Python, and the shell that has started this, ignore some signals, and the program would inherit that
     for ignored in (signal.SIGPIPE, signal.SIGXFSZ, signal.SIGINT, signal.SIGQUIT):
         signal.signal(ignored, signal.SIG_DFL)
@@ -83,10 +105,17 @@ def main():
     groups = os.getgrouplist(user.pw_name, user.pw_gid)
     folder = task["working_directory"]
 
-    os.chroot(task["rootfs"])
+    changes_user = user.pw_uid != os.geteuid()
+    if changes_user and has_one_user():
+        changes_user = False
+        # a simulated image does not mind, and exec cannot follow into another user namespace
+        if os.environ["TASK_IMAGE"] == "whole":
+            appear_as(user)
+
+    os.chroot(task.get("rootfs", "/"))
     os.makedirs(folder, exist_ok=True)
     os.chdir(folder)
-    if user.pw_uid != os.geteuid():
+    if changes_user:
         if has_rights:
             call(libc.prctl, PR_SET_KEEPCAPS, 1, 0, 0, 0)
         os.setgroups(groups)

@@ -2,6 +2,9 @@ import { ImageManifest } from "../image";
 import { MESSAGES } from "../messages";
 import { CommandInfo, TaskInfo } from "../task-info";
 
+/** Variable by which a task names its user to our `mesos-containerizer`. It is empty for the user of the image. */
+export const USER_VARIABLE = "CDKTF_MESOS_USER";
+
 /** A program and its arguments. */
 export type Argv = readonly [string, ...string[]];
 

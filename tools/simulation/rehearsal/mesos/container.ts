@@ -1,20 +1,19 @@
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { createMachineRoot } from "../../aws/account/machine-root";
-import { type Image, unpackImage } from "../../mesos/image";
+import { removeTree } from "../../aws/account/remove-tree";
+import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
-import {
-  containerProgram,
-  type ContainerProgram,
-  enterContainer,
-  standInFor,
-} from "../../mesos/task/container";
-import { imageNameOf, networksOf, type TaskInfo } from "../../mesos/task-info";
-import { Machine } from "../machine";
-import { MachineCommand } from "../machine-command";
-import { TASK_RESOLV_CONF } from "../task-network/resolv-conf";
-import { type Provision, withVolumes } from "./volumes";
+import { containerProgram, type ContainerProgram } from "../../mesos/task/container";
+import { containerCommand } from "../../mesos/task/container-command";
+import { taskEnvironment, USER_VARIABLE } from "../../mesos/task/task-command";
+import { type Mount, mountFirst, prepareVolumes } from "../../mesos/task/volumes";
+import { networksOf, type TaskInfo } from "../../mesos/task-info";
+import type { Machine } from "../machine";
+import type { MachineCommand } from "../machine-command";
+import { IMAGE_RESOLV_CONF, TASK_RESOLV_CONF } from "../task-network/resolv-conf";
+import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
+import { type OwnImages, OwnTask } from "./own-images";
 
 /** Work directory of an agent, which contains the sandboxes of its tasks. */
 export const WORK_DIRECTORY = "/var/lib/mesos/agent";
@@ -22,16 +21,27 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 /** CNI networks that every agent has. */
 const NETWORKS = ["weave"];
 
-/** Framework and address of a task. */
-export interface TaskPlace {
+/** A task that an agent launches. */
+export interface Launch {
+  readonly machine: Machine;
+  readonly task: TaskInfo;
   /** Id of its framework, which is part of the sandbox's path. */
   readonly framework: string;
-  /**
-   * Address on which its program listens.
-   *
-   * @default - it does not listen
-   */
-  readonly address?: string;
+  /** Address of its container. */
+  readonly address: string;
+  /** Whether the program of a simulated image listens there. */
+  readonly connected: boolean;
+  /** The images in which tasks run as they are. */
+  readonly images: OwnImages;
+}
+
+/** The files of a container. */
+interface Provisioned {
+  /** Folder of the machine with all of them, which is removed with the container. */
+  readonly folder: string;
+  readonly sandbox: string;
+  readonly program: ContainerProgram;
+  readonly mounts: readonly Mount[];
 }
 
 /**
@@ -39,29 +49,61 @@ export interface TaskPlace {
  *
  * Its output goes to the files `stdout` and `stderr` of its sandbox, as on a real agent.
  *
- * @param provision makes the images that are its volumes
  * @throws Error with the reason when the container cannot be launched
  */
-export async function launchTask(
-  machine: Machine,
-  task: TaskInfo,
-  { framework, address }: TaskPlace,
-  provision: Provision,
-): Promise<MachineCommand> {
-  const name = imageNameOf(task);
-  const image = name === undefined ? undefined : standInFor(name);
+export async function launchTask(launch: Launch): Promise<MachineCommand | OwnTask> {
+  const { machine, task, framework, images } = launch;
   const unknown = networksOf(task).find((network) => !NETWORKS.includes(network));
   if (unknown !== undefined) throw new Error(MESSAGES.unknownNetwork(unknown));
-  const sandbox = sandboxOf(framework, task);
+  const folder = path.posix.join(WORK_DIRECTORY, "provisioner/containers", randomUUID());
+  const remove = () => removeTree(machine.root + folder);
+  try {
+    const own = task.container?.mesos?.image;
+    const image = own?.docker && (await images.provision(machine, own, `${folder}/rootfs`, task));
+    const sandbox = sandboxOf(framework, task);
+    makeSandbox(machine.root + sandbox);
+    const mounts = await prepareVolumes(task.container?.volumes ?? [], {
+      ...{ root: image ? `${folder}/rootfs` : "/", sandbox },
+      locate: (file) => machine.locate(file),
+      unpack: (volume, index) =>
+        images.provision(machine, volume, `${folder}/${index}`, task).then(() => `${folder}/${index}`),
+    });
+    const provisioned = { folder, sandbox, mounts, program: programOf(launch, image, sandbox) };
+    const command = image
+      ? await startInImage(launch, image, provisioned)
+      : startOnMachine(launch, provisioned);
+    void command.untilGone().then(remove);
+    return image ? new OwnTask(command, image.isWhole === true, machine.mode) : command;
+  } catch (error) {
+    remove();
+    throw error;
+  }
+}
+
+/** Directory of a task's `stdout` and `stderr` on its agent. */
+export function sandboxOf(framework: string, { task_id: id }: Pick<TaskInfo, "task_id">): string {
+  return path.posix.join(WORK_DIRECTORY, "frameworks", framework, "executors", id.value, "runs/latest");
+}
+
+/** This process writes to the logs also after the task's user has become their owner. */
+function makeSandbox(onHost: string): void {
+  fs.mkdirSync(onHost, { recursive: true });
+  for (const stream of ["stdout", "stderr"]) {
+    fs.appendFileSync(path.join(onHost, stream), "");
+    fs.chmodSync(path.join(onHost, stream), 0o666);
+  }
+}
+
+function programOf(launch: Launch, image: RunnableImage | undefined, sandbox: string): ContainerProgram {
+  const { task, framework, address, connected } = launch;
   const program = containerProgram(task, image, { framework, sandbox });
-  const env = address === undefined ? program.env : { STAND_IN_ADDRESS: address, ...program.env };
-  fs.mkdirSync(path.join(machine.root, sandbox), { recursive: true });
-  const command = image
-    ? await startInContainer(machine, image, { ...program, env }, { sandbox, task, provision })
-    : (await withVolumes(machine, task, { root: "/", sandbox }, provision))(program.argv, {
-        env,
-        cwd: program.workdir,
-      });
+  if (image?.isWhole || !connected) return program;
+  return { ...program, env: { STAND_IN_ADDRESS: address, ...program.env } };
+}
+
+function startOnMachine({ machine }: Launch, { sandbox, program, mounts }: Provisioned): MachineCommand {
+  const first = mounts.length === 0 ? [] : ["unshare", "--mount", ...mounts.flatMap(mountFirst)];
+  const command = machine.start([...first, ...program.argv], { env: program.env, cwd: program.workdir });
   for (const stream of ["stdout", "stderr"] as const) {
     // the folder is removed with the machine, and a line written after that is no error
     const file = fs
@@ -73,40 +115,37 @@ export async function launchTask(
   return command;
 }
 
-/** Directory of a task's `stdout` and `stderr` on its agent. */
-export function sandboxOf(framework: string, { task_id: id }: Pick<TaskInfo, "task_id">): string {
-  return path.posix.join(WORK_DIRECTORY, "frameworks", framework, "executors", id.value, "runs/latest");
-}
-
-/** Makes the files of a simulated image in a folder of a machine. */
-export function provisionStandIn(machine: Machine, image: Image, folder: string, hostname: string): void {
-  createMachineRoot(machine.root + folder, { name: hostname, users: [] });
-  unpackImage(image, machine.root + folder);
-}
-
-async function startInContainer(
-  machine: Machine,
-  image: Image,
-  program: ContainerProgram,
-  {
-    sandbox,
-    task,
-    provision,
-  }: { readonly sandbox: string; readonly task: TaskInfo; readonly provision: Provision },
+async function startInImage(
+  { machine, task, address, images }: Launch,
+  image: RunnableImage,
+  { folder, ...provisioned }: Provisioned,
 ): Promise<MachineCommand> {
-  const id = randomUUID();
-  const root = path.posix.join(WORK_DIRECTORY, "provisioner/containers", id);
-  const onHost = path.join(machine.root, root);
-  const remove = () => fs.rmSync(onHost, { recursive: true, force: true });
-  provisionStandIn(machine, image, root, task.container?.hostname ?? id);
-  fs.writeFileSync(path.join(onHost, "etc/resolv.conf"), TASK_RESOLV_CONF);
-  const { argv, env } = enterContainer({ root, sandbox }, program);
-  const start = await withVolumes(machine, task, { root, sandbox }, provision).catch((error: unknown) => {
-    remove();
-    throw error;
-  });
-  // the machine's mounts are private already, and unshare could not change its root, which is not a mount
-  const command = start(["unshare", "--mount", "--propagation", "unchanged", "--", ...argv], { env });
-  void command.untilGone().then(remove);
-  return command;
+  const isAsOnAgent = image.isWhole === true || (hasSettings(task) && images.appliesSettings(machine));
+  const { launcherDir, ...flags } = isAsOnAgent ? await installRealStart(machine) : QUICK_START;
+  const [network] = networksOf(task);
+  const hostname = network === undefined ? machine.name : (task.container?.hostname ?? path.basename(folder));
+  const files = {
+    hostname: `${hostname}\n`,
+    hosts: `127.0.0.1 localhost\n::1 localhost\n${address} ${hostname}\n`,
+    "resolv.conf": image.isWhole ? IMAGE_RESOLV_CONF : TASK_RESOLV_CONF,
+  };
+  // in a simulated image they need no mounts, which take time
+  const etc = isAsOnAgent ? folder : `${folder}/rootfs/etc`;
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(`${machine.root}${etc}/${name}`, text);
+  const { argv, env } = containerCommand(
+    { ...provisioned, ...flags, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },
+    { programs: PROGRAMS, files: folder, launcherDir },
+  );
+  // simulated images share the machine's network, and listen at their own addresses there
+  const own = image.isWhole && network !== undefined ? address : "";
+  const users = isAsOnAgent && !machine.mode.hasAllUsers ? "one" : "all";
+  const start = ["unshare", "--mount", installStart(machine), own, users];
+  return machine.start([...start, ...argv], { env, cwd: provisioned.sandbox });
+}
+
+/** Whether the agent's own program would change how a task of a simulated image starts. */
+function hasSettings(task: TaskInfo): boolean {
+  return Object.entries(taskEnvironment(task)).some(([name, value]) =>
+    name === USER_VARIABLE ? value !== "" : name.startsWith("CDKTF_MESOS_"),
+  );
 }

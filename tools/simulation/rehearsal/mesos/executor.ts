@@ -8,31 +8,19 @@ import type { CheckResult } from "../../mesos/task/health-log";
 import { killGraceSec } from "../../mesos/task/task-command";
 import { TaskRun } from "../../mesos/task/task-run";
 import { type HealthCheck, networksOf, type TaskInfo } from "../../mesos/task-info";
-import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
-import { launchTask, sandboxOf } from "./container";
+import { type Launch, launchTask, sandboxOf } from "./container";
 import type { Fault } from "./faults";
-import { type OwnImages, OwnTask } from "./own-images";
+import { OwnTask } from "./own-images";
 
 /** Options for running a task on an agent. */
-export interface ExecutorOptions {
-  /** The agent's machine. */
-  readonly machine: Machine;
-  readonly task: TaskInfo;
-  /** Id of the framework that runs it. */
-  readonly framework: string;
+export interface ExecutorOptions extends Launch {
   /** Fault that is planned for the task. */
   readonly fault?: Fault;
-  /** Address of its container. */
-  readonly address: string;
-  /** Whether its program listens there. */
-  readonly connected: boolean;
   /** How often the task has been launched in its cluster, this time included. */
   readonly attempt: number;
   /** How long its container takes to start, in seconds. */
   readonly startDelaySec: number;
-  /** The images in which tasks run as they are. */
-  readonly images: OwnImages;
   /** Called with every status update. */
   update(update: StatusUpdate): void;
 }
@@ -110,24 +98,14 @@ export class Executor {
   }
 
   private async launch(): Promise<MachineCommand | OwnTask | undefined> {
-    const { machine, task, framework, fault, attempt, connected, images } = this.options;
-    const address = connected ? this.options.address : undefined;
+    const { task, fault, attempt } = this.options;
     try {
       if (fault === "launch-failed") throw new Error(MESSAGES.plannedFault);
       if (fault === "image-missing") throw new Error(MESSAGES.notInRegistry);
       if (fault === "pull-fails-twice" && attempt <= 2) throw new Error(MESSAGES.tooManyPulls);
       if (fault === "layer-shared" && attempt === 1)
         throw new Error(MESSAGES.layerBroughtMeanwhile("0".repeat(64)));
-      if (fault !== "crash" && images.runs(task, machine)) {
-        const own = networksOf(task).length === 0 ? undefined : this.options.address;
-        return await images.start(machine, task, {
-          framework,
-          sandbox: sandboxOf(framework, task),
-          address: own,
-        });
-      }
-      const planned = fault === "crash" ? { ...task, ...CRASH } : task;
-      return await launchTask(machine, planned, { framework, address }, images.provisionOn(machine));
+      return await launchTask({ ...this.options, task: fault === "crash" ? { ...task, ...CRASH } : task });
     } catch (error) {
       this.options.update(launchFailure((error as Error).message));
       return undefined;
@@ -136,11 +114,12 @@ export class Executor {
 
   private runOf(started: MachineCommand | OwnTask): TaskRun {
     const { task, address, fault, update } = this.options;
-    const isReal = started instanceof OwnTask && fault !== "unhealthy";
+    const isReal = started instanceof OwnTask && started.isReal && fault !== "unhealthy";
     const command = started instanceof OwnTask ? started.command : started;
     const process = {
-      ended: command.drained,
-      stop: (graceSec: number) => command.end(graceSec * 1000),
+      ended: started instanceof OwnTask ? started.ended : command.drained,
+      stop: (graceSec: number) =>
+        started instanceof OwnTask ? started.stop(graceSec) : command.end(graceSec * 1000),
       probe: (check: HealthCheck) =>
         Promise.resolve(FINDINGS[typeOf(check)]?.[fault === "unhealthy" ? "unhealthy" : "healthy"] ?? {}),
     };

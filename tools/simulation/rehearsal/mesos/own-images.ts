@@ -1,35 +1,38 @@
-import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { NamespaceMode } from "../../aws/account/namespace";
 import { childrenOf, firstProcessBelow, orIfGone } from "../../aws/account/process-family";
 import type { ImageHost } from "../../aws/account/simulated-account";
-import { findImage } from "../../mesos/image";
+import { findImage, type RunnableImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
 import { isFolderImage, parseImageName } from "../../mesos/registry/image-name";
-import { containerProgram, standInFor } from "../../mesos/task/container";
+import { standInFor } from "../../mesos/task/container";
 import { probeHealth } from "../../mesos/task/health-probe";
-import { launchArguments, outcomeOf } from "../../mesos/task/launch-info";
+import { outcomeOf } from "../../mesos/task/launch-info";
+import { createStandInRoot } from "../../mesos/task/stand-in-root";
 import type { TaskProcess } from "../../mesos/task/task-run";
-import { imageNameOf, type TaskInfo } from "../../mesos/task-info";
+import type { TaskInfo, VolumeInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
-import { IMAGE_RESOLV_CONF } from "../task-network/resolv-conf";
 import { AgentImages } from "./agent-images";
-import { provisionStandIn } from "./container";
-import { type Provision, withVolumes } from "./volumes";
+import { isOurAgent } from "./agent-programs";
 
-/** Where a task of an image runs. */
-export interface ImagePlace {
-  /** Id of its framework. */
-  readonly framework: string;
-  /** Directory of its output on the agent. */
-  readonly sandbox: string;
-  /**
-   * Address of its container.
-   *
-   * @default - it uses the agent's network
-   */
-  readonly address?: string;
+/** The simulated `mesos-containerizer` needs it, and machines see only the host's `/usr`. */
+const PYTHON = "/usr/bin/python3";
+
+/** Most images have files of several users, and change from one to another. */
+export const NEEDS_ALL_USERS = "root, or subordinate user ids (the package uidmap, and util-linux 2.38)";
+
+const ONE_USER =
+  "All files of a task belonged to its user, so permissions were not tested, and a program that changes its user fails. " +
+  `For real owners you need ${NEEDS_ALL_USERS}.`;
+
+const NO_PYTHON = `Tasks ran without their users, files and limits: these need the program ${PYTHON}.`;
+
+/** The missing requirement of this host for tasks in real images, if any. */
+export function lackedForImages(): string | undefined {
+  if (process.arch !== "x64") return "an x86 processor, as agents have";
+  return fs.existsSync(PYTHON) ? undefined : `the program ${PYTHON}`;
 }
 
 /** Runs tasks in the images that a rehearsal was given, or has built. */
@@ -40,11 +43,13 @@ export class OwnImages implements ImageHost {
   public readonly replaced = new Set<string>();
   /** Folders of the repositories whose images ran. */
   private readonly used = new Set<string>();
+  /** Sentences about what this host could not show. */
+  private readonly notes = new Set<string>();
   private readonly agents = new WeakMap<Machine, Promise<AgentImages>>();
 
   /**
    * @param registries folder with one for each registry, by its host name; undefined if none can run
-   * @param lacks what this host lacks to run real images
+   * @param lacks what this host lacks to run real images, or with `registries` to run any but the given ones
    * @param given names of the images that the user has given
    */
   constructor(
@@ -53,10 +58,14 @@ export class OwnImages implements ImageHost {
     private readonly given: readonly string[] = [],
   ) {}
 
-  /** A line about the images that did not run, and what they need; undefined if there is none. */
+  /** Lines about what did not run as on an agent, and what it needs; undefined if there are none. */
   public get advice(): string | undefined {
+    return [this.imageAdvice ?? [], ...this.notes].flat().join("\n") || undefined;
+  }
+
+  private get imageAdvice(): string | undefined {
     const names = [...this.replaced].sort().join(", ");
-    if (this.lacks !== undefined && this.given.length > 0)
+    if (this.registries === undefined && this.given.length > 0)
       return `The images that you have given do not run: this needs ${this.lacks}.`;
     const unused = this.given.filter((name) => !this.used.has(this.repositoryOf(name) ?? ""));
     const useless =
@@ -83,18 +92,32 @@ export class OwnImages implements ImageHost {
     await addImageArchive(archive, this.registries, name);
   }
 
-  /** Whether a task runs in its own image. Notes the image if it is neither given nor simulated. */
-  public runs(task: TaskInfo, agent?: Machine): boolean {
-    const name = imageNameOf(task);
-    return name !== undefined && this.isReal(name, agent);
+  /**
+   * Makes the files of an image in a folder of a machine. Notes the image if it is neither given nor simulated.
+   *
+   * @throws Error with the message of Mesos
+   */
+  public async provision(
+    machine: Machine,
+    { docker, cached }: NonNullable<VolumeInfo["image"]>,
+    folder: string,
+    task: TaskInfo,
+  ): Promise<RunnableImage> {
+    const name = docker?.name ?? "";
+    if (this.isReal(name, machine)) {
+      if (!machine.mode.hasAllUsers) this.notes.add(ONE_USER);
+      return { manifest: await (await this.agent(machine)).provision(name, folder, cached), isWhole: true };
+    }
+    const image = standInFor(name);
+    createStandInRoot(image, machine.root + folder, task);
+    return image;
   }
 
-  /** Makes the files of images on a machine, given or simulated. */
-  public provisionOn(machine: Machine): Provision {
-    return async (name, folder) => {
-      if (this.isReal(name, machine)) await (await this.agent(machine)).provision(name, folder);
-      else provisionStandIn(machine, standInFor(name), folder, machine.name);
-    };
+  /** Whether an agent can give a task in a simulated image its user, files and limits. Notes what this host lacks for that. */
+  public appliesSettings(machine: Machine): boolean {
+    if (!fs.existsSync(PYTHON)) this.notes.add(NO_PYTHON);
+    else if (!machine.mode.hasAllUsers) this.notes.add(ONE_USER);
+    return fs.existsSync(PYTHON) && isOurAgent(machine);
   }
 
   private agent(machine: Machine): Promise<AgentImages> {
@@ -103,8 +126,9 @@ export class OwnImages implements ImageHost {
     return agent;
   }
 
-  private isReal(name: string, agent?: Machine): boolean {
-    if (isFolderImage(name) && this.runsFolderImages && agent && AgentImages.isOurs(agent)) return true;
+  /** Whether an image runs as it is. */
+  public isReal(name: string, agent?: Machine): boolean {
+    if (isFolderImage(name) && this.runsFolderImages && agent && isOurAgent(agent)) return true;
     const repository = this.repositoryOf(name);
     if (repository !== undefined && fs.existsSync(path.join(repository, "manifests"))) {
       this.used.add(repository);
@@ -117,43 +141,18 @@ export class OwnImages implements ImageHost {
   private repositoryOf(name: string): string | undefined {
     return this.registries && repositoryFolder(this.registries, parseImageName(name));
   }
-
-  /**
-   * Starts a task as an agent does.
-   *
-   * @throws Error with the reason why the container cannot be launched
-   */
-  public async start(machine: Machine, task: TaskInfo, place: ImagePlace): Promise<OwnTask> {
-    const images = await this.agent(machine);
-    const id = randomUUID();
-    const files = `/run/containers/${id}`;
-    const root = `/var/lib/mesos/agent/provisioner/containers/${id}`;
-    const manifest = await images.provision(
-      imageNameOf(task) ?? "",
-      root,
-      task.container?.mesos?.image?.cached,
-    );
-    const program = containerProgram(task, { manifest, isWhole: true }, place);
-    const { address = "" } = place;
-    const hostname = task.container?.hostname ?? id;
-    for (const directory of [place.sandbox, files])
-      fs.mkdirSync(machine.root + directory, { recursive: true });
-    for (const [name, text] of Object.entries(etcFiles(hostname, address || machine.address)))
-      fs.writeFileSync(`${machine.root}${files}/${name}`, text);
-    const start = images.start([address, place.sandbox], launchArguments(program, root, images.capabilities));
-    const env = { TASK_IMAGE: "whole", TASK_SANDBOX: place.sandbox, TASK_FILES: files };
-    const places = { root, sandbox: place.sandbox };
-    const command = (await withVolumes(machine, task, places, this.provisionOn(machine)))(start, { env });
-    void command.untilGone().then(() => fs.rmSync(machine.root + root, { recursive: true, force: true }));
-    return new OwnTask(command);
-  }
 }
 
 /** A task in an image. */
 export class OwnTask implements TaskProcess {
   public readonly ended: TaskProcess["ended"];
 
-  constructor(public readonly command: MachineCommand) {
+  /** @param isReal whether the image runs as it is, so that health checks can be made */
+  constructor(
+    public readonly command: MachineCommand,
+    public readonly isReal: boolean,
+    private readonly mode: NamespaceMode,
+  ) {
     this.ended = command.drained.then(({ code = null, signal = null }) => outcomeOf(code, signal));
   }
 
@@ -164,10 +163,11 @@ export class OwnTask implements TaskProcess {
   public probe(check: Parameters<TaskProcess["probe"]>[0]): ReturnType<TaskProcess["probe"]> {
     const first = firstProcessBelow(this.command.child.pid ?? 0);
     if (first === undefined) return Promise.resolve({ error: "the container has not started yet" });
-    const enter = ["nsenter", "--target", String(insideImage(first)), "--net"] as const;
+    const asRoot = ["nsenter", "--target", String(first), ...this.mode.network, "--"] as const;
+    const inImage = ["nsenter", "--target", String(insideImage(first)), "--mount", "--root", "--wd"];
     return probeHealth(check, {
-      network: (argv) => [...enter, ...argv],
-      container: (argv) => [...enter, "--mount", "--root", "--wd", ...argv],
+      network: (argv) => [...asRoot, ...argv],
+      container: (argv) => [...asRoot, ...inImage, ...argv],
     });
   }
 }
@@ -185,12 +185,4 @@ function insideImage(first: number): number {
 
 function rootOf(pid: number): string | undefined {
   return orIfGone(() => fs.readlinkSync(`/proc/${pid}/root`), undefined);
-}
-
-function etcFiles(hostname: string, address: string): Readonly<Record<string, string>> {
-  return {
-    hostname: `${hostname}\n`,
-    hosts: `127.0.0.1 localhost\n${address} ${hostname}\n`,
-    "resolv.conf": IMAGE_RESOLV_CONF,
-  };
 }

@@ -16,8 +16,8 @@ describe("namespaceMode", () => {
 describe("modesFor", () => {
   it.each([
     [0, ["namespaces as root", "user namespaces"]],
-    [1000, ["user namespaces"]],
-    [undefined, ["user namespaces"]],
+    [1000, ["user namespaces with subordinate ids", "user namespaces"]],
+    [undefined, ["user namespaces with subordinate ids", "user namespaces"]],
   ])("user %p tries %p", (uid, names) => {
     expect(modesFor(uid).map((mode) => mode.name)).toEqual(names);
   });

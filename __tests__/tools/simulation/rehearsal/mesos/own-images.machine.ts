@@ -102,17 +102,12 @@ describeAsRoot("an image that a rehearsal was given", () => {
 });
 
 describe("a rehearsal without an image", () => {
-  const task = (name: string) => ({
-    ...{ name: "web", task_id: { value: "web" }, agent_id: { value: "" } },
-    container: { type: "MESOS", mesos: { image: { docker: { name } } } },
-  });
-
   it("says how to run it, unless it is simulated", () => {
     const images = new OwnImages();
 
-    expect(images.runs(task("weaveworksdemos/payment:0.4.3"))).toBe(false);
+    expect(images.isReal("weaveworksdemos/payment:0.4.3")).toBe(false);
     expect(images.advice).toBeUndefined();
-    expect(images.runs(task("registry.example/me/web:1"))).toBe(false);
+    expect(images.isReal("registry.example/me/web:1")).toBe(false);
     expect(images.advice).toBe(
       "Placeholders ran instead of these images: registry.example/me/web:1. " +
         "To run one, save it (docker save --output FILE NAME), and add --image FILE.",

@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { build } from "esbuild";
-import { TASK_PROGRAMS } from "../../../mesos/task/container";
+import { TASK_PROGRAMS } from "../../../mesos/task/container-command";
 
 const STAND_INS = path.join(__dirname, "..");
 

@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { createMachineRoot } from "../../../../aws/account/machine-root";
-import type { RunnableImage } from "../../../../mesos/image";
+import { kindOf, type RunnableImage } from "../../../../mesos/image";
 import { resourcesOf } from "../../../../mesos/resources";
 import { containerProgram } from "../../../../mesos/task/container";
 import { networksOf, type TaskInfo, type VolumeInfo } from "../../../../mesos/task-info";
@@ -71,7 +70,7 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
     sandbox: plan.sandbox,
     root,
     mounts,
-    isWhole: image?.isWhole === true,
+    kind: image && kindOf(image),
     program,
     hostname,
     address: place.address,
@@ -129,15 +128,14 @@ function mountsOf(plan: ContainerPlan, root = "/"): Promise<Mount[]> {
 }
 
 async function unpack(
-  { flags, store, container, task }: ContainerPlan,
+  { flags, store, task }: ContainerPlan,
   { docker, cached }: NonNullable<VolumeInfo["image"]>,
   folder: string,
 ): Promise<RunnableImage> {
   if (!(flags.image_providers ?? []).includes("docker"))
     throw new Error("Unsupported container image type: DOCKER");
   const image = await store.get(docker?.name ?? "", cached);
-  if (!image.isWhole) createMachineRoot(folder, { name: task.container?.hostname ?? container, users: [] });
-  await image.provision(folder);
+  await image.provision(folder, task);
   return image;
 }
 

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { type RunnableImage, unpackImage } from "../../../../mesos/image";
+import type { RunnableImage } from "../../../../mesos/image";
 import { DockerFetcher, type ImageParts } from "../../../../mesos/registry/docker-fetcher";
 import {
   type ImageName,
@@ -12,12 +12,14 @@ import {
 import { LayerStore } from "../../../../mesos/registry/pulled-image";
 import { runProgram } from "../../../../mesos/run-program";
 import { standInFor } from "../../../../mesos/task/container";
+import { createStandInRoot } from "../../../../mesos/task/stand-in-root";
+import type { TaskInfo } from "../../../../mesos/task-info";
 import type { AgentFlags, ImageGcConfig } from "./agent-flags";
 
 /** An image that is there. */
 export interface StoredImage extends RunnableImage {
   /** Makes the files of a container. */
-  provision(root: string): Promise<void>;
+  provision(root: string, task: TaskInfo): Promise<void>;
 }
 
 /** The messages for an image that its registry does not have: the one of curl, and the one of our program. */
@@ -55,7 +57,7 @@ export class ImageStore {
     const parts = await this.pull(image, isCached);
     if (parts === undefined) {
       const simulated = standInFor(image);
-      return { ...simulated, provision: async (root) => unpackImage(simulated, root) };
+      return { ...simulated, provision: async (root, task) => createStandInRoot(simulated, root, task) };
     }
     const provision = (root: string) => this.layers.provision(parts, root);
     return { manifest: this.layers.settings(parts), isWhole: true, provision };

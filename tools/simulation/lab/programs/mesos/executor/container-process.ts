@@ -2,12 +2,12 @@ import { ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Outcome } from "../../../../mesos/status-update";
+import { containerCommand } from "../../../../mesos/task/container-command";
 import type { CheckResult } from "../../../../mesos/task/health-log";
 import { probeHealth } from "../../../../mesos/task/health-probe";
-import { launchArguments, outcomeOf } from "../../../../mesos/task/launch-info";
+import { outcomeOf } from "../../../../mesos/task/launch-info";
 import type { TaskProcess } from "../../../../mesos/task/task-run";
 import type { HealthCheck } from "../../../../mesos/task-info";
-import { mountFirst } from "../../../../mesos/task/volumes";
 import type { ExecutorSettings } from "./settings";
 
 /** The processes of a task, in namespaces of their own. */
@@ -18,41 +18,13 @@ export class ContainerProcess implements TaskProcess {
   private readonly root: string;
 
   constructor(settings: ExecutorSettings, files: string) {
-    const { root = "/", isWhole, sandbox, cgroup, isolators, hostname } = settings;
+    const { root = "/", sandbox, cgroup, isolators, launcherDir } = settings;
     this.root = root;
     this.hasOwnPids = isolators.includes("namespaces/pid");
-    const unshare = [
-      "unshare",
-      "--mount",
-      "--propagation",
-      "private",
-      "--uts",
-      // without a PID namespace of its own, a container sees its host's processes
-      ...(this.hasOwnPids
-        ? ["--pid", "--fork", "--kill-child=SIGKILL", path.join(__dirname, "first-process.sh")]
-        : []),
-    ];
-    const nnp = isolators.includes("linux/nnp") ? ["setpriv", "--no-new-privs"] : [];
+    const { argv, env } = containerCommand(settings, { programs: __dirname, files, launcherDir });
     const join = cgroup === undefined ? "" : `echo $$ >${cgroup}; `;
-    const rename = settings.network === undefined ? "" : `hostname ${hostname}; `;
-    const containerizer = path.join(settings.launcherDir, "mesos-containerizer");
-    const limits = isolators.includes("linux/capabilities") ? settings.capabilities : undefined;
-    const start = [containerizer, ...launchArguments(settings.program, settings.root, limits)];
-    const inside = [
-      "bash",
-      "-c",
-      `${rename}exec "$@"`,
-      "container",
-      ...settings.mounts.flatMap(mountFirst),
-      ...start,
-    ];
-    this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...unshare, ...nnp, ...inside], {
-      env: {
-        PATH: process.env.PATH,
-        TASK_SANDBOX: sandbox,
-        TASK_FILES: files,
-        TASK_IMAGE: isWhole ? "whole" : "simulated",
-      },
+    this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...argv], {
+      env,
       cwd: sandbox,
       detached: true,
       stdio: ["ignore", openLog(sandbox, "stdout"), openLog(sandbox, "stderr")],

@@ -1,17 +1,12 @@
 #!/usr/bin/env bash
-# Starts a task of an image in a rehearsal, with a network, processes and mounts of its own: start-in-image.sh ADDRESS SANDBOX COMMAND…
+# Starts the container of a task in a rehearsal, from its sandbox and with mounts of its own: start-task.sh ADDRESS USERS COMMAND…
 #
-# In a machine's network, every address is the machine's own. Another one gets a way to it here. Without ADDRESS, the task uses that network.
+# In a machine's network, every address is the machine's own. With ADDRESS, the task gets another network, with a way to that one. USERS is
+# "one" if the machine has no user id but that of root.
 set -euo pipefail
 
 # An address that no task has. The machine answers for it, also to DNS queries.
 readonly MACHINE=169.254.1.1
-
-# Programs that make namespaces of their own need a root that is a mount, and the machine's is a folder.
-if [[ $1 != --inside ]]; then
-  # shellcheck disable=SC2016 # expanded by the shell inside
-  exec unshare --mount --propagation unchanged bash -c 'mount --rbind / /mnt && exec chroot /mnt "$0" --inside "$@"' "$0" "$@"
-fi
 
 connect() {
   local link=$1 address=$2
@@ -30,9 +25,8 @@ connect() {
 }
 
 main() {
-  local address=$1 sandbox=$2 link enter=()
+  local address=$1 users=$2 link enter=()
   shift 2
-  cd "$sandbox"
   # a program in an image may open its output by name, which needs a file
   exec >>stdout 2>>stderr </dev/null
   if [[ -n $address ]]; then
@@ -40,7 +34,9 @@ main() {
     connect "$link" "$address"
     enter=(nsenter "--net=/run/netns/$link")
   fi
-  exec "${enter[@]}" unshare --mount --uts --pid --fork --kill-child=SIGKILL "$@"
+  # The agent's programs give files to the task's user, who will be this one.
+  if [[ $users == one ]]; then mount --bind "$(type -P true)" "$(type -P chown)"; fi
+  exec "${enter[@]}" "$@"
 }
 
-main "${@:2}"
+main "$@"

@@ -1,0 +1,76 @@
+import * as path from "node:path";
+import type { ImageKind } from "../image";
+import type { ContainerProgram } from "./container";
+import { launchInfo } from "./launch-info";
+import type { Argv } from "./task-command";
+import { type Mount, mountFirst } from "./volumes";
+
+/** `PATH` of the programs that set up a container. The last folder has the private copies of a rehearsal. */
+const SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin";
+
+/** Programs beside this file that start tasks on an agent: `mesos-containerizer`, and what it needs. */
+export const TASK_PROGRAMS = ["mesos-containerizer", "first-process.sh", "container.sh", "run-in-image.py"];
+
+/** A container whose files are ready. */
+export interface Container {
+  /** Its root directory, already filled; without one it is the machine's. */
+  readonly root?: string;
+  /** The kind of its image, if it has one. */
+  readonly kind?: ImageKind;
+  /** Directory of the files `stdout` and `stderr`. */
+  readonly sandbox: string;
+  readonly program: ContainerProgram;
+  /** Its volumes, in their order. */
+  readonly mounts: readonly Mount[];
+  readonly hostname: string;
+  /** Name of its network, if it has one of its own. Otherwise it keeps the machine's host name. */
+  readonly network?: string;
+  /** The agent's isolators. */
+  readonly isolators: readonly string[];
+  /** All capabilities that its processes may have. */
+  readonly capabilities?: readonly string[];
+}
+
+/** Folders on the agent that the start of a container needs. */
+export interface StartFolders {
+  /** Has the `TASK_PROGRAMS`. */
+  readonly programs: string;
+  /** Has the files that replace those in the container's `/etc`. */
+  readonly files: string;
+  /**
+   * Has the `mesos-containerizer` that starts the task: `--launcher_dir`.
+   *
+   * @default - a shell starts it, which is quicker, as root with all capabilities
+   */
+  readonly launcherDir?: string;
+}
+
+/** The command that starts a container and its task, in a rehearsal and in the lab. Run it in the sandbox, in the container's network. */
+export function containerCommand(
+  container: Container,
+  { programs, files, launcherDir }: StartFolders,
+): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
+  const { root, kind = "", sandbox, program, isolators, network, hostname } = container;
+  const own = (name: string) => path.posix.join(programs, name);
+  const setUp: Argv = [
+    "unshare",
+    "--mount",
+    "--uts",
+    // without a PID namespace of its own, a container sees its host's processes
+    ...(isolators.includes("namespaces/pid")
+      ? ["--pid", "--fork", "--kill-child=SIGKILL", own("first-process.sh")]
+      : []),
+    ...(isolators.includes("linux/nnp") ? ["setpriv", "--no-new-privs"] : []),
+    ...container.mounts.flatMap(mountFirst),
+    ...[own("container.sh"), kind, root ?? "/", sandbox, files, network === undefined ? "" : hostname],
+  ];
+  if (launcherDir === undefined) {
+    const settings = { TASK_FOLDER: program.workdir, TASK_PATH: program.env.PATH ?? "", PATH: SYSTEM_PATH };
+    return { argv: [...setUp, ...program.argv], env: { ...program.env, ...settings } };
+  }
+  const capabilities = isolators.includes("linux/capabilities") ? container.capabilities : undefined;
+  return {
+    argv: [...setUp, path.posix.join(launcherDir, "mesos-containerizer")],
+    env: { TASK_LAUNCH_INFO: launchInfo(program, root, capabilities), PATH: SYSTEM_PATH },
+  };
+}

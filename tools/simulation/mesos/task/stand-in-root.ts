@@ -1,0 +1,18 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { createMachineRoot } from "../../aws/account/machine-root";
+import { type Image, unpackImage } from "../image";
+import type { TaskInfo } from "../task-info";
+import { taskEnvironment, USER_VARIABLE } from "./task-command";
+
+/** Number of a user or group that a task names. */
+const ID = 1000;
+
+/** Makes the files of a simulated image in a folder. Like the real image, it has the user and the group that the task names. */
+export function createStandInRoot(image: Image, root: string, task: TaskInfo): void {
+  createMachineRoot(root, { name: task.container?.hostname ?? task.name, users: [] });
+  unpackImage(image, root);
+  const [user = "", group = ""] = (taskEnvironment(task)[USER_VARIABLE] ?? "").split(":");
+  if (/\D/.test(user)) fs.appendFileSync(path.join(root, "etc/passwd"), `${user}:x:${ID}:${ID}::/:/bin/sh\n`);
+  if (/\D/.test(group)) fs.appendFileSync(path.join(root, "etc/group"), `${group}:x:${ID}:\n`);
+}
