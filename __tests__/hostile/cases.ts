@@ -562,6 +562,24 @@ export const TEXTS: Places<string> = {
     named: "environment",
   },
   "ContainerOptions.image": { like: ["org/image:7"], put: (stack, image) => task(stack, { image }) },
+  "NameOptions.application": { like: ["blog7"], put: (stack, application) => task(stack, { application }) },
+  "NameOptions.aliases": {
+    like: ["my_db.seven"],
+    put: (stack, alias) => task(stack, { application: "blog", aliases: [alias] }),
+  },
+  "NameOptions.localHostName": {
+    like: ["mail.seven"],
+    put: (stack, localHostName) => task(stack, { localHostName }),
+  },
+  "NameOptions.extraHosts": {
+    like: ["192.0.2.77"],
+    put: (stack, address) => task(stack, { extraHosts: { nas: address } }),
+  },
+  "NameOptions.extraHosts name": {
+    like: ["nas.seven"],
+    put: (stack, name) => task(stack, { extraHosts: { [name]: "192.0.2.1" } }),
+    named: "extraHosts",
+  },
   "ContainerOptions.labels": {
     like: ["a value"],
     put: (stack, value) => task(stack, { labels: { name: value } }),

@@ -204,7 +204,7 @@ describe("install-node", () => {
       expect(installed()[0]).toEqual([
         ...["--yes", "--no-install-recommends", "curl", "jq", "ca-certificates", "iptables"],
         ...["libapr1", "libcurl4", "libsasl2-modules", "libsvn1", "libunwind8", "systemd-resolved"],
-        ...["unattended-upgrades", "mesos", "mesos-dns", "zstd"],
+        ...["dnsmasq-base", "unattended-upgrades", "mesos", "mesos-dns", "zstd"],
       ]);
     });
 
@@ -218,7 +218,7 @@ describe("install-node", () => {
 
       expect(await refusal()).toBe(
         "install-node: cannot install curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8 " +
-          "unattended-upgrades: " +
+          "dnsmasq-base unattended-upgrades: " +
           "E: Temporary failure resolving 'archive.example.com'; " +
           "a machine needs a way to its distribution's repositories, DNS and a right clock",
       );

@@ -40,6 +40,9 @@ const SETTINGS = {
   ],
 };
 
+/** Units that run only while an agent has tasks of an application. */
+const ON_DEMAND = ["mesos-aliases.service", "mesos-aliases@.service"];
+
 function secrets(...names: string[]): string[] {
   return names.map((name) => `secrets/${name}`);
 }
@@ -69,6 +72,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
   const units = unitsOf(role);
   const texts = Object.values(units).join("\n");
   const services = Object.entries(units).filter(([name]) => name.endsWith(".service"));
+  const atBoot = services.filter(([name]) => !ON_DEMAND.includes(name));
 
   it("are those its role names", () => {
     const text = readFileSync(shipped(`machine/rootfs/${role}/opt/cdktf-mesos/lib/role.sh`), "utf8");
@@ -76,7 +80,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
 
     const sometimes = [...text.matchAll(/ enable ([\w-]+)/g)].map(([, name]) => name);
 
-    expect(services.map(([name]) => name).sort()).toEqual(
+    expect(atBoot.map(([name]) => name).sort()).toEqual(
       [...names.split(" "), ...sometimes].map((name) => `${name}.service`).sort(),
     );
   });
@@ -85,7 +89,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
     for (const unit of Object.values(units)) {
       expect(unit).toContain("\nConditionPathExists=/etc/cdktf-mesos/secrets/joined\n");
     }
-    for (const [, unit] of services) expect(unit).toContain("\nWantedBy=cdktf-mesos.target\n");
+    for (const [, unit] of atBoot) expect(unit).toContain("\nWantedBy=cdktf-mesos.target\n");
     expect(units["cdktf-mesos.target"]).toContain("\nWantedBy=multi-user.target\n");
   });
 
@@ -128,7 +132,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
       sandbox.write(`${SYSTEMD}/systemd-${name}@.socket`, "[Socket]\nListenStream=/run/%i\nAccept=yes\n");
     const called = ["mesos-agent", "mesos-dns", "mesos-master", "systemd-socket-activate"];
     const programs = called.map((name) => `usr/bin/${name}`);
-    for (const path of [...programs, "bin/sh", "usr/share/zookeeper/bin/zkServer.sh"])
+    for (const path of [...programs, "bin/sh", "usr/sbin/dnsmasq", "usr/share/zookeeper/bin/zkServer.sh"])
       sandbox.program(path, "");
 
     const { status, stdout, stderr } = spawnSync(
@@ -170,6 +174,7 @@ describe("units", () => {
   };
   const services = Object.entries(all).filter(([name]) => name.endsWith(".service"));
   const bounded = [
+    "mesos-aliases@.service",
     "mesos-cloudwatch.service",
     "mesos-dns.service",
     "mesos-logs.service",
@@ -268,7 +273,7 @@ describe("the unit of the Mesos agent", () => {
       "--docker_store_dir=/var/lib/mesos/store/docker",
       "--image_gc_config=file:///etc/cdktf-mesos/image-gc.json",
       "--network_cni_config_dir=/etc/cdktf-mesos/cni",
-      "--network_cni_plugins_dir=/opt/cni/bin",
+      "--network_cni_plugins_dir=/opt/cni/bin:/opt/cdktf-mesos/bin",
       "--network_cni_root_dir_persist",
       "--executor_registration_timeout=10mins",
     ]);

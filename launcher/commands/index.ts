@@ -1,5 +1,6 @@
 import { AGENT_COMMANDS } from "./agents";
 import type { Commands } from "./command";
+import { declareAliases } from "./declare-aliases";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
@@ -15,5 +16,6 @@ export const COMMANDS: Commands = {
   ...ROUTE_COMMANDS,
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
+  "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),
 };

@@ -2,6 +2,7 @@ import type { LauncherClient } from "../commands/command";
 import { eventsPart } from "../events/recorder";
 import { jobsPart } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
+import { namesPart } from "../names/publisher";
 import { routesPart } from "../routes/publisher";
 import { ServiceRunner } from "../services/service-runner";
 import type { Host } from "../system/ports";
@@ -14,7 +15,13 @@ const SLOW_ANSWER_SEC = 2;
 export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const services = new ServiceRunner(launcher);
-  launcher.start([services, jobsPart(launcher), routesPart(launcher), eventsPart(launcher)]);
+  launcher.start([
+    services,
+    jobsPart(launcher),
+    routesPart(launcher),
+    namesPart(launcher),
+    eventsPart(launcher),
+  ]);
   return {
     async view(maxAgeSec, service) {
       const { watcher } = launcher;

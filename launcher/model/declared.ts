@@ -22,6 +22,8 @@ export interface Installed extends TaskId {
   readonly resources: TaskInfo["resources"];
   /** The services that restart each time this one has started. */
   readonly restarts: readonly string[];
+  /** Its application and then its aliases, if it has an application. */
+  readonly names?: readonly string[];
 }
 
 export interface Wanted extends TaskId {
@@ -107,5 +109,6 @@ function installedOf(id: TaskId, definition: TaskInfo | undefined): Installed {
     hasVolumes: (definition?.container?.volumes ?? []).length > 0,
     resources: definition?.resources ?? [],
     restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
+    names: labelOf(definition, "names")?.split(" "),
   };
 }

@@ -80,6 +80,8 @@ export interface Task extends TaskId {
   readonly startedAt: number;
   readonly address?: string;
   readonly route?: Route;
+  /** Its application and then its aliases, if it has an application. */
+  readonly names?: readonly string[];
 }
 
 /** The state of a task with routes, as the routers need it. */
@@ -169,6 +171,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     since: last?.timestamp ?? now,
     startedAt: statuses[0]?.timestamp ?? 0,
     address,
+    names: labelIn(json.labels, "names")?.split(" "),
     route: ports === undefined || !isLive(state) ? undefined : { rank, drainSec: Number(drainSec), ports },
   };
 }

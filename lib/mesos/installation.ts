@@ -32,6 +32,7 @@ export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask
   return [
     ...(launcher.folderImages?.resourcesOf(spec.image) ?? []),
     ...launcher.allowImage(spec),
+    ...launcher.declareAliases(scope, spec),
     ...secretRights(scope, launcher, spec),
     ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
   ];

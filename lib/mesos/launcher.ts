@@ -4,6 +4,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";
 import { terraformLiteral } from "../private/terraform-literal";
+import { Applications } from "./applications";
 import { Amendments } from "./task-definitions/amendments";
 import type { AgentPool } from "./placement/agent-pool";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster/cluster-output";
@@ -116,6 +117,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private readonly tasks: DeclaredTasks;
   private readonly routes: DeclaredRoutes;
   private readonly teardown: Teardown;
+  private applications?: Applications;
   private imageRights?: ImageRights;
   private files?: NullResource[];
 
@@ -200,6 +202,17 @@ export class Launcher extends Construct implements ClusterLauncher {
     if (folder === undefined) return image;
     this.folderImages ??= new FolderImages(this, "Images");
     return this.folderImages.add(task, folder);
+  }
+
+  /**
+   * Has the masters learn the aliases of a task's application, if it has one.
+   *
+   * @returns the dependencies of the task's resource
+   */
+  public declareAliases(scope: Construct, spec: TaskSpec): ITerraformDependable[] {
+    if (spec.application === undefined) return [];
+    this.applications ??= new Applications(this, "Applications", this, this.upload());
+    return [this.applications.add(scope, spec)];
   }
 
   /** Name of the cluster. */

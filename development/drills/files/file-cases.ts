@@ -432,6 +432,15 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
       ]),
     ),
     [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
+    ...Object.fromEntries(
+      [
+        `${ETC}/cni/weave-aliases.conf`,
+        ...["bin/weave-aliases", "bin/follow-aliases", "lib/aliases.sh"].map((file) => `${OPT}/${file}`),
+        ...["mesos-aliases", "mesos-aliases@"].map((name) => `${SYSTEMD}/${name}.service`),
+      ].map((file) => [file, "is only needed by tasks of an application, and this drill has none"]),
+    ),
+    [`${OPT}/lib/extra-hosts.sh`]:
+      "is only needed by tasks that the launcher starts, and this drill starts its own",
     "/etc/systemd/journald@mesos-tasks.conf": "sets limits of a journal that works without them",
     [`${SYSTEMD}/mesos-agent.socket`]:
       "is for executors of an agent that uses TLS, and this cluster has none",

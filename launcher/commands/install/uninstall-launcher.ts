@@ -1,6 +1,8 @@
 import { readServices } from "../../model/declared";
+import { NAMES_ASSET } from "../../names/name-table";
 import { uninstallRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
+import { unlinkAsset } from "../assets";
 import type { Command, Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
@@ -47,6 +49,7 @@ async function remove(context: Context): Promise<void> {
   // First, or the process would publish routes again.
   await removeUnits(context);
   await uninstallRoutes(context);
+  await unlinkAsset(context, NAMES_ASSET);
   if (files.exists(`${paths.root}/images`)) await runInstalled(context, "keep-images", "remove");
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));

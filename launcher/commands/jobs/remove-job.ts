@@ -1,4 +1,6 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
+import { NAMES_ASSET } from "../../names/name-table";
+import { unlinkAsset } from "../assets";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
@@ -8,11 +10,14 @@ import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 export const REMOVE_JOB: Command = {
   usage: "JOB | --unit",
   accepts: (args) => args.length === 1,
-  run: (context, [name]) =>
-    name === "--unit"
-      ? removeUnits(context).then(() => removeMetrics(context))
-      : removeJob(context, requireName(name)),
+  run: (context, [name]) => (name === "--unit" ? leaveHost(context) : removeJob(context, requireName(name))),
 };
+
+async function leaveHost(context: Context): Promise<void> {
+  await removeUnits(context);
+  await unlinkAsset(context, NAMES_ASSET);
+  await removeMetrics(context);
+}
 
 /** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */
 export function removeJob(context: Context, job: string): Promise<void> {

@@ -2,6 +2,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
 import { LABELS, type TaskInfo } from "../task-definitions/definition-format";
+import { nameLabels } from "../task-definitions/name-info";
 import { taskInfo } from "../task-definitions/task-info";
 import type { ContainerOptions } from "../task-properties/container-options";
 import { wholeNumber } from "../task-properties/number-checks";
@@ -72,10 +73,12 @@ export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
 /** The TaskInfo of a job. The launchers give each run its id, and the agent enforces the time limit, also without a master. */
 export function jobInfo({ task, tries, timeLimitSec, timeZone = "UTC", schedule = "" }: JobSpec): TaskInfo {
   const settings = `${tries} ${timeLimitSec} ${task.startTimeoutSec} ${timeZone} ${schedule}`.trim();
-  const labels = Object.entries({ ...task.labels, [LABELS.job]: settings }).map(([key, value]) => ({
-    key,
-    value,
-  }));
+  const labels = Object.entries({ ...task.labels, ...nameLabels(task), [LABELS.job]: settings }).map(
+    ([key, value]) => ({
+      key,
+      value,
+    }),
+  );
   const version =
     task.secretsVersion === undefined ? [] : [{ key: LABELS.secrets, value: task.secretsVersion }];
   return {

@@ -21,6 +21,7 @@ const VARIABLES: Readonly<Record<string, AgentNeed>> = {
 
 /** Properties that need a renewed agent, although they set no such variable. */
 const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
+  { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
 ];
 

@@ -64,9 +64,18 @@ export interface ContainerInfo {
   readonly type: "MESOS";
   readonly hostname?: string;
   readonly mesos?: { readonly image: Image };
-  readonly network_infos?: readonly { readonly name: string }[];
+  readonly network_infos?: readonly NetworkInfo[];
   readonly volumes?: readonly Mount[];
 }
+
+/** A CNI network that a container joins. */
+export interface NetworkInfo {
+  readonly name: string;
+  readonly labels?: { readonly labels: readonly Label[] };
+}
+
+/** The network of tasks in an application: Weave's, with a name server in each container. */
+export const ALIAS_NETWORK_NAME = "weave-aliases";
 
 /** An image in a registry. */
 export interface Image {
@@ -97,6 +106,8 @@ export const LABELS = {
   secrets: "cdktf-mesos:secrets",
   /** Of a task with routes: the seconds that its open requests get, and its ports. */
   routes: "cdktf-mesos:routes",
+  /** Of a task in an application: the application and its aliases, with blanks between. */
+  names: "cdktf-mesos:names",
   /** Of a job: its tries, time limit, start timeout, time zone and schedule. */
   job: "cdktf-mesos:job",
   /** The hash of the uploaded definition. The launcher adds this label and those below. */

@@ -1,4 +1,3 @@
-import { WEAVE_NETWORK_NAME } from "../../weave/weave-network";
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
 import {
   type CommandInfo,
@@ -15,6 +14,7 @@ import { routedPorts } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-rules";
 import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
+import { hostVariables, nameLabels, networkInfo } from "./name-info";
 import { definitionHash, definitionText } from "./task-definition";
 
 /** Label with the version of the secrets. */
@@ -47,6 +47,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
   const own = {
     [LABELS.update]: UpdateStrategy[spec.updateStrategy],
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
+    ...nameLabels(spec),
     ...(spec.routes.length > 0 && {
       [LABELS.routes]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
     }),
@@ -65,12 +66,12 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ...(spec.agentGroup === undefined ? [] : [scalar(groupResource(spec.agentGroup), GROUP_NEEDED)]),
       ...spec.volumes.map(({ volume }) => scalar(volume._place.resource, 1)),
     ],
-    command: commandInfo(spec),
+    command: commandInfo({ ...spec, environment: { ...spec.environment, ...hostVariables(spec) } }),
     container: {
       type: "MESOS",
-      hostname: onHost ? undefined : spec.taskName,
+      hostname: onHost ? undefined : (spec.localHostName ?? spec.taskName),
       mesos: { image: { type: "DOCKER", cached: true, docker: { name: spec.image } } },
-      network_infos: onHost ? undefined : [{ name: WEAVE_NETWORK_NAME }],
+      network_infos: onHost ? undefined : [networkInfo(spec)],
       volumes: spec.volumes.length > 0 ? spec.volumes.map(volumeInfo) : undefined,
     },
     health_check: spec.healthCheck?._info(),

@@ -1,25 +1,35 @@
 /** The short names by which the tasks of one application reach each other. */
 export interface NameOptions {
   /**
-   * Name of the application that the task belongs to. Its tasks and jobs reach each other by their `aliases`.
+   * Name of the application that the task belongs to: a DNS label, like a task's name. Its tasks and jobs reach each other by their
+   * `aliases`, and all other tasks by their names, as usual.
+   *
+   * As in Docker, the task's name server is 127.0.0.11, and it has no search domain. That server runs on the agent, outside the task's
+   * memory limit. An application separates names only: tasks can still connect to any address. It cannot be combined with `hostPorts`.
    *
    * @default - none
    */
   readonly application?: string;
   /**
-   * Short names of the task in its `application`, like `db`. Another application can have the same ones.
+   * Short names of the task in its `application`, like `db`, `my_db` or `xmpp.meet.jitsi`. Case does not matter. At most 32.
+   *
+   * An alias has the addresses of all running replicas and jobs of the application that declare it, and follows a change within about
+   * 7 seconds. While none runs, it has no address, even if a task or a host outside the application has that name. A change restarts
+   * this task only.
    *
    * @default - none
    */
   readonly aliases?: string[];
   /**
-   * What `hostname` prints in the container.
+   * What `hostname` prints in the container, at most 64 characters. Only the container itself resolves this name; add it to `aliases` for
+   * others. It cannot be combined with `hostPorts`.
    *
-   * @default - the task's name
+   * @default - the task's name, or the agent's with `hostPorts`
    */
   readonly localHostName?: string;
   /**
-   * More lines for the container's `/etc/hosts`: addresses by their names.
+   * More lines for the container's `/etc/hosts`: IPv4 or IPv6 addresses by their names, at most 100. An address may be a Terraform value.
+   * Programs that ask DNS themselves, such as nginx with `resolver`, do not see them.
    *
    * @default - none
    */

@@ -8,6 +8,7 @@ import {
 } from "./defaults-version";
 import { validateGroupName } from "../placement/groups";
 import type { MesosTaskProps } from "./mesos-task-props";
+import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
 import { validateRoutes } from "./route-checks";
 import { validateLinkedPorts } from "./task-link";
@@ -100,10 +101,10 @@ export const TASK_RULES = {
     check: (scope, name, labels) => validateTexts(scope, name, Object.entries(labels).flat()),
     default: () => ({}),
   },
-  application: { kind: "text" },
-  aliases: { kind: "texts" },
-  localHostName: { kind: "text" },
-  extraHosts: { kind: "object" },
+  application: { kind: "text", check: (scope, property, name) => validateTaskName(scope, name, property) },
+  aliases: { kind: "texts", check: validateAliases },
+  localHostName: { kind: "text", check: validateLocalHostName },
+  extraHosts: { kind: "object", check: validateExtraHosts },
   links: { kind: "objects", check: validateLinkedPorts, default: () => [] },
   startAfterJobs: { kind: "texts", check: validateTexts },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },

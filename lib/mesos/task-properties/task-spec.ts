@@ -4,6 +4,7 @@ import { ValidationError } from "../../errors";
 import { validateKnownList } from "../../private/known-at-synth";
 import { validateKind } from "../../private/property-kinds";
 import type { MesosTaskProps } from "./mesos-task-props";
+import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { withRoutes } from "./route-checks";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
@@ -25,6 +26,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateOneOrigin(scope, props);
   const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
+  validateNameUse(scope, task);
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
   validateVolumeUse(scope, task);
   return withRoutes(scope, task);

@@ -46,7 +46,7 @@ export interface TaskInfo {
         readonly cached?: boolean;
       };
     };
-    readonly network_infos?: readonly { readonly name?: string }[];
+    readonly network_infos?: readonly NetworkInfo[];
     readonly volumes?: readonly VolumeInfo[];
   };
   readonly health_check?: HealthCheck;
@@ -203,6 +203,12 @@ export function taskFromFlags(flags: {
 /** The image of a task's container, if it has one. */
 export function imageNameOf({ container }: Pick<TaskInfo, "container">): string | undefined {
   return container?.mesos?.image?.docker?.name;
+}
+
+/** A network that a container joins. A CNI plugin gets all of this. */
+export interface NetworkInfo {
+  readonly name?: string;
+  readonly labels?: TaskInfo["labels"];
 }
 
 /** The CNI networks a task's container joins. */

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import { kindOf, type RunnableImage } from "../../../../mesos/image";
 import { resourcesOf } from "../../../../mesos/resources";
 import { containerProgram } from "../../../../mesos/task/container";
-import { networksOf, type TaskInfo, type VolumeInfo } from "../../../../mesos/task-info";
+import { type TaskInfo, type VolumeInfo } from "../../../../mesos/task-info";
 import { type Mount, prepareVolumes } from "../../../../mesos/task/volumes";
 import type { ExecutorSettings } from "../executor/settings";
 import { AgentFlags, isolatorsOf, launcherDirOf } from "./agent-flags";
@@ -56,7 +56,7 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
   const program = containerProgram(task, image, plan);
   cgroup.make(resourcesOf(task));
   const hostname = task.container?.hostname ?? container;
-  const [network] = networksOf(task);
+  const network = task.container?.network_infos?.find(({ name }) => name !== undefined);
   const place =
     network === undefined
       ? HOST_NETWORK

@@ -6,7 +6,7 @@ forget_services() {
   [[ -e /etc/systemd/system/cdktf-mesos.target ]] || return 0
   systemctl kill --signal=SIGKILL mesos-agent.service 2>/dev/null || true
   systemctl disable --quiet --now mesos-launcher.service 2>/dev/null || true
-  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*'
+  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
 }
 

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
+import type { NetworkInfo } from "../../../../../mesos/task-info";
 import type { AgentFlags } from "../agent-flags";
 import { CniConfig, findNetwork } from "./cni-config";
 import { attach, Attachment, CniResult, detach } from "./cni-plugin";
@@ -39,10 +40,12 @@ export class Networks {
    *
    * @throws Error with the reason why the container could not be launched
    */
-  public async join(container: string, network: string, hostname = container): Promise<ContainerNetwork> {
+  public async join(container: string, info: NetworkInfo, hostname = container): Promise<ContainerNetwork> {
+    const { name: network = "" } = info;
     const { network_cni_config_dir: directory, network_cni_plugins_dir: pluginDirs = "" } = this.flags;
-    const config = directory === undefined ? undefined : findNetwork(directory, network);
-    if (config === undefined) throw new Error(`Unknown CNI network '${network}'`);
+    const found = directory === undefined ? undefined : findNetwork(directory, network);
+    if (found === undefined) throw new Error(`Unknown CNI network '${network}'`);
+    const config = { ...found, args: { "org.apache.mesos": { network_info: info } } };
     const own = path.join(this.root, container);
     fs.mkdirSync(own, { recursive: true });
     const namespace = path.join(own, "ns");

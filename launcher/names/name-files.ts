@@ -1,0 +1,7 @@
+import type { Paths } from "../model/paths";
+
+/** Has a file for each application, with the aliases that its last deploy has declared. */
+export const applicationsFolder = ({ root }: Paths): string => `${root}/applications`;
+
+/** The table that Mesos serves. */
+export const tableFile = ({ run }: Paths): string => `${run}/names`;
