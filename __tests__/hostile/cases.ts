@@ -644,6 +644,10 @@ export const TEXTS: Places<string> = {
     like: ["sleep 7"],
     put: (stack, shellCommand) => task(stack, { shellCommand }),
   },
+  "LimitOptions.capabilities": {
+    like: ["KILL"],
+    put: (stack, name) => task(stack, { capabilities: [name] }),
+  },
   "ContainerOptions.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MailOptions.sender": {
@@ -1110,6 +1114,20 @@ export const NUMBERS: Places<number> = {
   },
   "MesosTaskProps.hostPorts": { like: [31007], put: (stack, port) => task(stack, { hostPorts: [port] }) },
   "ContainerOptions.killGraceSec": { like: [7], put: (stack, killGraceSec) => task(stack, { killGraceSec }) },
+  "LimitOptions.memoryLimitMiB": {
+    like: [777],
+    put: (stack, memoryLimitMiB) => task(stack, { memoryLimitMiB }),
+  },
+  "TaskUlimit.soft": {
+    like: [777],
+    put: (stack, soft) => task(stack, { ulimits: { nofile: { soft } } }),
+    named: "ulimits.nofile.soft",
+  },
+  "TaskUlimit.hard": {
+    like: [777],
+    put: (stack, hard) => task(stack, { ulimits: { nofile: { soft: 0, hard } } }),
+    named: "ulimits.nofile.hard",
+  },
   "ContainerOptions.memoryMiB": { like: [77], put: (stack, memoryMiB) => task(stack, { memoryMiB }) },
   "MesosTaskProps.ports": { like: [81], put: (stack, port) => task(stack, { ports: [port] }) },
   "MesosTaskProps.replicas": { like: [7], put: (stack, replicas) => task(stack, { replicas }) },

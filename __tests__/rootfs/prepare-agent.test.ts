@@ -1,4 +1,5 @@
 import { realpathSync } from "node:fs";
+import { totalmem } from "node:os";
 
 import { NodeSandbox } from "./node-sandbox";
 
@@ -43,6 +44,19 @@ describe("prepare-agent", () => {
     expect((await prepare()).code).toBe(0);
     const each = ["+cpu", "+memory", "+pids", "+io"];
     expect(sandbox.read("enabled").trimEnd().split("\n")).toEqual([...each, ...each]);
+  });
+
+  it("keeps memory from the tasks for the system, but none that they can reserve", async () => {
+    const machineMiB = Math.floor(totalmem() / 2 ** 20);
+    sandbox.write("sys/fs/cgroup/mesos/memory.max", "max\n");
+    const limitWith = async (offered: number) => {
+      sandbox.settings({ MESOS_RESOURCES: `cpus:2;mem:${offered};ports:[80-80]` });
+      await prepare();
+      return sandbox.read("sys/fs/cgroup/mesos/memory.max");
+    };
+
+    expect(await limitWith(100)).toBe(`${machineMiB - 768}M\n`);
+    expect(await limitWith(machineMiB)).toBe(`${machineMiB + 256}M\n`);
   });
 
   it("puts the programs of Mesos beside those that start images", async () => {

@@ -2,6 +2,7 @@ import type { Launcher, Part, Update } from "../daemon/part";
 import { attemptsIn } from "../model/attempts";
 import { parseJson } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
+import { AGENT_OUT_OF_MEMORY, isKilledByAgent } from "../model/memory";
 import { isLive, type StatusV1 } from "../model/mesos-json";
 import { isSettled, type Task, type View } from "../model/view";
 import { agentEvents, changesOf, type End, endEvent, leaderEvents, rounded, taskEvent } from "./changes";
@@ -48,7 +49,7 @@ class Recorder implements Part {
     const now = this.launcher.host.clock.now();
     const run = this.known.runs.get(framework) ?? { task: id };
     if (!isLive(state)) {
-      const why = state === "TASK_KILLED" ? this.endings.get(framework) : undefined;
+      const why = state === "TASK_KILLED" ? this.endings.get(framework) : this.lackOfMemory(update);
       this.end(
         framework,
         endEvent(now, framework, run, { ...update, limitation: limitationOf(update), why }),
@@ -56,6 +57,13 @@ class Recorder implements Part {
     } else if (state === "TASK_RUNNING" && run.hasStarted !== true && !this.starts.has(framework)) {
       this.starts.set(framework, { task: id, time: now });
     }
+  }
+
+  private lackOfMemory(update: Update): string | undefined {
+    const { framework } = update;
+    const hasRun = this.known.runs.get(framework)?.hasStarted === true || this.starts.has(framework);
+    const mayGrow = this.launcher.view.tasks.some((task) => task.framework === framework && task.mayGrow);
+    return hasRun && mayGrow && isKilledByAgent(update) ? AGENT_OUT_OF_MEMORY : undefined;
   }
 
   public ending({ framework, isLive: runs }: Task, why: string): void {

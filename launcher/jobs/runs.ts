@@ -1,6 +1,7 @@
 /** The record of a job's runs. A run is a task such as `backup-1-20261224020000`: the first try of the run that was due then, in UTC. */
 import { labelIn } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
+import { statusesOf } from "../model/memory";
 import type { GetTasks, StatusV1, TaskV1 } from "../model/mesos-json";
 
 export interface Run {
@@ -94,7 +95,7 @@ function runOf(json: TaskV1, isOver: boolean, now: number): Run | undefined {
   const labels = json.labels?.labels;
   const task = labelIn(labels, "job") === undefined ? undefined : parseTaskId(json.task_id.value);
   if (task === undefined || task.isFill) return undefined;
-  const own = (json.statuses ?? []).filter(
+  const own = statusesOf(json).filter(
     ({ source, state }) => source !== "SOURCE_MASTER" || state === "TASK_ERROR",
   );
   const last: Omit<StatusV1, "task_id"> = own[own.length - 1] ?? { state: "TASK_STAGING" };

@@ -1,5 +1,6 @@
 /** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
 import { labelIn } from "./definition";
+import { statusesOf } from "./memory";
 import type { GetTasks, StatusV1 } from "./mesos-json";
 
 export interface Attempt {
@@ -20,15 +21,17 @@ export interface Attempt {
 /** Sorted, the oldest first. */
 export function attemptsIn(answer: GetTasks | undefined): Attempt[] {
   const attempts = ["tasks", "completed_tasks", "unreachable_tasks"].flatMap((list) =>
-    (answer?.[list] ?? []).map(({ statuses = [], ...task }): Attempt => ({
+    (answer?.[list] ?? []).map((task): Attempt => ({
       task: task.task_id.value,
       framework: task.framework_id.value,
       agent: task.agent_id.value,
       hash: labelIn(task.labels?.labels, "definition"),
       state: task.state,
       isCurrent: list === "tasks",
-      changedAt: statuses[statuses.length - 1]?.timestamp ?? 0,
-      status: statuses.filter(({ reason }) => reason !== "REASON_FRAMEWORK_REMOVED").pop(),
+      changedAt: task.statuses?.[task.statuses.length - 1]?.timestamp ?? 0,
+      status: statusesOf(task)
+        .filter(({ reason }) => reason !== "REASON_FRAMEWORK_REMOVED")
+        .pop(),
     })),
   );
   return attempts.sort((a, b) => a.changedAt - b.changedAt);

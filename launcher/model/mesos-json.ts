@@ -55,6 +55,8 @@ export interface TaskJson {
   readonly slave_id: string;
   readonly state: string;
   readonly resources?: Amounts;
+  /** Only if it may grow beyond its resources. */
+  readonly limits?: Amounts;
   readonly statuses?: readonly StatusJson[];
   readonly labels?: readonly Partial<Label>[];
   readonly health_check?: object;
@@ -100,6 +102,8 @@ export interface TaskV1 {
   readonly framework_id: Value;
   readonly agent_id: Value;
   readonly state: string;
+  /** Only if it may grow beyond its resources. */
+  readonly limits?: object;
   readonly statuses?: readonly StatusV1[];
   readonly labels?: { readonly labels?: readonly Partial<Label>[] };
 }

@@ -72,6 +72,8 @@ export interface Task extends TaskId {
   readonly checkPassed?: boolean;
   /** Whether it is to end once another task runs its replica. */
   readonly isMoving: boolean;
+  /** Only present if it has a memory limit above its reservation. */
+  readonly mayGrow?: true;
   /** The hash of its definition, or `-`. */
   readonly hash: string;
   /** When it entered its state or its health changed, by the clock of its agent. */
@@ -167,6 +169,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     isHealthy,
     checkPassed: last?.healthy,
     isMoving: owner.isMoving,
+    mayGrow: json.limits !== undefined || undefined,
     hash: labelIn(json.labels, "definition") ?? "-",
     since: last?.timestamp ?? now,
     startedAt: statuses[0]?.timestamp ?? 0,

@@ -5,6 +5,7 @@ import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";
 import { terraformLiteral } from "../private/terraform-literal";
 import { Applications } from "./applications";
+import { AgentCheck } from "./agent-check";
 import { Amendments } from "./task-definitions/amendments";
 import type { AgentPool } from "./placement/agent-pool";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster/cluster-output";
@@ -106,6 +107,11 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly masterRoleArn?: string;
   /** Order in which the tasks start. */
   public readonly startOrder = new StartOrder();
+  /** Refuses tasks for which agents are too old. */
+  public readonly agentCheck: AgentCheck = new AgentCheck(this, () => [
+    this.teardown.services,
+    ...this.upload(),
+  ]);
   /** Additions to definitions that restart no task. */
   public readonly amendments = new Amendments(() => this.tasks.specs);
   /** Ports at which every agent serves the same, except those whose number AWS changes: no client knows their addresses. */

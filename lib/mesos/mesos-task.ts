@@ -10,6 +10,7 @@ import {
   secretsText,
 } from "./installation";
 import { launcherTriggers } from "./launcher-access";
+import type { TaskInfo } from "./task-definitions/definition-format";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
 import { TASK_DOMAIN } from "./task-definitions/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
@@ -68,6 +69,7 @@ export class MesosTask extends Construct {
         `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
       ]),
     });
+    launcher.agentCheck.add(spec, infos[0] as TaskInfo, resource);
     launcher.startOrder.add(taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }

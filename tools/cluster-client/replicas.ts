@@ -22,6 +22,8 @@ export interface ReplicaStatus {
   readonly last_state?: string | null;
   /** Why it runs nowhere, if the master knows. */
   readonly why?: string;
+  /** How it has run out of memory within the last hour, if it has `memoryLimitMiB` and runs again. */
+  readonly out_of_memory?: string;
   /** Its volumes, with their paths in the container. Absent if it has none. */
   readonly volumes?: readonly { readonly name: string; readonly path: string }[];
   /** Whether it has routes. Absent if it has none. */

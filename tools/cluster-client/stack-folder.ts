@@ -2,6 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
+import type { Template } from "../stacks/template";
 import { variableFiles } from "../stacks/variable-files";
 import { print } from "../terminal/print";
 import { Narrator, printLastLines } from "../terraform/narrator";
@@ -37,9 +38,14 @@ export class StackFolder {
     return new StackFolder(this.project, this.stack, environment);
   }
 
+  /** What it declares. */
+  public get template(): Template {
+    return readStack(this.folder);
+  }
+
   /** Whether it has services, which new masters must get too. */
   public get hasServices(): boolean {
-    return JSON.stringify(readStack(this.folder)).includes("/bin/start-service");
+    return JSON.stringify(this.template).includes("/bin/start-service");
   }
 
   /**

@@ -124,6 +124,17 @@ describe("the recorder of events", () => {
     },
   );
 
+  it.each<[TaskOptions, string]>([
+    [{ limits: { mem: 512 } }, "killed because its agent ran out of memory; reserve more with 'memoryMiB'"],
+    [{ limits: { mem: 512 }, state: "TASK_STAGING" }, "Executor terminated"],
+    [{}, "Executor terminated"],
+  ])("explains the end of the executor of a task with %j", async (options, why) => {
+    await see(web(options));
+    update("TASK_FAILED", { reason: "REASON_EXECUTOR_TERMINATED", message: "Executor terminated" });
+
+    expect(recorded()).toEqual([`failed 10.0.1.1 TASK_FAILED ${why}`]);
+  });
+
   it("records a run that no view has listed", async () => {
     update("TASK_RUNNING");
     launcher.view = viewOf(masterState(), host.clock.now() - 1);

@@ -36,6 +36,25 @@ describe("status", () => {
     expect(await ask()).toEqual([]);
   });
 
+  it("says that the agent of a task that may grow ran out of memory, and for an hour after it runs again", async () => {
+    const why = "killed because its agent ran out of memory; reserve more with 'memoryMiB'";
+    const end = {
+      state: "TASK_FAILED",
+      reason: "REASON_EXECUTOR_TERMINATED",
+      message: "Executor terminated",
+    };
+    const statuses = [{ state: "TASK_RUNNING" }, { ...end, timestamp: host.clock.now() }];
+    host.mesos.tasks = async () => ({ completed_tasks: [{ ...attempt("F1", statuses, end), limits: {} }] });
+    host.install(definitionOf(TASK));
+
+    runs();
+    expect(await ask()).toMatchObject([{ why }]);
+    runs(taskJson(TASK, { limits: { mem: 512 } }));
+    expect(await ask()).toMatchObject([{ out_of_memory: why }]);
+    await host.clock.pass(3600);
+    expect((await ask())[0]).not.toHaveProperty("out_of_memory");
+  });
+
   it("has what this host knows of each task when no master answers, unless one must", async () => {
     const volumes = [{ container_path: "/data", mode: "RW", host_path: "/volumes/orders/data" }] as const;
     host.install(

@@ -1,4 +1,5 @@
 import type { Command, Commands, Context } from "../command";
+import { checkAgents } from "./check-agents";
 import { drainAgent } from "./drain-agent";
 import { relieveAgent } from "./relieve-agent";
 import { reuseAgent } from "./reuse-agent";
@@ -12,6 +13,7 @@ function forAddress(run: (context: Context, address: string) => Promise<void>): 
 }
 
 export const AGENT_COMMANDS: Commands = {
+  "check-agents": checkAgents,
   "drain-agent": forAddress(drainAgent),
   "relieve-agent": forAddress(relieveAgent),
   "reuse-agent": forAddress(reuseAgent),

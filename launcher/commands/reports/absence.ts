@@ -1,8 +1,9 @@
 /** Explains why a replica is not running. */
 import { type Attempt, reasonOf } from "../../model/attempts";
 import type { Installed } from "../../model/declared";
-import type { Ranges, Scalar } from "../../model/definition";
+import { isLevel, type Ranges, type Scalar } from "../../model/definition";
 import { fillId } from "../../model/ids";
+import { AGENT_OUT_OF_MEMORY } from "../../model/memory";
 import type { TaskRecord } from "../../model/record";
 import { hasRoom } from "../../model/room";
 import type { Agent } from "../../model/view";
@@ -30,6 +31,23 @@ export function absenceOf(
   return { last_state: last?.state ?? null, why };
 }
 
+/** Time for which `status` still says that a replica which runs again has run out of memory, in seconds. */
+const MEMORY_SEC = 3600;
+
+/** Why a replica has last run out of memory, if that was a short time ago. */
+export function recentLackOfMemory(attempts: readonly Attempt[], now: number): string | undefined {
+  const statuses = attempts.flatMap(
+    ({ status, changedAt }) => (now - changedAt < MEMORY_SEC && status) || [],
+  );
+  const last = statuses
+    .filter(
+      ({ reason, message }) =>
+        reason === "REASON_CONTAINER_LIMITATION_MEMORY" || message === AGENT_OUT_OF_MEMORY,
+    )
+    .pop();
+  return last && reasonOf(last);
+}
+
 function noRoom(agents: readonly Agent[], needs: Installed["resources"]): string | undefined {
   if (agents.some((agent) => hasRoom(agent, needs))) return undefined;
   return `no agent has this free: ${needs.map(inWords).join(", ")}`;
@@ -43,5 +61,5 @@ function inWords(need: Scalar | Ranges): string {
     ports: `port ${amount}`,
     spread: "no other replica of it",
   };
-  return words[need.name] ?? need.name;
+  return words[need.name] ?? (isLevel(need) ? "the features of a renewed agent" : need.name);
 }

@@ -1,6 +1,6 @@
 /** The lines of a report that are about agents: what is free on them, and which are too old or too full for a task. */
 import type { Attempt } from "../../model/attempts";
-import { parseJson, type TaskInfo, volumeResources } from "../../model/definition";
+import { isLevel, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { hostOf } from "../../model/mesos-json";
 import { hasRoom } from "../../model/room";
 import type { Agent, View } from "../../model/view";
@@ -28,6 +28,8 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
   const withoutSpread = needs.some(({ name }) => name === "spread")
     ? active.filter(({ resources }) => resources.spread === undefined)
     : [];
+  const levels = needs.filter(isLevel);
+  const tooOld = active.filter(({ resources }) => levels.some(({ name }) => !(name in resources)));
   const volumes = volumeResources(needs);
   const sizes = needs.filter(({ name }) => name === "cpus" || name === "mem");
   const amount = (name: string): number | undefined =>
@@ -41,6 +43,9 @@ export function hintsOnRoom({ agents }: View, replica: string, needs: TaskInfo["
       ({ hostname }) =>
         `${older(hostname)}, and cannot keep replicas apart; add new agents, ` +
         `or deploy without spread (in the app: with one replica) and ${RENEW}`,
+    ),
+    ...tooOld.map(
+      ({ hostname }) => `${older(hostname)}, and would ignore properties of ${replica}; ${RENEW}`,
     ),
     ...full.map(
       ({ hostname }) =>

@@ -6,7 +6,7 @@ import { readRecord, type TaskRecord } from "../../model/record";
 import { groupBy, type View, viewOf } from "../../model/view";
 import type { Host } from "../../system/ports";
 import { type Command, Failure } from "../command";
-import { type Absence, absenceOf } from "./absence";
+import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
 
 /** A definition on this host, and what Mesos runs of the same replica. Commands of all releases read these keys. */
 export interface ReplicaStatus extends Partial<Absence> {
@@ -20,6 +20,8 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly decision: string;
   /** Only present if the launcher's process does not run on this host. The three values above are then old. */
   readonly launcher_down?: true;
+  /** Only of a replica with `memoryLimitMiB` that runs again: how it has run out of memory within the last hour. */
+  readonly out_of_memory?: string;
   readonly routed?: true;
   readonly volumes?: readonly { readonly name?: string; readonly path: string }[];
   readonly mesos: readonly TaskStatus[];
@@ -71,7 +73,10 @@ export async function statusOf(
   const tasksOf = tasksByReplica(services, state, view);
   const { code } = await host.processes.run("systemctl", ["is-active", "--quiet", "mesos-launcher.service"]);
   const isDown = code === NOT_ACTIVE;
-  let attempts: Map<string, Attempt[]> | undefined;
+  let asked: Map<string, Attempt[]> | undefined;
+  const attempts = async () =>
+    (asked ??= groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task));
+  const growing = new Set(view.tasks.filter(({ mayGrow }) => mayGrow).map(({ id }) => id));
   const replicas: ReplicaStatus[] = [];
   for (const service of services) {
     for (const task of service.installed) {
@@ -79,13 +84,15 @@ export async function statusOf(
       const mesos = tasksOf.get(task.replica) ?? [];
       let absence: Absence | undefined;
       if (view.leader !== undefined && mesos.length === 0 && !service.isPaused) {
-        attempts ??= groupBy(attemptsIn(await host.mesos.tasks()), (attempt) => attempt.task);
-        absence = absenceOf(task, record, attempts, view.agents);
+        absence = absenceOf(task, record, await attempts(), view.agents);
         if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };
       }
       replicas.push({
         ...knownHere(host, service, task, record),
         launcher_down: isDown || undefined,
+        out_of_memory: growing.has(task.id)
+          ? recentLackOfMemory((await attempts()).get(task.id) ?? [], host.clock.now())
+          : undefined,
         mesos,
         ...absence,
       });

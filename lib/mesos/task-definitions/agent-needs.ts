@@ -2,7 +2,7 @@
 import type { TaskSpec } from "../task-properties/task-rules";
 import { type TaskInfo, USER_VARIABLE } from "./definition-format";
 
-/** A property that a task uses, and the least level of an agent that carries it out. Agents of earlier releases have level 0. */
+/** A property that a task uses, and the least level of an agent that carries it out. See `AGENT_LEVEL`. */
 export interface AgentNeed {
   readonly property: string;
   readonly level: number;
@@ -17,6 +17,7 @@ const PREFIX = "CDKTF_MESOS_";
  */
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
+  CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
 };
 
 /** Properties that need a renewed agent, although they set no such variable. */
@@ -28,8 +29,11 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
 /** The properties of a task that agents of earlier releases would ignore. */
 export function agentNeeds(spec: TaskSpec, { command }: Pick<TaskInfo, "command">): AgentNeed[] {
   const names = (command.environment?.variables ?? []).map(({ name }) => name);
+  // A task may have such names in its own environment, as one that runs our commands.
+  const isOurs = (name: string) =>
+    name.startsWith(PREFIX) && !(name in spec.environment || name in spec.secrets);
   const needs = [
-    ...names.filter((name) => name.startsWith(PREFIX)).map(needOfVariable),
+    ...names.filter(isOurs).map(needOfVariable),
     ...OTHERS.filter((other) => other.isUsed(spec)).map(({ property, level }) => ({ property, level })),
   ];
   return needs.filter(({ level }) => level > 0);

@@ -14,6 +14,8 @@ export interface TaskInfo {
   /** Required by the message, chosen by Mesos: the value is empty. */
   readonly agent_id: { readonly value: "" };
   readonly resources: readonly (Scalar | Ranges)[];
+  /** The memory to which it may grow, in MiB. */
+  readonly limits?: { readonly mem: { readonly value: number } };
   readonly command: CommandInfo;
   readonly container: ContainerInfo;
   readonly health_check?: { readonly delay_seconds?: number };
@@ -96,6 +98,16 @@ export interface Mount {
 export interface Label {
   readonly key: string;
   readonly value: string;
+}
+
+/** A property of some tasks that only renewed agents carry out, as the launcher's `check-agents` gets it. */
+export interface AgentRequirement {
+  readonly property: string;
+  readonly tasks: readonly string[];
+  /** The resource that such agents offer. */
+  readonly resource: string;
+  /** The resources of a group and of volumes. Only agents with all of them may run these tasks. */
+  readonly where: readonly string[];
 }
 
 /** Our labels of a task. */

@@ -1,4 +1,7 @@
 import { GROUP_NEEDED, groupResource } from "../placement/groups";
+import { LEVEL_NEEDED, levelResource } from "../placement/level";
+import { agentNeeds } from "./agent-needs";
+import { limitVariables, memoryLimit } from "./limit-info";
 import {
   type CommandInfo,
   LABELS,
@@ -32,9 +35,16 @@ export function replicaNames({ taskName, replicas }: Pick<TaskSpec, "taskName" |
  * @param replica name of the replica
  */
 export function taskInfo(spec: TaskSpec, replica: string): TaskInfo {
-  const info = infoAnywhere(spec);
+  const info = withLevel(spec, infoAnywhere(spec));
   const resources = spec.spread ? [...info.resources, spreadNeeded(info)] : info.resources;
   return { ...info, task_id: { value: replica }, resources };
+}
+
+/** Keeps a task off the agents that would ignore one of its properties. */
+function withLevel(spec: TaskSpec, info: TaskInfo): TaskInfo {
+  const level = Math.max(0, ...agentNeeds(spec, info).map((need) => need.level));
+  if (level === 0) return info;
+  return { ...info, resources: [...info.resources, scalar(levelResource(level), LEVEL_NEEDED)] };
 }
 
 /** The resource that keeps the replicas of a definition on different agents. */
@@ -67,6 +77,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ...spec.volumes.map(({ volume }) => scalar(volume._place.resource, 1)),
     ],
     command: commandInfo({ ...spec, environment: { ...spec.environment, ...hostVariables(spec) } }),
+    limits: memoryLimit(spec),
     container: {
       type: "MESOS",
       hostname: onHost ? undefined : (spec.localHostName ?? spec.taskName),
@@ -110,9 +121,13 @@ function scalar(name: string, value: number): Scalar {
  *
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/isolators/docker/runtime.cpp
  */
-function commandInfo({ shellCommand, command, args, user, environment, secrets }: TaskSpec): CommandInfo {
+function commandInfo(spec: TaskSpec): CommandInfo {
+  const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const plain = Object.entries(given).map(([name, value]) => ({ name, value }));
+  const plain = Object.entries({ ...given, ...limitVariables(spec) }).map(([name, value]) => ({
+    name,
+    value,
+  }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({
     name,

@@ -80,7 +80,8 @@ export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOpt
    */
   readonly cpus?: number;
   /**
-   * Hard memory limit of the task, in MiB, at least 32. Mesos adds 32 MiB for its executor.
+   * Memory reserved for the task, in MiB, at least 32. It is also the hard limit, unless `memoryLimitMiB` is higher.
+   * Mesos adds 32 MiB for its executor.
    *
    * @default - 256; 768 since `DefaultsVersion.V2`
    */

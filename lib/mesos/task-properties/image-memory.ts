@@ -44,13 +44,15 @@ const NEEDED_MIB: Readonly<Record<string, number>> = {
 /** Images that need less than newer versions of the same name. */
 const SMALL = /(?:^|\/)mysql:5/;
 
-/** Warns of a well-known image that needs more memory than its task has. */
-export function warnOfLittleMemory(scope: Construct, { image, memoryMiB }: TaskSpec): void {
+/** Warns of a well-known image that needs more memory than its task may use. */
+export function warnOfLittleMemory(scope: Construct, { image, memoryMiB, memoryLimitMiB }: TaskSpec): void {
   const needed = neededMiB(image);
-  if (memoryMiB >= needed) return;
+  const [property, most] =
+    memoryLimitMiB === undefined ? ["memoryMiB", memoryMiB] : ["memoryLimitMiB", memoryLimitMiB];
+  if (most >= needed) return;
   Annotations.of(scope).addWarning(
-    `${scope.node.path}: 'memoryMiB' should be at least ${needed} for the image ${JSON.stringify(image)}, got ${memoryMiB}; ` +
-      `set memoryMiB: ${needed}`,
+    `${scope.node.path}: '${property}' should be at least ${needed} for the image ${JSON.stringify(image)}, got ${most}; ` +
+      `set ${property}: ${needed}`,
   );
 }
 

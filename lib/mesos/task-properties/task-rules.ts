@@ -7,6 +7,7 @@ import {
   validateDefaultsVersion,
 } from "./defaults-version";
 import { validateGroupName } from "../placement/groups";
+import { validateCapabilities, validateUlimits } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
@@ -83,9 +84,9 @@ export const TASK_RULES = {
     check: amount(32, 2 ** 24, "the least Mesos takes"),
     default: (given) => versionedDefaults(given).memoryMiB,
   },
-  memoryLimitMiB: { kind: "number" },
-  ulimits: { kind: "object" },
-  capabilities: { kind: "texts" },
+  memoryLimitMiB: { kind: "number", check: wholeNumber(32, 2 ** 24) },
+  ulimits: { kind: "object", check: validateUlimits },
+  capabilities: { kind: "texts", check: validateCapabilities },
   ports: { kind: "numbers", check: validatePorts, default: () => [] },
   hostPorts: { kind: "numbers", check: validatePorts, default: () => [] },
   routes: { kind: "objects", check: validateRoutes, default: () => [] },

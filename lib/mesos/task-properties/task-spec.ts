@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateKnownList } from "../../private/known-at-synth";
 import { validateKind } from "../../private/property-kinds";
+import { validateMemoryLimit } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
@@ -28,6 +29,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
   validateNameUse(scope, task);
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
+  validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   return withRoutes(scope, task);
 }

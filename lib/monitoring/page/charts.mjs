@@ -18,7 +18,11 @@ export function chartsOf({ task, agent }, own) {
     return [
       { title: "Running copies", query: of("copies:running") },
       { title: "CPUs of the busiest copy", query: beside("cpus"), format: cpus },
-      { title: "Memory of the largest copy", query: beside("memory"), format: bytes },
+      {
+        title: "Memory of the largest copy",
+        query: beside("memory") + " or " + named(of("memory:limit"), "limit"),
+        format: bytes,
+      },
       { title: "Requests per second", query: of("requests:rate") },
       { title: "Failed requests per second", query: of("failures:rate") },
       { title: "95% are answered within", query: of("response:p95"), format: seconds },

@@ -5,10 +5,12 @@ import { amount, bytes, clock, cpus, lasting, MIB, percent, seconds } from "./fo
 /** Memory that Mesos adds to the limit of a task for its executor, whose use is measured with the task's. */
 const EXECUTOR = 32 * MIB;
 
+const memoryLimit = (of) => of("task:memory:limit") ?? of("task:memory:reserved");
+
 /** Advice on the size of a task, by the same rules as in `status --usage`. Too much is judged by the last day, after an hour of it. */
 function sizeNote(of) {
   const [memory, cpu] = [of("task:memory:reserved"), of("task:cpus:reserved")];
-  if (of("task:memory:used") >= 0.9 * (memory + EXECUTOR))
+  if (of("task:memory:used") >= 0.9 * (memoryLimit(of) + EXECUTOR))
     return el("span.warn", "Close to its memory limit");
   const spare = [
     memory >= 256 * MIB &&
@@ -43,7 +45,7 @@ export function services({ all, get }, task) {
         Service: viewLink({ task: name }, name),
         Copies: el(isComplete(name) ? "span.good" : "b.bad", copies),
         CPUs: usage(of("task:cpus:used"), of("task:cpus:reserved"), cpus),
-        Memory: usage(of("task:memory:used"), of("task:memory:reserved"), bytes, EXECUTOR),
+        Memory: usage(of("task:memory:used"), memoryLimit(of), bytes, EXECUTOR),
         "Requests/s": amount(of("task:requests:rate")),
         "95% within": seconds(of("task:response:p95")),
         Failed: failures(of("task:failures:rate"), of("task:requests:rate")),

@@ -93,7 +93,9 @@ function loadAlerts(): Alert[] {
       next: `${COMMAND} ssh ${WHO} 'sudo du -xh -d 2 /var/lib | sort -h | tail'`,
     },
     {
-      ...{ name: "MemoryRunsOut", when: "agent:memory:ratio > 0.95", about: "agent", after: "5m" },
+      ...{ name: "MemoryRunsOut", about: "agent", after: "5m" },
+      // Tasks that grow reach their common limit before the machine is that full.
+      when: "agent:memory:ratio > 0.95 or max by (agent) (mesos_tasks_memory_ratio) > 0.95",
       summary: `Agent ${WHO} uses {{ $value | humanizePercentage }} of its memory`,
       affects: "Linux may kill tasks there",
       next: `${COMMAND} status --usage`,

@@ -32,6 +32,7 @@ export const TASK_SERIES: readonly Recording[] = [
   { record: "task:memory:used", expr: "max by (task) (mesos_task_memory_bytes)" },
   { record: "task:cpus:reserved", expr: "max by (task) (mesos_task_cpus_reserved)" },
   { record: "task:memory:reserved", expr: "max by (task) (mesos_task_memory_reserved_bytes)" },
+  { record: "task:memory:limit", expr: "max by (task) (mesos_task_memory_limit_bytes)" },
   { record: "copy:started:seconds", expr: "max by (task, copy, version) (mesos_task_started_seconds)" },
   { record: "task:deployed:seconds", expr: "max by (task) (mesos_task_deployed_seconds)" },
   { record: "route:requests:rate", expr: "sum by (route, task) (rate(mesos_route_responses_total[1m]))" },

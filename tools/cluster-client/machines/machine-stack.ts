@@ -9,11 +9,13 @@ import type { StackFolder } from "../stack-folder";
 import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
 import {
   changedMachines,
+  isMaster,
   type NamedMachine,
   type OutdatedMachine,
   outdatedMachines,
   targetsBesideSubnets,
 } from "./outdated";
+import { targetsBesideAgentCheck } from "./pending-features";
 import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
 
 /** A stack with machines, and those that differ from what it declares. */
@@ -32,7 +34,8 @@ export class MachineStack {
       const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
       const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan)];
-      return new MachineStack(folder, machines, groups, onlyMasters, targetsBesideSubnets(plan));
+      const forAgents = targetsBesideAgentCheck(plan, folder.template);
+      return new MachineStack(folder, machines, groups, onlyMasters, targetsBesideSubnets(plan), forAgents);
     });
   }
 
@@ -46,6 +49,8 @@ export class MachineStack {
     public readonly onlyMasters: readonly string[],
     /** Resources to which plans are limited, so that they keep subnets with machines; none if they need no limit. */
     private readonly targets: readonly string[],
+    /** The same for plans that replace only agents, so that they leave out tasks which need renewed ones. */
+    private readonly agentTargets: readonly string[],
   ) {}
 
   /** Whether it has subnets that it no longer declares. Replacing machines keeps these. */
@@ -66,9 +71,16 @@ export class MachineStack {
     before?: () => Promise<void>,
   ): Promise<void> {
     const addresses = machines.map(({ address }) => address);
-    const limits = this.targets.map((address) => `-target=${address}`);
+    const limits = this.targetsFor(machines).map((address) => `-target=${address}`);
     const folder = this.folder.withEnvironment(allowingLoss(folders));
     await applyKeepingMachines(folder, [...replacing(addresses), ...limits], { except: addresses, before });
+  }
+
+  /** A new master needs all tasks. Agents are renewed before it. */
+  private targetsFor(machines: readonly NamedMachine[]): readonly string[] {
+    const { targets, agentTargets } = this;
+    if (agentTargets.length === 0 || machines.some(isMaster)) return targets;
+    return targets.length === 0 ? agentTargets : targets.filter((address) => agentTargets.includes(address));
   }
 }
 

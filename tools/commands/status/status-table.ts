@@ -48,7 +48,12 @@ export function statusLines(
     [...head, "image"],
     rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
   );
-  const remarks = [...absenceLines(words, replicas), ...unreachableLines(replicas), ...others];
+  const remarks = [
+    ...absenceLines(words, replicas),
+    ...memoryLines(replicas),
+    ...unreachableLines(replicas),
+    ...others,
+  ];
   const parts = [table, ...tables, remarks].filter((lines) => lines.length > 0);
   return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
 }
@@ -61,6 +66,13 @@ function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): s
     names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
+}
+
+/** Replicas that run again after they have run out of memory. */
+function memoryLines(replicas: readonly ReplicaStatus[]): string[] {
+  return replicas
+    .filter(({ out_of_memory: why }) => why !== undefined)
+    .map((replica) => `${replicaName(replica)} has restarted within the last hour: ${replica.out_of_memory}`);
 }
 
 /** Agents that do not answer Mesos. */

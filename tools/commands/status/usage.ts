@@ -23,6 +23,8 @@ export interface TaskUsage {
   readonly cpus_reserved: number;
   readonly memory_bytes: number | null;
   readonly memory_reserved_bytes: number;
+  /** Only if it may grow beyond its reservation. */
+  readonly memory_limit_bytes?: number;
 }
 
 /** A replica with the usage of its task, if that runs and its agent answers. In `--json`, its name is in the field `copy`. */
@@ -66,10 +68,12 @@ export function usageLines(words: StatusWords, usages: readonly ReplicaUsage[]):
     format: (value: number) => string,
   ) =>
     reserved === undefined ? "-" : `${typeof used === "number" ? format(used) : "?"} of ${format(reserved)}`;
+  const mib = (bytes: number) => `${Math.round(bytes / MIB)}`;
   const rows = usages.map((one) => [
     one.copy,
     beside(one.cpus, one.cpus_reserved, (cpus) => cpus.toFixed(2)),
-    beside(one.memory_bytes, one.memory_reserved_bytes, (bytes) => `${Math.round(bytes / MIB)}`),
+    beside(one.memory_bytes, one.memory_reserved_bytes, mib) +
+      (one.memory_limit_bytes === undefined ? "" : `, limit ${mib(one.memory_limit_bytes)}`),
     `${one.restarts}`,
   ]);
   const remarks = REMARKS.flatMap(([applies, remark]) => {
@@ -84,9 +88,18 @@ export function usageLines(words: StatusWords, usages: readonly ReplicaUsage[]):
 
 const REMARKS: readonly [applies: (usage: ReplicaUsage) => boolean, remark: string][] = [
   [
-    ({ memory_bytes: used, memory_reserved_bytes: reserved = 0 }) =>
-      (used ?? 0) >= 0.9 * (reserved + EXECUTOR),
+    ({ memory_bytes: used, memory_reserved_bytes: reserved = 0, memory_limit_bytes: limit }) =>
+      limit === undefined && (used ?? 0) >= 0.9 * (reserved + EXECUTOR),
     "close to the memory limit, at which Linux kills it; raise 'memoryMiB'",
+  ],
+  [
+    ({ memory_bytes: used, memory_limit_bytes: limit = Infinity }) => (used ?? 0) >= 0.9 * (limit + EXECUTOR),
+    "close to the memory limit, at which Linux kills it; raise 'memoryLimitMiB'",
+  ],
+  [
+    ({ memory_bytes: used, memory_reserved_bytes: reserved = 0, memory_limit_bytes: limit }) =>
+      limit !== undefined && (used ?? 0) > reserved + EXECUTOR,
+    "more memory used than reserved, so Linux may kill it if its agent runs out; to prevent that, raise 'memoryMiB'",
   ],
   [
     ({ memory_bytes: used, memory_reserved_bytes: reserved = 0 }) =>

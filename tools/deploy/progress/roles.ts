@@ -131,6 +131,8 @@ function scriptRole({ provisioner }: Block): Role | undefined {
 /** @param path below the cluster */
 function partRole(path: string, hasHosts: boolean): Role | undefined {
   if (path === "Join/Ready") return { kind: "cluster", name: "cluster", create: "waiting for all machines" };
+  if (path === "Launcher/AgentCheck")
+    return { kind: "cluster", name: "cluster", create: "checking the agents" };
   const service = /^Launcher\/Teardown\/Services\["(.+)"\]$/.exec(path)?.[1];
   if (service !== undefined) return { kind: "service", name: service, delete: "stopping", removes: true };
   for (const [pattern, steps] of MACHINE_PARTS) {

@@ -103,6 +103,7 @@ export const MESSAGES = {
   unauthorizedOnAgent: (task: string, framework: string) =>
     `Framework ${framework} is not authorized to launch task ${task}`,
   // With version 2 of control groups: read in the source of m3scluster/clusterd 0.7.1. A real kernel would show counts.
+  limitBelowRequest: "The memory limit must be greater than or equal to the memory request",
   memoryExceeded: "Memory limit exceeded: \nMEMORY STATISTICS post-OOM: \nanon: 0\nfile: 0\nkernel: 0\n",
   memoryViolation: (limitMiB: number) =>
     `resource limit violation: [{"name":"mem","scalar":{"value":${limitMiB.toFixed(1)}},"type":"SCALAR"}]`,

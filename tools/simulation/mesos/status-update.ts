@@ -1,6 +1,5 @@
 import { MESSAGES } from "./messages";
-import { amount, resourcesOf } from "./resources";
-import type { TaskInfo } from "./task-info";
+import { memoryLimitOf, type TaskInfo } from "./task-info";
 
 /** How a command ended: exactly one of the two is set. */
 export interface Outcome {
@@ -114,9 +113,9 @@ export function taskError(message: string): StatusUpdate {
   return { state: "TASK_ERROR", message, source: "SOURCE_MASTER", reason: "REASON_TASK_INVALID" };
 }
 
-/** Update for a container that has exceeded its memory limit, which is the task's memory plus the executor's. */
+/** Update for a container that has exceeded its memory limit, which is the task's plus the executor's. */
 export function memoryExceeded(task: TaskInfo): StatusUpdate {
-  const memoryLimitMiB = amount(resourcesOf(task), "mem") + EXECUTOR_MIB;
+  const memoryLimitMiB = memoryLimitOf(task) + EXECUTOR_MIB;
   return {
     state: "TASK_FAILED",
     message: MESSAGES.memoryExceeded,

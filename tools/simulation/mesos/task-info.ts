@@ -1,6 +1,6 @@
 import { jsonType } from "./json-value";
 import { MESSAGES } from "./messages";
-import { parseResources, Resources, type TaskResource } from "./resources";
+import { amount, parseResources, Resources, resourcesOf, type TaskResource } from "./resources";
 
 /** A command of a task. */
 export interface CommandInfo {
@@ -34,6 +34,7 @@ export interface TaskInfo {
   readonly task_id: { readonly value: string };
   readonly agent_id: { readonly value: string };
   readonly resources?: readonly TaskResource[];
+  readonly limits?: { readonly mem?: { readonly value: number | string } };
   readonly command?: CommandInfo;
   readonly container?: {
     readonly type: string;
@@ -133,6 +134,7 @@ const TASK_INFO: Message = {
   task_id: { type: VALUE_ID, required: true },
   agent_id: { type: VALUE_ID, required: true },
   resources: { type: RESOURCE, repeated: true },
+  limits: { type: { mem: { type: { value: REQUIRED_NUMBER } } } },
   command: { type: COMMAND },
   container: {
     type: {
@@ -198,6 +200,11 @@ export function taskFromFlags(flags: {
     },
     container: containerFromFlags(flags),
   };
+}
+
+/** The memory to which a task may grow, in MiB, without that of its executor. */
+export function memoryLimitOf(task: Pick<TaskInfo, "limits" | "resources">): number {
+  return Number(task.limits?.mem?.value ?? amount(resourcesOf(task), "mem"));
 }
 
 /** The image of a task's container, if it has one. */

@@ -1,6 +1,6 @@
 import type { Message } from "../cluster-event";
 import type { Status, Task } from "../cluster-state";
-import type { HealthCheck, TaskInfo } from "../task-info";
+import { type HealthCheck, memoryLimitOf, type TaskInfo } from "../task-info";
 import { uuidOf } from "../task-status";
 import type { Json, JsonObject } from "./json";
 import { amountsJson, resourceListJson } from "./resources-json";
@@ -18,6 +18,7 @@ export function taskJson(task: Task, role: string): JsonObject {
     slave_id: task.agent,
     state: task.state,
     resources: amountsJson(task.resources),
+    limits: info.limits && { mem: memoryLimitOf(info) },
     role,
     statuses: task.statuses.map((status) => ({
       state: status.state,
@@ -42,6 +43,7 @@ export function taskV1Json(task: Task, role: string): JsonObject {
     agent_id: { value: task.agent },
     state: task.state,
     resources: resourceListJson(task.resources, { allocation_info: { role } }),
+    limits: info.limits && { mem: { value: memoryLimitOf(info) } },
     statuses: task.statuses.map((status) => keptStatusV1(task, status)),
     status_update_state: reported?.state,
     status_update_uuid: reported && uuidOf(task, reported),

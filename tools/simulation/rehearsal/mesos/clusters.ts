@@ -9,7 +9,9 @@ import type { NodeSettings } from "./node-settings";
 const FAIL_OVER = { electionSec: 10, reregisterSec: 1, reregisterTimeoutSec: REREGISTER_TIMEOUT_SEC };
 
 /** Resources of an agent that has no user-data: one of an existing cluster, or a machine that is a cluster of its own. */
-export const DEFAULT_RESOURCES = parseResources("cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000]");
+export const DEFAULT_RESOURCES = parseResources(
+  "cpus:16;mem:65536;disk:100000;ports:[80-80,31000-32000];level-1:1",
+);
 
 /** A machine's part in a cluster. */
 export interface Membership {

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { amount, Resources } from "../../../../mesos/resources";
+import { amount, resourcesOf } from "../../../../mesos/resources";
+import { memoryLimitOf, type TaskInfo } from "../../../../mesos/task-info";
 import { log } from "../program";
 
 const HIERARCHY = "/sys/fs/cgroup";
@@ -33,7 +34,7 @@ export class Cgroup {
    *
    * @throws Error when a controller is not passed on to it
    */
-  public make(resources: Resources): void {
+  public make(task: TaskInfo): void {
     if (!isUnified()) return;
     if (!fs.existsSync(this.root)) {
       log("E", "cgroups2.cpp:192", "Check failed: cgroups2::exists(flags.cgroups_root)");
@@ -41,8 +42,8 @@ export class Cgroup {
     }
     this.checkControllers();
     fs.mkdirSync(this.directory, { recursive: true });
-    const memory = (amount(resources, "mem") + EXECUTOR.memMiB) * 1024 * 1024;
-    const weight = Math.max(1, Math.round((amount(resources, "cpus") + EXECUTOR.cpus) * 100));
+    const memory = (memoryLimitOf(task) + EXECUTOR.memMiB) * 1024 * 1024;
+    const weight = Math.max(1, Math.round((amount(resourcesOf(task), "cpus") + EXECUTOR.cpus) * 100));
     this.limit("memory.max", memory);
     this.limit("cpu.weight", weight);
   }

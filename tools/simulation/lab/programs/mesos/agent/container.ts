@@ -2,7 +2,6 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { kindOf, type RunnableImage } from "../../../../mesos/image";
-import { resourcesOf } from "../../../../mesos/resources";
 import { containerProgram } from "../../../../mesos/task/container";
 import { type TaskInfo, type VolumeInfo } from "../../../../mesos/task-info";
 import { type Mount, prepareVolumes } from "../../../../mesos/task/volumes";
@@ -54,7 +53,7 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
   const root = image === undefined ? undefined : rootOf(flags, container);
   const mounts = await mountsOf(plan, root);
   const program = containerProgram(task, image, plan);
-  cgroup.make(resourcesOf(task));
+  cgroup.make(task);
   const hostname = task.container?.hostname ?? container;
   const network = task.container?.network_infos?.find(({ name }) => name !== undefined);
   const place =

@@ -12,6 +12,7 @@ renewal_checksum() {
   {
     systemctl cat "$1.service" || true
     if [[ $1 == mesos-master || $1 == mesos-agent ]]; then cat "$NODE_ETC/acls.json"; fi
+    if [[ $1 == mesos-agent ]]; then grep --only-matching ';level-[0-9]*' "$NODE_ETC/node.env" || true; fi
   } 2>/dev/null | sed '/^#/d' | cksum | sed "s/ .*/ $1/"
 }
 

@@ -1,0 +1,23 @@
+/** The parts of a definition that carry `LimitOptions`. `task-limits.sh` on the agents reads the variables. */
+import { capabilityName, DEFAULT_CAPABILITIES, UNLIMITED } from "../task-properties/limit-checks";
+import type { TaskSpec } from "../task-properties/task-rules";
+import type { TaskInfo } from "./definition-format";
+
+/** The limit above the reservation, if there is one. */
+export function memoryLimit({ memoryMiB, memoryLimitMiB = memoryMiB }: TaskSpec): TaskInfo["limits"] {
+  return memoryLimitMiB > memoryMiB ? { mem: { value: memoryLimitMiB } } : undefined;
+}
+
+/** Variables for `ulimits` and `capabilities`. Neither their order nor their spelling changes the definition. */
+export function limitVariables({ ulimits = {}, capabilities }: TaskSpec): Record<string, string> {
+  const text = (value: number): string => (value === UNLIMITED ? "unlimited" : `${value}`);
+  const limits = Object.entries(ulimits).map(
+    ([name, { soft, hard = soft }]) => `${name}=${text(soft)}:${text(hard)}`,
+  );
+  const kept = capabilities?.map(capabilityName) ?? DEFAULT_CAPABILITIES;
+  const dropped = DEFAULT_CAPABILITIES.filter((name) => !kept.includes(name));
+  return {
+    ...(limits.length > 0 && { CDKTF_MESOS_ULIMITS: limits.sort().join(" ") }),
+    ...(dropped.length > 0 && { CDKTF_MESOS_DROPPED_CAPABILITIES: dropped.join(" ") }),
+  };
+}
