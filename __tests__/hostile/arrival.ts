@@ -53,8 +53,11 @@ function said(value: unknown, read = saidByText): unknown {
 /** The settings of the monitoring page, which its script reads. */
 const PAGE_SETTINGS = /^\{"cluster":"[\w-]+","charts":[^]*/;
 
+const HASH = /^[0-9a-f]{64}$/;
+
 /** What a text of JSON says: no template any more. */
 const asItIs = (text: string): unknown => {
+  if (HASH.test(text)) return "a hash";
   const settings = PAGE_SETTINGS.exec(text)?.[0];
   return settings === undefined ? text : said(JSON.parse(settings), (inner) => inner);
 };
@@ -66,7 +69,7 @@ function saidByText(text: string): unknown {
   // Terraform brings texts into this form, and takes no halves of characters
   if (text !== text.normalize("NFC") || /[\0\p{Surrogate}]/u.test(text))
     throw new Error(`${JSON.stringify(text)} does not arrive as it is written`);
-  if (/^[0-9a-f]{64}$/.test(text)) return "a hash";
+  if (HASH.test(text)) return "a hash";
   if (text.startsWith("H4sI")) return saidByUserData(gunzipSync(Buffer.from(text, "base64")).toString());
   const parts = partsOf(text.replace(FOLDER_TAG, "a tag"));
   const [first] = parts;

@@ -38,6 +38,7 @@ import {
   SockShop,
   type SockShopProps,
   type SshAccess,
+  TaskFile,
   TaskImage,
   type TaskRoute,
   TaskSecret,
@@ -93,6 +94,7 @@ const job = (stack: TerraformStack, props: Partial<MesosJobProps>) =>
     image: "nginx",
     ...props,
   });
+const mounted = (stack: TerraformStack, file: TaskFile) => task(stack, { files: { "/file": file } });
 const checked = (stack: TerraformStack, healthCheck: HealthCheck) => task(stack, { healthCheck });
 const limited = (stack: TerraformStack, options: HealthCheckOptions) =>
   checked(stack, HealthCheck.tcp(80, options));
@@ -457,6 +459,41 @@ export const TEXTS: Places<string> = {
         volumes: { [name]: Volume.fromId(cluster, "a@b") },
       });
     },
+  },
+  "MountOptions.files": {
+    like: ["/etc/seven"],
+    put: (stack, path) => task(stack, { files: { [path]: TaskFile.fromText("a") } }),
+  },
+  "TaskFile.fromText.text": {
+    like: ["seven"],
+    put: (stack, text) => mounted(stack, TaskFile.fromText(text)),
+    named: "files",
+    secret: true,
+  },
+  "TaskFile.fromPath.source": {
+    like: [FOLDER],
+    put: (stack, source) => mounted(stack, TaskFile.fromPath(source)),
+    named: "files",
+  },
+  "TaskFileOptions.mode": {
+    like: ["0440"],
+    put: (stack, mode) => mounted(stack, TaskFile.fromText("a", { mode })),
+    named: "files",
+  },
+  "TaskFileOptions.owner": {
+    like: ["777:778"],
+    put: (stack, owner) => mounted(stack, TaskFile.fromText("a", { owner })),
+    named: "files",
+  },
+  "TaskTmpfs.path": {
+    like: ["/var/seven"],
+    put: (stack, path) => task(stack, { tmpfs: [{ path }] }),
+    named: "tmpfs.path",
+  },
+  "TaskTmpfs.mode": {
+    like: ["0707"],
+    put: (stack, mode) => task(stack, { tmpfs: [{ path: "/tmp", mode }] }),
+    named: "tmpfs.mode",
   },
   "TaskVolume.path": {
     like: ["/var/lib/seven"],
@@ -1011,6 +1048,15 @@ export const TEXTS: Places<string> = {
 
 /** Every way of a number. */
 export const NUMBERS: Places<number> = {
+  "MountOptions.sharedMemoryMiB": {
+    like: [64],
+    put: (stack, sharedMemoryMiB) => task(stack, { sharedMemoryMiB }),
+  },
+  "TaskTmpfs.sizeMiB": {
+    like: [64],
+    put: (stack, sizeMiB) => task(stack, { tmpfs: [{ path: "/tmp", sizeMiB }] }),
+    named: "tmpfs.sizeMiB",
+  },
   "CostReportProps.monthlyBudget": {
     like: [777],
     put: (stack, monthlyBudget) =>

@@ -26,11 +26,9 @@ describe("tarGzip", () => {
     expect(content).toBe("é\n");
   });
 
-  it("refuses a path that does not fit", () => {
-    const path = `/${"a".repeat(101)}`;
+  it("keeps a path that does not fit into a header", () => {
+    const input = tarGzip([{ path: `/${"a".repeat(101)}`, mode: "0644", content: "" }]);
 
-    expect(() => tarGzip([{ path, mode: "0644", content: "" }])).toThrow(
-      `tar: a path must be at most 100 bytes, got '${"a".repeat(101)}'`,
-    );
+    expect(execFileSync("tar", ["-tz"], { input, encoding: "utf8" })).toBe(`${"a".repeat(101)}\n`);
   });
 });

@@ -16,7 +16,7 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
-import { MesosTask, TaskSecret } from "../../lib";
+import { MesosTask, TaskFile, TaskSecret } from "../../lib";
 import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { listenInside } from "../../tools/simulation/aws/account/machine-listener";
@@ -33,7 +33,7 @@ import {
   terraformProject,
 } from "../support/terraform";
 import { filesWith } from "./contents";
-import { startedTaskPid, taskEnvironment } from "./running-task";
+import { bash, startedTaskPid, taskEnvironment } from "./running-task";
 
 /** One value for each way of a secret, as the variable of its name has it. */
 const SECRETS = {
@@ -68,6 +68,9 @@ const formsOf = (secret: string) => [
 const STORED_CANARIES = [STORED, LOGIN.SecretAccessKey, LOGIN.Token].flatMap(formsOf);
 
 const CANARIES = [...Object.values(SECRETS).flatMap(formsOf), "Y2FuYXJ5LW9mLXRoZS1yZWdpc3RyeQ", ...PASSWORDS];
+
+/** Where an agent keeps the files of a running task. */
+const IN_MEMORY = "demo-agent-1:/run/mesos/containers/ID/config 600 in 755";
 
 /** The arguments of all processes there were, as far as they lived long enough to be seen. */
 class ProcessList {
@@ -148,10 +151,19 @@ describeTerraform("secrets travel once", () => {
       PASSWORD: TaskSecret.fromTerraform(secret("task_secret")),
       STORED: TaskSecret.fromParameter("/canary"),
     };
-    for (const taskName of ["quiet", "victim"]) {
+    const files = {
+      "/run/secrets/password": TaskFile.fromSecret(secrets.PASSWORD),
+      "/run/secrets/stored": TaskFile.fromSecret(secrets.STORED),
+    };
+    // a task with files starts as on a real agent, where Mesos passes its variables in an argument
+    for (const [taskName, own] of Object.entries({
+      quiet: { secrets },
+      victim: { secrets },
+      files: { files },
+    })) {
       const image = "weaveworksdemos/catalogue-db:0.3.0";
       const command = ["/bin/sleep", "infinity"];
-      new MesosTask(scope, taskName, { cluster, taskName, image, command, secrets, startTimeoutSec: 20 });
+      new MesosTask(scope, taskName, { cluster, taskName, image, command, ...own, startTimeoutSec: 20 });
     }
   }
 
@@ -191,7 +203,9 @@ describeTerraform("secrets travel once", () => {
       const { root } = rehearsal.machine(id) as Machine;
       if (!file.startsWith(`${root}/`)) continue;
       const mode = (path: string) => (statSync(path).mode & 0o777).toString(8);
-      const path = relative(root, file).replace(/-\d{14}/, "-GENERATION");
+      const path = relative(root, file)
+        .replace(/-\d{14}/, "-GENERATION")
+        .replace(/[\da-f-]{36}/, "ID");
       return `${name}:/${path} ${mode(file)} in ${mode(dirname(file))}`;
     }
     return file;
@@ -251,7 +265,9 @@ describeTerraform("secrets travel once", () => {
     expect(scripts(agent()).filter((script) => leftAt(script) === 0)).toEqual([]);
     expect(found()).toEqual([
       "demo-agent-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      IN_MEMORY,
       "demo-master-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-master-1:/opt/cdktf-mesos/launcher/tasks/files-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/quiet-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/victim-1-GENERATION.json 600 in 700",
     ]);
@@ -265,19 +281,24 @@ describeTerraform("secrets travel once", () => {
       await startedTaskPid(agent(), task);
       expect(await taskEnvironment(agent(), task)).toMatchObject({ PASSWORD: SECRETS.task_secret, STORED });
     }
+    const pid = await startedTaskPid(agent(), "files-1");
+    const files = await bash(agent(), 'cat "/proc/$1/root"/run/secrets/{password,stored}', pid);
+    expect(files).toBe(SECRETS.task_secret + STORED);
   });
 
   it("holds secrets nowhere but in definitions of tasks and logins of machines, which only root reads", () => {
     expect(found()).toEqual([
       "demo-agent-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      IN_MEMORY,
       "demo-master-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-master-1:/opt/cdktf-mesos/launcher/tasks/files-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/quiet-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/victim-1-GENERATION.json 600 in 700",
     ]);
   });
 
-  it("holds nowhere what AWS keeps, nor what masters log in there with", () => {
-    expect(found("", STORED_CANARIES)).toEqual([]);
+  it("holds what AWS keeps only in memory, and nowhere what masters log in there with", () => {
+    expect(found("", STORED_CANARIES)).toEqual([IN_MEMORY]);
   });
 
   it("plans nothing for secrets that are others now", async () => {

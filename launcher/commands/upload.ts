@@ -1,6 +1,7 @@
 /** The files that a deploy uploads for a service or a job. */
 import { createHash } from "crypto";
 import { parseJson, type TaskInfo, type Variable } from "../model/definition";
+import { storeArchive } from "../model/task-files";
 import type { Host } from "../system/ports";
 import { Failure } from "./command";
 
@@ -10,6 +11,8 @@ export interface Upload {
   /** The values of secrets in base64, as a JSON object. */
   readonly secrets?: string;
   readonly routes?: string;
+  /** The files that its tasks mount, as `task-files.ts` describes. */
+  readonly archive?: string;
 }
 
 /** The exit code that all releases have had for a secret without a value. */
@@ -26,7 +29,12 @@ export function claimUpload({ files }: Pick<Host, "files">, name: string, path: 
   if (definition === undefined)
     throw new Failure(`${name}: ${path} is gone, another deploy took it; deploy again`);
   const base = path.replace(/\.json$/, "");
-  return { definition, secrets: claim(`${base}.secrets`), routes: claim(`${base}.routes`) };
+  return {
+    definition,
+    secrets: claim(`${base}.secrets`),
+    routes: claim(`${base}.routes`),
+    archive: claim(`${base}.files`),
+  };
 }
 
 /** Definitions from standard input. A last line `end` shows that the connection has not broken before. */
@@ -52,6 +60,17 @@ export function withSecrets(definition: TaskInfo, upload: Upload): TaskInfo {
     return { ...variable, secret: { type: "VALUE", value: { data } } };
   });
   return { ...definition, command: { ...command, environment: { ...command.environment, variables } } };
+}
+
+/** Stores the files that the tasks of a definition mount. */
+export function installFiles(
+  host: Host,
+  name: string,
+  definition: TaskInfo | undefined,
+  upload: Upload,
+): void {
+  if (!storeArchive(host, name, definition, upload.archive))
+    throw new Failure(`${name}: the uploaded files are missing or damaged; deploy again`);
 }
 
 export function sha256(text: string): string {

@@ -2,34 +2,57 @@ import type { MachineFile } from "./cloud-config";
 import { deterministicGzip } from "./cloud-config";
 
 const BLOCK_BYTES = 512;
+const NAME_BYTES = 100;
+
+/** A file if it has content, a symbolic link if it has a target, or else a folder. */
+export interface TarEntry {
+  readonly path: string;
+  readonly mode: number;
+  readonly content?: Buffer;
+  readonly link?: string;
+}
+
+/** A gzipped tar archive of files, owned by root. The same files give the same bytes on every system. */
+export function tarGzip(files: readonly MachineFile[]): Buffer {
+  const entries = files.map(({ path, mode, content }) => ({
+    path: path.replace(/^\//, ""),
+    mode: parseInt(mode, 8),
+    content: Buffer.from(content),
+  }));
+  return deterministicGzip(tar(entries));
+}
 
 /**
- * A gzipped tar archive of files, owned by root. The same files give the same bytes on every system.
+ * A tar archive whose entries are owned by root, and have no time.
  *
- * @throws Error when a path is longer than the 100 bytes an entry has for it
- * @see https://pubs.opengroup.org/onlinepubs/9799919799/utilities/pax.html#tag_20_94_13_06
+ * @see https://www.gnu.org/software/tar/manual/html_node/Standard.html
  */
-export function tarGzip(files: readonly MachineFile[]): Buffer {
-  const end = Buffer.alloc(2 * BLOCK_BYTES);
-  return deterministicGzip(Buffer.concat([...files.flatMap(entry), end]));
+export function tar(entries: readonly TarEntry[]): Buffer {
+  return Buffer.concat([...entries.flatMap(blocksOf), Buffer.alloc(2 * BLOCK_BYTES)]);
 }
 
-function entry({ path, mode, content }: MachineFile): Buffer[] {
-  const bytes = Buffer.from(content);
-  const padding = Buffer.alloc((BLOCK_BYTES - (bytes.length % BLOCK_BYTES)) % BLOCK_BYTES);
-  return [header(path.replace(/^\//, ""), parseInt(mode, 8), bytes.length), bytes, padding];
+function blocksOf(entry: TarEntry): Buffer[] {
+  const { path, content, link } = entry;
+  const type = content === undefined ? (link === undefined ? "5" : "2") : "0";
+  return [...longName("L", path), ...longName("K", link), ...member(type, entry)];
 }
 
-function header(name: string, mode: number, size: number): Buffer {
-  if (Buffer.byteLength(name) > 100) throw new Error(`tar: a path must be at most 100 bytes, got '${name}'`);
+/** GNU tar reads a path or a target that does not fit into the header from a member before it. */
+function longName(type: "L" | "K", name = ""): Buffer[] {
+  if (Buffer.byteLength(name) <= NAME_BYTES) return [];
+  return member(type, { path: "././@LongLink", mode: 0, content: Buffer.from(`${name}\0`) });
+}
+
+function member(type: string, { path, mode, content = Buffer.alloc(0), link = "" }: TarEntry): Buffer[] {
   const octal = (value: number, length: number) => `${value.toString(8).padStart(length - 1, "0")}\0`;
-  const block = Buffer.alloc(BLOCK_BYTES);
-  block.write(name, 0);
-  // mode, user, group, size, time, a checksum of spaces, the type of a regular file
-  block.write(octal(mode, 8) + octal(0, 8) + octal(0, 8) + octal(size, 12) + octal(0, 12), 100);
-  block.write(`${" ".repeat(8)}0`, 148);
-  block.write("ustar\x0000", 257);
-  const sum = block.reduce((total, byte) => total + byte, 0);
-  block.write(`${octal(sum, 7)} `, 148);
-  return block;
+  const header = Buffer.alloc(BLOCK_BYTES);
+  header.write(path, 0, NAME_BYTES);
+  // mode, user, group, size, time, a checksum of spaces, type
+  header.write(octal(mode, 8) + octal(0, 8) + octal(0, 8) + octal(content.length, 12) + octal(0, 12), 100);
+  header.write(`${" ".repeat(8)}${type}`, 148);
+  header.write(link, 157, NAME_BYTES);
+  header.write("ustar\x0000", 257);
+  const sum = header.reduce((total, byte) => total + byte, 0);
+  header.write(`${octal(sum, 7)} `, 148);
+  return [header, content, Buffer.alloc((BLOCK_BYTES - (content.length % BLOCK_BYTES)) % BLOCK_BYTES)];
 }

@@ -5,8 +5,10 @@ import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "./ssh/connection";
 import { checkHostKeys } from "./ssh/host-keys";
 import type { MesosHost } from "./ssh/mesos-host";
+import { FilesAsset } from "./task-definitions/files-asset";
 import { SecretRights } from "./task-definitions/secret-rights";
 import { definitionHash, definitionText } from "./task-definitions/task-definition";
+import type { FilesArchive } from "./task-properties/files-archive";
 import type { TaskSecret } from "./task-properties/task-secret";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { withLaunchers } from "./launcher-access";
@@ -53,6 +55,8 @@ function secretRights(
 export interface Uploads {
   readonly secrets?: string;
   readonly routes?: string;
+  /** The content of its `files`. */
+  readonly archive?: FilesArchive;
   /** The definitions. */
   readonly json: string;
 }
@@ -71,12 +75,13 @@ export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets, routes, json }: Uploads,
+  { secrets, routes, archive, json }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
   const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
-  const isAll = byScript && secrets === undefined && routes === undefined;
-  const files = { secrets, routes, json: byScript ? undefined : json };
+  const isAll = byScript && secrets === undefined && routes === undefined && archive === undefined;
+  const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
+  const files = { secrets, routes, files: asset, json: byScript ? undefined : json };
   const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, name, files);
   const run = withLaunchers(scope, launcher, script, args);
   // An empty value overrides one that the user's own environment may have.
@@ -91,17 +96,20 @@ export function installOnLaunchers(
 /**
  * Checks the host keys, and has Terraform upload files to every launcher.
  *
- * @param uploads the texts to upload, by the extension of their file
+ * @param uploads the texts or local files to upload, by the extension of their file on the launcher
  */
 export function uploadToLaunchers(
   scope: Construct,
   { ssh, hosts }: Launcher,
   name: string,
-  uploads: Readonly<Record<string, string | undefined>>,
+  uploads: Readonly<Record<string, string | { source: string } | undefined>>,
 ): (FileProvisioner | LocalExecProvisioner)[] {
-  const files = Object.entries(uploads).flatMap(([extension, content]) =>
-    content === undefined ? [] : [{ content, destination: `${UPLOADS}/${name}.${extension}` }],
-  );
+  const files = Object.entries(uploads).flatMap(([extension, what]) => {
+    const destination = `${UPLOADS}/${name}.${extension}`;
+    return what === undefined
+      ? []
+      : [{ ...(typeof what === "string" ? { content: what } : what), destination }];
+  });
   const upload = (machine: MesosHost): FileProvisioner[] =>
     files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
   return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];

@@ -52,8 +52,9 @@ export class MesosTask extends Construct {
     this._image = spec.image;
     this.listens = [...spec.ports, ...spec.hostPorts];
 
-    const { taskName, startTimeoutSec } = spec;
+    const { taskName, startTimeoutSec, archive } = spec;
     const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
+    const uploads = { secrets, routes, archive, json: definitions };
     const resource = new NullResource(this, "Resource", {
       triggers: {
         ...definitionTriggers(definitions, definitionTokens(infos[0])),
@@ -64,7 +65,7 @@ export class MesosTask extends Construct {
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
-      provisioners: installOnLaunchers(this, launcher, taskName, { secrets, routes, json: definitions }, [
+      provisioners: installOnLaunchers(this, launcher, taskName, uploads, [
         "start-service",
         `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
       ]),

@@ -431,6 +431,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "is only needed by tasks that the launcher starts, and this drill starts its own",
       ]),
     ),
+    [`${OPT}/lib/mounts.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     ...Object.fromEntries(
       [

@@ -4,10 +4,11 @@ import { readService } from "../../model/declared";
 import { labelOf, LABELS, parseJson, type TaskInfo } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
+import { pruneArchives } from "../../model/task-files";
 import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { noteJobVersion } from "../images/versions";
-import { claimUpload, sha256, type Upload, withSecrets } from "../upload";
+import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
 import { serveMetrics } from "./metrics-asset";
 import { isTime } from "./planned";
 
@@ -40,6 +41,9 @@ async function install(context: Context, job: string, upload: Upload, generation
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
   const definition = withSecrets({ ...adapted, labels: { labels } }, upload);
 
+  installFiles(context, job, definition, upload);
+  // A run of the old definition may be about to start.
+  pruneArchives(context, job, () => [definition, parseJson(files.read(jobFile(context, job, "json")))]);
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);

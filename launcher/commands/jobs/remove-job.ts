@@ -1,6 +1,7 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { NAMES_ASSET } from "../../names/name-table";
 import { unlinkAsset } from "../assets";
+import { pruneArchives } from "../../model/task-files";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
@@ -32,6 +33,7 @@ export function removeJob(context: Context, job: string): Promise<void> {
       );
     if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
     files.remove(statusFiles(context).folderOf(job));
+    pruneArchives(context, job);
     // The definition goes last: if this fails, the next try finds the job by it.
     for (const kind of ["asked", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
     await removeMetricsWithoutJobs(context);

@@ -5,7 +5,7 @@ import { parseTaskId } from "../../model/ids";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { noteVersion } from "../images/versions";
-import { claimUpload, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
+import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
@@ -18,7 +18,7 @@ const FIRST_CHECK_SEC = 2;
 
 /**
  * Installs the uploaded definitions of one service on this master. Replicas that run as declared continue. The launcher then updates
- * one replica after another. With `-`, the definitions come from standard input, and have neither secrets nor routes.
+ * one replica after another. With `-`, the definitions come from standard input, and have no secrets, routes or files.
  */
 export const installService: Command = {
   usage: "NAME DEFINITIONS GENERATION",
@@ -47,6 +47,7 @@ async function install(context: Context, name: string, upload: Upload, generatio
   const service = readService(context, name);
   const wishes = await wishesOf(context, service, upload, generation);
   const routes = await prepareRoutes(context, name, upload);
+  installFiles(context, name, parseJson(upload.definition.split("\n", 1)[0]), upload);
   if (isUpdate(service, wishes)) {
     keepPrevious(context, service, await context.launcher.view(0, name));
     const [served] = readPrevious(context, name);

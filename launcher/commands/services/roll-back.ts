@@ -1,6 +1,7 @@
 import { readService, type Service } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { parseTaskId } from "../../model/ids";
+import { readArchive, storeArchive } from "../../model/task-files";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { readPrevious } from "./previous";
 import { previousFile } from "./service-files";
@@ -8,6 +9,9 @@ import { installWanted, isChangedAfter, startTasks, taskFinder, type Wish } from
 
 /** Exit code if that version is not going to run: the service was stopped, removed or deployed again meanwhile. */
 const NOT_STARTED = 3;
+
+/** Begins the line with the files of a version, which a master that was replaced lacks. */
+const ARCHIVE = "files ";
 
 const hasNameAndGeneration = (args: readonly string[]): boolean =>
   args.length === 2 && /^\d{14}$/.test(args[1] ?? "");
@@ -23,8 +27,11 @@ export const previousVersion: Command = {
       if (isChangedAfter(service, Number(generation))) return;
       // The deploy itself may have returned to that version.
       const hash = service.wanted.find(({ number }) => number === 1)?.hash ?? "none";
-      if (readPrevious(context, name).some((one) => labelOf(one, "definition") === hash)) return;
+      const previous = readPrevious(context, name);
+      if (previous.some((one) => labelOf(one, "definition") === hash)) return;
       context.print(context.files.read(previousFile(context, name)) ?? "");
+      const archive = readArchive(context, name, previous[0]);
+      if (archive !== undefined) context.print(`${ARCHIVE}${archive}\n`);
     });
   },
 };
@@ -44,7 +51,10 @@ export const rollBack: Command = {
     await changing(context, name, async () => {
       const service = readService(context, name);
       if (isChangedAfter(service, generation)) throw new Failure("", NOT_STARTED);
-      const definitions = lines.map((line) => parseJson<TaskInfo>(line));
+      const archive = lines.find((line) => line.startsWith(ARCHIVE));
+      const definitions = lines.filter((line) => line !== archive).map((line) => parseJson<TaskInfo>(line));
+      if (!storeArchive(context, name, definitions[0], archive?.slice(ARCHIVE.length)))
+        throw new Failure(`${name}: the files of the previous version are missing; deploy a good one`);
       await switchTo(context, service, definitions, generation);
       if (service.isPaused) throw new Failure("", NOT_STARTED);
     });

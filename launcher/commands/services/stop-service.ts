@@ -1,5 +1,6 @@
 import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
+import { pruneArchives } from "../../model/task-files";
 import { groupBy } from "../../model/view";
 import { installRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
@@ -83,6 +84,7 @@ async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
   await installRoutes(context, name);
   for (const fileOf of [amendmentFile, previousFile, pausedFile]) context.files.remove(fileOf(context, name));
+  pruneArchives(context, name);
   await context.launcher.reload(name);
 }
 

@@ -1,5 +1,6 @@
 /** Changes which tasks of a service should run, on this host. The caller holds the service's lock. */
-import { type Installed, leads, readService, type Service } from "../../model/declared";
+import { type Installed, leads, readDefinition, readService, type Service } from "../../model/declared";
+import { pruneArchives } from "../../model/task-files";
 import { isSettled, type Task, type View } from "../../model/view";
 import type { Context } from "../command";
 import { readPrevious } from "./previous";
@@ -60,6 +61,10 @@ export async function installWanted(
     isSurplus(task) || (isRun && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus))
     await stopTasks(context, readService(context, before.name), stopped, ends);
+  pruneArchives(context, before.name, () => [
+    ...readService(context, before.name).installed.map(({ id }) => readDefinition(context, id)),
+    ...readPrevious(context, before.name),
+  ]);
   return stopped;
 }
 

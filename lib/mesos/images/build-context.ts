@@ -55,7 +55,7 @@ export function listContext(
 }
 
 /** Sockets, pipes and devices have none. */
-function kindOf(stats: fs.Stats): ContextEntry["kind"] | undefined {
+export function kindOf(stats: fs.Stats): ContextEntry["kind"] | undefined {
   if (stats.isSymbolicLink()) return "link";
   if (stats.isDirectory()) return "folder";
   if (!stats.isFile()) return undefined;

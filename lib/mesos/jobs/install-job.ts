@@ -49,7 +49,7 @@ export function installJob(
       scope,
       launcher,
       name,
-      { secrets: secretsText(task.secrets), json: definition },
+      { secrets: secretsText(task.secrets), archive: task.archive, json: definition },
       ["deploy-job", `install ${name} \${self.triggers.generation}`],
     ),
   });

@@ -134,3 +134,22 @@ export const LABELS = {
 
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
+
+/**
+ * Variable with what an agent mounts for a task, in that order. Each line has a kind, a name, a detail and a path, with tabs between them
+ * and `-` for nothing:
+ *
+ * - `file` or `folder`: its name in the archive, and its owner, who is `user` for the task's user.
+ * - `tmpfs`: its options.
+ * - `volume`: one that the lines before it may have hidden.
+ */
+export const MOUNTS_VARIABLE = "CDKTF_MESOS_MOUNTS";
+
+/**
+ * Variable with the hash of the archive that has a task's files. At each start, the launcher replaces it with the mark at which the field
+ * `data` begins, and `NAME:BYTES` for each part of that.
+ */
+export const FILES_VARIABLE = "CDKTF_MESOS_FILES";
+
+/** Begins the name of a variable with a file's secret or Terraform value. Its name in the archive follows. Mesos never gets these. */
+export const FILE_PREFIX = "file ";

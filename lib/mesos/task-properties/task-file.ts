@@ -3,28 +3,36 @@ import type { TaskSecret } from "./task-secret";
 /** Owner and mode of a file in a task. */
 export interface TaskFileOptions {
   /**
-   * Permissions, in octal digits like `0440`.
+   * Permissions, in octal digits like `0440`. In a folder, they apply to every file, and anyone who may read those may enter the folders.
    *
    * @default - everyone in the container can read it, and run it if its source is executable
    */
   readonly mode?: string;
   /**
-   * Owner, as numbers: `UID` or `UID:GID`.
+   * Owner, as numbers: `UID` or `UID:GID`. In a folder, it applies to everything.
    *
-   * @default - root
+   * @default - root, or the task's user if you set `mode`
    */
   readonly owner?: string;
 }
 
 /** The content of a read-only file or folder in a task. */
 export class TaskFile {
-  /** A file with this text. The Terraform configuration may contain it, so use `fromSecret` for a secret. */
+  /**
+   * A file with this text, in UTF-8. Use `fromSecret` for a secret.
+   *
+   * @param text may be a Terraform value, which the state then contains; put a text around one with `Fn.join`
+   */
   public static fromText(text: string, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ text }, options);
   }
 
   /**
-   * A file or a folder of your project.
+   * A file or a folder of your project, which the synth reads. `cdk.tf.json` and the state get only its hash. The content is in
+   * `cdktf.out` and on the masters, where only you and root can read it.
+   *
+   * Symbolic links in a folder stay links, which lead to paths in the container, so nothing outside the folder is uploaded. Sockets, pipes
+   * and devices are left out.
    *
    * @param source its path, absolute or from the project's folder
    */
@@ -32,7 +40,10 @@ export class TaskFile {
     return new TaskFile({ source }, options);
   }
 
-  /** A file with a secret, which neither the Terraform configuration nor the state contains. */
+  /**
+   * A file with a secret, which neither the Terraform configuration nor the state contains. Agents keep it only in memory, and it is in no
+   * variable or argument. To update the task with a new value, change `secretsVersion`.
+   */
   public static fromSecret(secret: TaskSecret, options: TaskFileOptions = {}): TaskFile {
     return new TaskFile({ secret }, options);
   }

@@ -8,6 +8,8 @@ import {
 } from "./defaults-version";
 import { validateGroupName } from "../placement/groups";
 import { validateCapabilities, validateUlimits } from "./limit-checks";
+import type { FilesArchive } from "./files-archive";
+import { validateFiles, validateMemorySize, validateTmpfs } from "./mount-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
@@ -93,9 +95,9 @@ export const TASK_RULES = {
   publishedPorts: { kind: "objects" },
   drainSec: { kind: "number", check: wholeNumber(0, 120), default: () => 5 },
   volumes: { kind: "objects", check: validateVolumes, default: () => [] },
-  files: { kind: "object" },
-  tmpfs: { kind: "objects" },
-  sharedMemoryMiB: { kind: "number" },
+  files: { kind: "object", check: validateFiles },
+  tmpfs: { kind: "objects", check: validateTmpfs },
+  sharedMemoryMiB: { kind: "number", check: validateMemorySize },
   readOnlyRoot: { kind: "flag" },
   labels: {
     kind: "object",
@@ -148,8 +150,9 @@ type Defaulted = {
     : never;
 }[keyof Rules];
 
-/** The props of a task with defaults applied. */
-export type CompleteTask = MesosTaskProps & Required<Pick<MesosTaskProps, Defaulted>>;
+/** The props of a task with defaults applied, and the content of its `files`. */
+export type CompleteTask = MesosTaskProps &
+  Required<Pick<MesosTaskProps, Defaulted>> & { readonly archive?: FilesArchive };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
 export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;

@@ -8,6 +8,7 @@ import type { MesosTaskProps } from "./mesos-task-props";
 import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { withRoutes } from "./route-checks";
+import { withMounts } from "./task-mounts";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
 import { UpdateStrategy } from "./update-strategy";
 import { validateVolumeAgent } from "../placement/volume-agents";
@@ -31,7 +32,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
-  return withRoutes(scope, task);
+  return withMounts(scope, withRoutes(scope, task));
 }
 
 /** All properties of a task, given or by default. */

@@ -38,7 +38,15 @@ export interface TaskVolume {
 const MOST_VOLUMES = 32;
 
 /** Paths that Mesos mounts in every container. */
-const MOUNTED = ["/dev", "/proc", "/sys", "/mnt/mesos", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];
+export const MOUNTED = [
+  "/dev",
+  "/proc",
+  "/sys",
+  "/mnt/mesos",
+  "/etc/hosts",
+  "/etc/hostname",
+  "/etc/resolv.conf",
+];
 
 /** @throws ValidationError when an entry has no volume, or a path at which none can be mounted */
 export function validateVolumes(scope: Construct, property: string, volumes: TaskVolume[]): void {
@@ -53,20 +61,25 @@ export function validateVolumes(scope: Construct, property: string, volumes: Tas
         `'${property}.volume' must be a result of addVolume, got something else; write each entry as { volume, path }`,
       );
     }
-    validatePath(scope, `${property}.path`, path, taken);
+    validateMountPath(scope, `${property}.path`, path, taken);
     taken.push(path);
   }
 }
 
-function validatePath(scope: Construct, property: string, path: string, taken: readonly string[]): void {
+/** @throws ValidationError if nothing can be mounted at the path, or it overlaps one that is taken */
+export function validateMountPath(
+  scope: Construct,
+  property: string,
+  path: string,
+  taken: readonly string[],
+  example = 'a folder like "/var/lib/data"',
+): void {
   validateKind(scope, property, path, { kind: "text", isRequired: true });
   validateKnown(scope, property, path);
   const refuse = (rule: string) =>
     new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(path)}`);
   if (!/^(?:\/[^/\p{Cc}\p{Cs}]+)+$/u.test(path) || posix.normalize(path) !== path || path.length > 255) {
-    throw refuse(
-      'be a folder like "/var/lib/data", of at most 255 characters, without "..", "." or a final slash',
-    );
+    throw refuse(`be ${example}, of at most 255 characters, without "..", "." or a final slash`);
   }
   const other = taken.find((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
   if (other !== undefined)

@@ -50,6 +50,8 @@ export interface TaskInfo {
     readonly network_infos?: readonly NetworkInfo[];
     readonly volumes?: readonly VolumeInfo[];
   };
+  /** Any bytes, in base64. */
+  readonly data?: string;
   readonly health_check?: HealthCheck;
   readonly kill_policy?: { readonly grace_period?: { readonly nanoseconds: number | string } };
   readonly max_completion_time?: { readonly nanoseconds: number | string };
@@ -145,6 +147,7 @@ const TASK_INFO: Message = {
       volumes: { repeated: true, type: VOLUME },
     },
   },
+  data: { type: "string" },
   health_check: {
     type: {
       type: { type: "enum" },

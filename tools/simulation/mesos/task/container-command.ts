@@ -1,8 +1,9 @@
 import * as path from "node:path";
 import type { ImageKind } from "../image";
+import type { TaskInfo } from "../task-info";
 import type { ContainerProgram } from "./container";
 import { launchInfo } from "./launch-info";
-import type { Argv } from "./task-command";
+import { type Argv, taskEnvironment } from "./task-command";
 import { type Mount, mountFirst } from "./volumes";
 
 /** `PATH` of the programs that set up a container. The last folder has the private copies of a rehearsal. */
@@ -19,6 +20,7 @@ export interface Container {
   readonly kind?: ImageKind;
   /** Directory of the files `stdout` and `stderr`. */
   readonly sandbox: string;
+  readonly task: TaskInfo;
   readonly program: ContainerProgram;
   /** Its volumes, in their order. */
   readonly mounts: readonly Mount[];
@@ -71,6 +73,17 @@ export function containerCommand(
   const capabilities = isolators.includes("linux/capabilities") ? container.capabilities : undefined;
   return {
     argv: [...setUp, path.posix.join(launcherDir, "mesos-containerizer")],
-    env: { TASK_LAUNCH_INFO: launchInfo(program, root, capabilities), PATH: SYSTEM_PATH },
+    env: {
+      ...settingsOf(container.task),
+      TASK_LAUNCH_INFO: launchInfo(program, root, capabilities),
+      PATH: SYSTEM_PATH,
+    },
   };
+}
+
+/** A real executor passes on all variables of the definition, but none of the image. Our agents read only these. */
+function settingsOf(task: TaskInfo): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(taskEnvironment(task)).filter(([name]) => name.startsWith("CDKTF_MESOS_")),
+  );
 }

@@ -88,6 +88,8 @@ main() {
   unset TASK_LAUNCH_INFO TASK_FOLDER TASK_PATH
   if [[ -n $hostname ]]; then hostname "$hostname"; fi
   if [[ $root != / ]]; then
+    # as in Mesos, the root is a mount of its own
+    if [[ -n $info ]]; then mount --rbind "$root" "$root"; fi
     if [[ $kind == whole ]]; then remove_links; else borrow_programs; fi
     if [[ -n $info ]]; then make_devices; else bind_directory /dev /dev; fi
     bind_directory /sys /sys

@@ -6,6 +6,7 @@ import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
 import { containerProgram, type ContainerProgram } from "../../mesos/task/container";
 import { containerCommand } from "../../mesos/task/container-command";
+import { removeConfig, writeConfig } from "../../mesos/task/container-config";
 import { taskEnvironment, USER_VARIABLE } from "../../mesos/task/task-command";
 import { type Mount, mountFirst, prepareVolumes } from "../../mesos/task/volumes";
 import { networksOf, type TaskInfo } from "../../mesos/task-info";
@@ -56,8 +57,12 @@ export async function launchTask(launch: Launch): Promise<MachineCommand | OwnTa
   const unknown = networksOf(task).find((network) => !NETWORKS.includes(network));
   if (unknown !== undefined) throw new Error(MESSAGES.unknownNetwork(unknown));
   const folder = path.posix.join(WORK_DIRECTORY, "provisioner/containers", randomUUID());
-  const remove = () => removeTree(machine.root + folder);
+  const remove = () => {
+    removeConfig(machine.root, path.basename(folder));
+    return removeTree(machine.root + folder);
+  };
   try {
+    writeConfig(machine.root, path.basename(folder), task);
     const own = task.container?.mesos?.image;
     const image = own?.docker && (await images.provision(machine, own, `${folder}/rootfs`, task));
     const sandbox = sandboxOf(framework, task);
@@ -133,7 +138,7 @@ async function startInImage(
   const etc = isAsOnAgent ? folder : `${folder}/rootfs/etc`;
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(`${machine.root}${etc}/${name}`, text);
   const { argv, env } = containerCommand(
-    { ...provisioned, ...flags, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },
+    { ...provisioned, ...flags, task, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },
     { programs: PROGRAMS, files: folder, launcherDir },
   );
   // simulated images share the machine's network, and listen at their own addresses there

@@ -82,7 +82,9 @@ export class Checkpoint {
     const directory = this.containerDirectory(task.container);
     fs.mkdirSync(directory, { recursive: true });
     const file = path.join(directory, "task.json");
-    fs.writeFileSync(`${file}.new`, JSON.stringify(task), { mode: 0o600 });
+    // a real agent records no data of a task
+    const kept = { ...task, task: { ...task.task, data: undefined } };
+    fs.writeFileSync(`${file}.new`, JSON.stringify(kept), { mode: 0o600 });
     fs.renameSync(`${file}.new`, file);
   }
 

@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { kindOf, type RunnableImage } from "../../../../mesos/image";
 import { containerProgram } from "../../../../mesos/task/container";
 import { type TaskInfo, type VolumeInfo } from "../../../../mesos/task-info";
+import { removeConfig, writeConfig } from "../../../../mesos/task/container-config";
 import { type Mount, prepareVolumes } from "../../../../mesos/task/volumes";
 import type { ExecutorSettings } from "../executor/settings";
 import { AgentFlags, isolatorsOf, launcherDirOf } from "./agent-flags";
@@ -54,6 +55,7 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
   const mounts = await mountsOf(plan, root);
   const program = containerProgram(task, image, plan);
   cgroup.make(task);
+  writeConfig("", container, task);
   const hostname = task.container?.hostname ?? container;
   const network = task.container?.network_infos?.find(({ name }) => name !== undefined);
   const place =
@@ -65,7 +67,8 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
     agent: { ...plan.agent, socketPath: flags.http_command_executor ? plan.socketPath : undefined },
     container,
     launcherDir: launcherDirOf(flags),
-    task,
+    // it may have secrets, which a real agent keeps only in memory
+    task: { ...task, data: undefined },
     sandbox: plan.sandbox,
     root,
     mounts,
@@ -96,6 +99,7 @@ export async function destroyContainer(
   await networks.leave(container);
   for (const folder of [rootOf(flags, container), imagesOf(flags, container)])
     fs.rmSync(folder, { recursive: true, force: true });
+  removeConfig("", container);
   cgroup.remove();
 }
 

@@ -1,0 +1,106 @@
+import { gzipSync } from "node:zlib";
+import type { Command } from "../../../launcher/commands/command";
+import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
+import { FILES_VARIABLE, LABELS } from "../../../launcher/model/definition";
+import { withFiles } from "../../../launcher/model/task-files";
+import { sha256 } from "../../../lib/private/hash";
+import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
+
+const base64 = (bytes: string | Buffer) => Buffer.from(bytes).toString("base64");
+const archiveOf = (content: string) => base64(gzipSync(content));
+const stored = (on: Master) => on.files.list(`${on.paths.root}/files/web`);
+const hashes = (...contents: string[]) => contents.map(sha256).sort();
+
+function definition(replica: string, content: string, more: object[] = [], fields: object = {}): string {
+  const variables = [{ name: FILES_VARIABLE, value: sha256(content) }, ...more];
+  return uploaded(replica, "1", { command: { environment: { variables } }, ...fields });
+}
+
+function deploy(on: Master, generation: string, content: string, ...more: object[]) {
+  on.files.put(`${UPLOADS}/web.files`, archiveOf(content));
+  return on.deploy(generation, ...["web-1", "web-2"].map((replica) => definition(replica, content, more)));
+}
+
+function runFirst(): void {
+  const taskOf = (replica: string) => ({
+    id: `${replica}-${FIRST}`,
+    hash: sha256(definition(replica, "one")),
+  });
+  master.runs(taskOf("web-1"), taskOf("web-2"));
+}
+
+let master: Master;
+beforeEach(() => void (master = new Master()));
+
+describe("the files of a task", () => {
+  it("are stored once for all replicas, until the service is removed", async () => {
+    expect(await deploy(master, FIRST, "one")).toEqual(SILENT);
+    expect(master.filesWith(archiveOf("one"))).toEqual([`${master.paths.root}/files/web/${sha256("one")}`]);
+
+    await master.command("stop-service", ["web"]);
+    expect(master.filesWith(archiveOf("one"))).toEqual([]);
+  });
+
+  it.each([undefined, "damaged", archiveOf("another deploy's")])(
+    "must be the declared ones: %#",
+    async (upload) => {
+      if (upload !== undefined) master.files.put(`${UPLOADS}/web.files`, upload);
+
+      expect(await master.deploy(FIRST, definition("web-1", "one"))).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("web: the uploaded files are missing or damaged; deploy again"),
+      });
+      expect(master.names()).toEqual([]);
+    },
+  );
+
+  it("stay as long as their version may start again", async () => {
+    await deploy(master, FIRST, "one");
+    runFirst();
+    await deploy(master, SECOND, "two");
+    await deploy(master, THIRD, "three");
+
+    expect(stored(master)).toEqual(hashes("one", "three"));
+  });
+
+  it("return in a roll-back, also to a master that has never had them", async () => {
+    await deploy(master, FIRST, "one");
+    runFirst();
+    const fresh = new Master();
+    for (const one of [master, fresh]) await deploy(one, SECOND, "two");
+    const { stdout } = await master.command("previous-version", ["web", SECOND]);
+
+    for (const one of [master, fresh]) {
+      expect(await one.command("roll-back", ["web", SECOND], stdout)).toEqual(SILENT);
+      expect(stored(one)).toEqual(hashes("one"));
+    }
+  });
+
+  it("go to Mesos only as data, with their secrets and Terraform values", async () => {
+    master.files.put(`${UPLOADS}/web.secrets`, JSON.stringify({ "file 2": base64("a\0b") }));
+    await deploy(master, FIRST, "one", { name: "file 1", value: "é" }, { name: "file 2", type: "SECRET" });
+
+    const { command, data } = JSON.parse(withFiles(master, "web", master.read(`web-1-${FIRST}.json`)));
+
+    const [files, ...others] = command.environment.variables;
+    const [mark, ...parts] = files.value.split(" ");
+    const archive = gzipSync("one");
+    expect(others).toEqual([{ name: "CDKTF_MESOS_USER", value: "" }]);
+    expect(parts).toEqual([`archive:${archive.length}`, "1:2", "2:3"]);
+    expect(data).toBe(base64(Buffer.concat([Buffer.from(`<${mark}>\n`), archive, Buffer.from("éa\0b")])));
+  });
+
+  it("of a job are kept for its last two definitions, until it is removed", async () => {
+    const run = (name: string, ...args: string[]) => master.run(name, JOB_COMMANDS[name] as Command, args);
+    const labels = { labels: [{ key: LABELS.job, value: "1 100 60 UTC" }] };
+    for (const content of ["one", "two", "three"]) {
+      master.files.put(`${UPLOADS}/web.files`, archiveOf(content));
+      master.files.put(`${UPLOADS}/web.json`, definition("web", content, [], { labels }));
+      await run("install-job", "web", `${UPLOADS}/web.json`, FIRST);
+    }
+    expect(stored(master)).toEqual(hashes("two", "three"));
+
+    await run("remove-job", "web");
+    expect(stored(master)).toEqual([]);
+  });
+});

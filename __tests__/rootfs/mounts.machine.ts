@@ -1,0 +1,165 @@
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { storeArchive, withFiles } from "../../launcher/model/task-files";
+import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
+import type { TaskInfo } from "../../lib/mesos/task-definitions/definition-format";
+import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
+import { TestHost } from "../launcher/support/test-host";
+import { importedCluster, testStack } from "../support/stacks";
+import { shipped } from "./sandbox";
+
+/** Mounts what Mesos would, runs the steps of the agent, and then the test's script in the container's root. */
+const START = `set -euo pipefail
+source "$1/in-root.sh"
+source "$1/mounts.sh"
+root=$PWD/provisioner/containers/one/rootfs
+mkdir -p "$root"
+mount -t tmpfs tmpfs /run
+install -D config /run/mesos/containers/one/config
+mount --bind root "$root"
+mount --bind volume "$root/run/data"
+top=$PWD
+cd sandbox
+mount_for_task "$root" 0:0
+if [[ -n \${CDKTF_MESOS_READ_ONLY_ROOT:-} ]]; then protect_root "$root" /work; fi
+cd "$root"
+eval "$2"`;
+
+const SECRET = "se\0cret\n";
+
+let directory: string;
+const path = (name: string) => join(directory, name);
+
+beforeEach(() => {
+  directory = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-mounts-")));
+  for (const name of ["root/run/data", "root/var", "sandbox", "volume", "outside", "source/empty"])
+    fs.mkdirSync(path(name), { recursive: true });
+  fs.symlinkSync("/run", path("root/var/run"));
+});
+afterEach(() => fs.rmSync(directory, { recursive: true }));
+
+function write(name: string, content: string | Buffer, mode = 0o644): void {
+  fs.mkdirSync(dirname(path(name)), { recursive: true });
+  fs.writeFileSync(path(name), content, { mode });
+}
+
+/** Takes a task with a volume at /run/data through the construct, the launcher and the agent. */
+function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true) {
+  const stack = testStack();
+  const cluster = importedCluster(stack);
+  const volumes = [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/run/data" }];
+  const spec = taskSpec(stack, { cluster, taskName: "web", image: "nginx", volumes, ...props });
+  const info = taskInfo(spec, "web-1");
+  const value = { type: "VALUE", value: { data: Buffer.from(SECRET).toString("base64") } };
+  const fetched = JSON.stringify(info, (key, member: unknown) => (key === "secret" ? value : member));
+  const master = new TestHost();
+  if (hasArchive) storeArchive(master, "web", info, spec.archive?.gzipped.toString("base64"));
+  const { command, data = "" } = JSON.parse(withFiles(master, "web", fetched)) as TaskInfo & {
+    data?: string;
+  };
+  const variables = Object.fromEntries(
+    (command.environment?.variables ?? []).map((one) => [one.name, one.value]),
+  );
+  write(
+    "config",
+    Buffer.concat([Buffer.from(JSON.stringify(variables)), Buffer.from(data, "base64"), Buffer.from("more")]),
+  );
+  const lib = shipped("machine/rootfs/agent/opt/cdktf-mesos/lib");
+  const { status, stdout, stderr } = spawnSync(
+    "unshare",
+    ["--map-root-user", "--mount", "bash", "--norc", "-c", START, "start", lib, script],
+    {
+      cwd: directory,
+      env: { PATH: process.env.PATH, ...variables },
+      encoding: "utf8",
+    },
+  );
+  return { status, stdout, stderr };
+}
+
+const printed = (stdout: string) => ({ status: 0, stdout, stderr: "" });
+
+describe("the mounts of a task on its agent", () => {
+  it("have files byte for byte, in place of those of the image", () => {
+    write("source/bytes", Buffer.from([...Array(256).keys()]));
+    write(`source/é ${"n".repeat(200)}/$(text)`, "\ufeffa\r\n");
+    write("source/nothing", "");
+    write("source/script", "#!/bin/sh\necho runs\n", 0o755);
+    fs.symlinkSync("../".repeat(50), path("source/link"));
+    write("root/site/old", "");
+    write("root/etc/app.conf", "old");
+    const files = { "/site": TaskFile.fromPath(path("source")), "/etc/app.conf": TaskFile.fromText("new") };
+    const environment = { TAR_OPTIONS: "--to-stdout" };
+
+    const script = "diff -r --no-dereference site $top/source; site/script; cat etc/app.conf";
+    expect(start({ files, environment }, script)).toEqual(printed("runs\nnew"));
+  });
+
+  it("keep a secret in memory, and leave nothing in the sandbox", () => {
+    const files = {
+      "/var/run/secrets/key": TaskFile.fromSecret(TaskSecret.fromParameter("/key"), { mode: "0400" }),
+    };
+
+    const script =
+      "cat run/secrets/key; stat -c %a run/secrets/key; stat -f -c %T run/secrets/key; ls -A $top/sandbox";
+    expect(start({ files }, script)).toEqual(printed(`${SECRET}400\ntmpfs\n`));
+    expect(fs.readFileSync(path("root/run/secrets/key"), "utf8")).toBe("");
+  });
+
+  it("lie within each other, and never hide a volume", () => {
+    write("volume/kept", "kept ");
+    const files = {
+      "/site": TaskFile.fromPath(path("source")),
+      "/site/new/a ": TaskFile.fromText("folder "),
+      "/run/data/b": TaskFile.fromText("volume "),
+      "/run/c": TaskFile.fromText("tmpfs"),
+    };
+
+    const script = "cat run/data/kept 'site/new/a ' run/data/b run/c";
+    expect(start({ files, tmpfs: [{ path: "/var/run" }] }, script)).toEqual(
+      printed("kept folder volume tmpfs"),
+    );
+  });
+
+  it("follow no link of an image or a volume out of the container", () => {
+    fs.symlinkSync(path("outside"), path("root/absolute"));
+    fs.symlinkSync("../../../../outside", path("root/relative"));
+    fs.symlinkSync(path("outside/c"), path("volume/c"));
+    const file = TaskFile.fromText("a");
+    const files = { "/absolute/a": file, "/relative/b": file, "/run/data/c": file };
+
+    const script = `cat '.${path("outside")}'/{a,c} outside/b; ls -A $top/outside`;
+    expect(start({ files }, script)).toEqual(printed("aaa"));
+  });
+
+  it("let a task with a read-only root write only to its volumes and its memory", () => {
+    const props = {
+      readOnlyRoot: true,
+      files: { "/site": TaskFile.fromPath(path("source")) },
+      tmpfs: [{ path: "/cache", sizeMiB: 2, mode: "0700" }],
+      sharedMemoryMiB: 3,
+    };
+
+    const script = `for one in . tmp work site cache dev/shm run/data; do if touch $one/a 2>/dev/null; then echo $one; fi; done
+      stat -c %a cache dev/shm; df -m --output=size cache dev/shm | tail -n 2 | xargs; ls -d tmp work`;
+    expect(start(props, script)).toEqual(printed("cache\ndev/shm\nrun/data\n700\n1777\n2 3\ntmp\nwork\n"));
+  });
+
+  it.each([
+    ["/var", true, "/var must be a file in the container, or a path at which one can be created\n"],
+    ["/loop", true, "/loop is behind a loop of links, or a link with a line end\n"],
+    [
+      "/a",
+      false,
+      "the files of this task have not arrived from the master; set 'repair' to a new value and deploy\n",
+    ],
+  ])("fail the start if a file cannot be at %s", (target, hasArchive, stderr) => {
+    fs.symlinkSync("loop", path("root/loop"));
+
+    const files = { [target]: TaskFile.fromText("a") };
+    expect(start({ files }, "echo started", hasArchive)).toEqual({ status: 1, stdout: "", stderr });
+  });
+});

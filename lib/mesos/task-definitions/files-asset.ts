@@ -1,0 +1,31 @@
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { App, Aspects, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import type { FilesArchive } from "../task-properties/files-archive";
+
+/**
+ * The archive with the files of a task, in base64, in the synthesized stack. It may hold keys, so only its owner can read it, and the
+ * configuration has only its path. A `TerraformAsset` could only copy a file that exists.
+ */
+export class FilesAsset extends Construct {
+  /** Relative to the stack's folder. */
+  public readonly path: string;
+
+  constructor(scope: Construct, id: string, { hash, gzipped }: FilesArchive) {
+    super(scope, id);
+    const stack = TerraformStack.of(this);
+    this.path = `assets/${stack.getLogicalId(this.node)}/${hash.slice(0, 16)}`;
+    Aspects.of(this).add({
+      visit: () => {
+        const { outdir, manifest } = App.of(this);
+        const file = join(outdir, manifest.forStack(stack).workingDirectory, this.path);
+        if (fs.existsSync(file)) return;
+        fs.rmSync(dirname(file), { recursive: true, force: true });
+        fs.mkdirSync(dirname(file), { recursive: true });
+        fs.writeFileSync(`${file}.new`, gzipped.toString("base64"), { mode: 0o600 });
+        fs.renameSync(`${file}.new`, file);
+      },
+    });
+  }
+}
