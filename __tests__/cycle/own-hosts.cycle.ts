@@ -57,6 +57,29 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
     expect(code).toBe(0);
   });
 
+  it("refuses a property that an old agent would ignore, before it removes anything, until that agent is renewed", async () => {
+    const age =
+      "sudo sed -i -e s/.level-1:1// -e /GENERATION/d /etc/cdktf-mesos/node.env /etc/cdktf-mesos/facts.env";
+    await kept.shell(`npx cdktf-mesos ssh new -- '${age} && sudo systemctl restart mesos-agent'`);
+    await edit('taskName: "web"', 'taskName: "web", memoryLimitMiB: 2048');
+    await edit('jobName: "nightly"', 'jobName: "daily"');
+
+    const refused = await kept.shell("npx cdktf-mesos deploy --auto-approve");
+
+    expect(refused.output).toMatch(
+      /agents of an earlier release \([\d.]+\) would ignore 'memoryLimitMiB' of web/,
+    );
+    expect(refused.code).toBe(1);
+    expect((await kept.shell("npx cdktf-mesos status")).output).toMatch(/^nightly /m);
+
+    const { code, output } = await kept.shell(
+      "for c in renew 'deploy --auto-approve' status; do npx cdktf-mesos $c; done",
+    );
+
+    expect(output).toMatch(/^daily /m);
+    expect(code).toBe(0);
+  });
+
   it("destroys everything, and leaves nothing", async () => {
     const { code, output } = await kept.end();
 

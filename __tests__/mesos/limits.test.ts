@@ -8,7 +8,7 @@ import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
 import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import { DEFAULT_CAPABILITIES } from "../../lib/mesos/task-properties/limit-checks";
 import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
-import { targetsBesideAgentCheck } from "../../tools/cluster-client/machines/pending-features";
+import { targetsBesideAgentCheck } from "../../tools/terraform/agent-check";
 import { allResourcesOf, blocksOf, type Template } from "../../tools/stacks/template";
 import type { Plan } from "../../tools/terraform/plan";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
@@ -114,7 +114,7 @@ describe("the check of the agents", () => {
     expect(resourcesIn(stack).check).toBeUndefined();
   });
 
-  it("names a few of the tasks with a property, and runs again for each new one", () => {
+  it("names a few of the tasks with a property, and does not run again for one more", () => {
     const [five, six] = [5, 6].map((count) => {
       const stack = testStack();
       const cluster = importedCluster(stack);
@@ -124,7 +124,7 @@ describe("the check of the agents", () => {
     });
 
     expect(JSON.parse(five?.needs ?? "")).toMatchObject([{ tasks: ["a", "b", "c", "2 more"] }]);
-    expect(five?.check?.args.triggers).not.toEqual(six?.check?.args.triggers);
+    expect(five?.check?.args.triggers).toEqual(six?.check?.args.triggers);
   });
 
   describe("of a cluster with a group and a volume", () => {
@@ -160,9 +160,7 @@ describe("the check of the agents", () => {
       );
 
       expect(check?.args.depends_on).toEqual(
-        expect.arrayContaining(
-          ["Teardown_Services", "Launcher_Master1", "_Offer"].map((id) => named(id)?.address),
-        ),
+        expect.arrayContaining(["Launcher_Master1", "_Offer"].map((id) => named(id)?.address)),
       );
       expect(waiting.map(({ id }) => id.split("_")[0]).sort()).toEqual(["After", "Before", "Db", "Report"]);
     });

@@ -50,7 +50,7 @@ export class AgentCheck {
     const { launcher } = this;
     const run = withLaunchers(launcher, launcher, "check-agents", "");
     return new NullResource(launcher, "AgentCheck", {
-      triggers: { needs: Lazy.stringValue({ produce: () => definitionHash(this.text(Infinity)) }) },
+      triggers: { needs: Lazy.stringValue({ produce: () => this.hash() }) },
       dependsOn: this.ready(),
       provisioners: [
         checkHostKeys(launcher, launcher.ssh, launcher.hosts),
@@ -58,20 +58,30 @@ export class AgentCheck {
           ...run,
           environment: {
             ...run.environment,
-            AGENT_NEEDS: Lazy.stringValue({ produce: () => this.text(NAMED_TASKS) }),
+            AGENT_NEEDS: Lazy.stringValue({ produce: () => this.text() }),
           },
         },
       ],
     });
   }
 
-  /** The requirements as JSON, with so many names of tasks in each. */
-  private text(most: number): string {
-    const requirements = [...this.uses.values()].map(({ tasks, ...use }) => ({
-      ...use,
-      tasks: tasks.length > most + 1 ? [...tasks.slice(0, most), `${tasks.length - most} more`] : tasks,
-    }));
-    return JSON.stringify(requirements);
+  /** Changes only with the agents that must have a level, so most changes of tasks cost no further check. */
+  private hash(): string {
+    const uses = [...this.uses.values()];
+    const everywhere = uses.filter(({ where }) => where.length === 0).map(({ resource }) => resource);
+    const needs = uses.map(({ resource, where }) =>
+      [resource, ...(everywhere.includes(resource) ? [] : where)].join(" "),
+    );
+    return definitionHash([...new Set(needs)].sort().join("\n"));
+  }
+
+  /** The requirements as JSON. */
+  private text(): string {
+    const named = (tasks: string[]) =>
+      tasks.length > NAMED_TASKS + 1
+        ? [...tasks.slice(0, NAMED_TASKS), `${tasks.length - NAMED_TASKS} more`]
+        : tasks;
+    return JSON.stringify([...this.uses.values()].map((use) => ({ ...use, tasks: named(use.tasks) })));
   }
 }
 

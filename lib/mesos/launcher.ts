@@ -108,10 +108,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   /** Order in which the tasks start. */
   public readonly startOrder = new StartOrder();
   /** Refuses tasks for which agents are too old. */
-  public readonly agentCheck: AgentCheck = new AgentCheck(this, () => [
-    this.teardown.services,
-    ...this.upload(),
-  ]);
+  public readonly agentCheck: AgentCheck = new AgentCheck(this, () => this.upload());
   /** Additions to definitions that restart no task. */
   public readonly amendments = new Amendments(() => this.tasks.specs);
   /** Ports at which every agent serves the same, except those whose number AWS changes: no client knows their addresses. */

@@ -1,4 +1,6 @@
 import { TOOLS_COMMAND } from "../terminal/command-name";
+import { progress } from "../terminal/print";
+import { checksBeforeRemovals } from "../terraform/agent-check";
 import { applyPlan, type ApplyOptions, confirm, requireTerminal, showPlan } from "./apply";
 import { Results } from "./progress/results";
 import { inSession } from "./session";
@@ -20,15 +22,24 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
     for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
     const results = new Results(session, runners);
     const early = planEarly(known, signal);
+    const deployPlan = async (runner: StackRunner, planned: PlannedStack): Promise<void> => {
+      showPlan(planned, options);
+      if (planned.plan === undefined) return;
+      await early.drop();
+      await confirm(`Deploy ${runner.name}?`, options, signal);
+      await applyPlan(session, runner, planned, options, results.hear);
+      results.changed(runner.name);
+    };
     try {
       for (const runner of runners) {
-        const planned = await (early.take(runner) ?? runner.plan(false, signal));
-        showPlan(planned, options);
-        if (planned.plan === undefined) continue;
-        await early.drop();
-        await confirm(`Deploy ${runner.name}?`, options, signal);
-        await applyPlan(session, runner, planned, options, results.hear);
-        results.changed(runner.name);
+        let planned = await (early.take(runner) ?? runner.plan(false, signal));
+        const checks = checksBeforeRemovals(planned.plan ?? {});
+        if (checks.length > 0) {
+          progress(`${runner.name}: a first plan checks the agents, so that no service is removed in vain`);
+          await deployPlan(runner, await runner.plan(false, signal, checks));
+          planned = await runner.plan(false, signal);
+        }
+        await deployPlan(runner, planned);
       }
     } finally {
       await early.drop();

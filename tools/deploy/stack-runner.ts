@@ -87,12 +87,18 @@ export class StackRunner {
   /**
    * Makes a plan. It runs `init` only if Terraform asks for it.
    *
+   * @param targets the only resources to plan, with those that they need
    * @throws TerraformFailure
    */
-  public async plan(destroys: boolean, signal: AbortSignal): Promise<PlannedStack> {
+  public async plan(
+    destroys: boolean,
+    signal: AbortSignal,
+    targets: readonly string[] = [],
+  ): Promise<PlannedStack> {
     const { name, folder, template, planFile } = this;
     await this.prepare(signal);
     const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
+    args.push(...targets.map((address) => `-target=${address}`));
     const plan = () => runTerraform([...args, ...(destroys ? ["-destroy"] : [])], { folder, signal });
     let run = await plan();
     if (run.code === 1 && !this.isInitDone && NEEDS_INIT.test(run.errors.join(" "))) {

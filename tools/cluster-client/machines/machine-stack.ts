@@ -3,6 +3,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { masterLosses } from "../../inspect/plan-guard";
 import { COMMAND } from "../../terminal/command-name";
+import { targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { StackFolder } from "../stack-folder";
@@ -15,7 +16,6 @@ import {
   outdatedMachines,
   targetsBesideSubnets,
 } from "./outdated";
-import { targetsBesideAgentCheck } from "./pending-features";
 import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
 
 /** A stack with machines, and those that differ from what it declares. */

@@ -1,0 +1,41 @@
+/** Parts of plans around the resource that refuses tasks for which agents are too old. */
+import { allResourcesOf, type Template } from "../stacks/template";
+import type { Plan } from "./plan";
+
+const AGENT_CHECK = /^null_resource\..*Launcher_AgentCheck_\w+$/;
+const STOPS_SERVICE = /^terraform_data\..*Launcher_Teardown_Services_\w+\[/;
+
+/** Addresses of the checks that a plan runs. */
+function pendingChecks({ resource_changes: changes = [] }: Plan): string[] {
+  return changes
+    .filter(({ address, change }) => AGENT_CHECK.test(address) && change.actions.includes("create"))
+    .map(({ address }) => address);
+}
+
+/** The checks that need a plan of their own first: Terraform would stop the services that this plan removes before it runs them. */
+export function checksBeforeRemovals(plan: Plan): string[] {
+  const removes = plan.resource_changes?.some(
+    ({ address, change }) => STOPS_SERVICE.test(address) && change.actions.includes("delete"),
+  );
+  return removes === true ? pendingChecks(plan) : [];
+}
+
+/**
+ * The resources to which the replacement of agents must be limited while the stack declares tasks that need renewed ones: all that
+ * it declares, apart from the check of the agents and what waits for it. That check fails until the last one is renewed.
+ *
+ * @param plan replaces every machine
+ * @returns none if the plan has no such check
+ */
+export function targetsBesideAgentCheck(plan: Plan, template: Template): string[] {
+  const held = new Set(pendingChecks(plan));
+  if (held.size === 0) return [];
+  const texts = allResourcesOf(template).map(({ address, args }) => [address, JSON.stringify(args)] as const);
+  // The loop also visits what it adds.
+  for (const earlier of held)
+    for (const [address, text] of texts) if (text.includes(earlier)) held.add(address);
+  return (plan.resource_changes ?? [])
+    .filter(({ change }) => change.actions.join() !== "delete")
+    .map(({ address }) => address)
+    .filter((address) => !held.has(address.replace(/\[.*/, "")));
+}
