@@ -504,6 +504,17 @@ export const TEXTS: Places<string> = {
     },
     named: "volumes.path",
   },
+  "TaskVolume.subPath": {
+    like: ["uploads/seven"],
+    put: (stack, subPath) => {
+      const cluster = hosts(stack);
+      const volumes = [
+        { volume: cluster.addVolume("data", { host: "192.168.1.12" }), path: "/data", subPath },
+      ];
+      new MesosTask(stack, "Task", { cluster, taskName: "task", image: "nginx", volumes });
+    },
+    named: "volumes.subPath",
+  },
   "MesosClusterAttributes.agentRoleArns": {
     like: ["arn:aws:iam::123456789012:role/seven"],
     put: (stack, roleArn) => {

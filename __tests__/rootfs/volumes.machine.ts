@@ -1,7 +1,9 @@
+import { createHash } from "node:crypto";
 import {
   chmodSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   readlinkSync,
   rmdirSync,
@@ -125,16 +127,30 @@ describe("volumes", () => {
 
     expect(sandbox.calls("systemctl")).toHaveLength(2);
     expect(sandbox.read("run/cdktf-mesos-volumes.env")).toBe(
-      'MESOS_RESOURCES="cpus:2;mem:6144;volume-a@nas:1;volume-b@nas:1"\n',
+      'MESOS_RESOURCES="cpus:2;mem:6144;shared-volume-a@nas:1;shared-volume-b@nas:1;volume-a@nas:1;volume-b@nas:1"\n',
     );
   });
 
+  it("offers shares of an earlier release's volume only when it is shared, as that restarts the agent", async () => {
+    mkdirSync(folder, { recursive: true });
+    sandbox.write("etc/cdktf-mesos/volumes/volume-db@nas", "");
+    await sandbox.node("volumes", "list-resources");
+
+    await sandbox.node("volumes", "offer", "require", `volume-db@nas:${folder}`);
+    expect(sandbox.calls("systemctl")).toEqual([]);
+    await sandbox.node("volumes", "offer", "require", "shared-volume-db@nas");
+    expect(sandbox.read("run/cdktf-mesos-volumes.env")).toContain(";shared-volume-db@nas:1;volume-db@nas:1");
+  });
+
   it("deletes data only when a stopped task has ended, and does not wait for one that has yet to be updated", async () => {
-    const tasks = [{ resources: { "volume-db@nas": 1 } }];
+    const tasks = [
+      { id: "db-1", resources: { "volume-db@nas": 1 } },
+      { id: "web-1", resources: { "shared-volume-db@nas": 0.001 } },
+    ];
     const release = (fate: string) => sandbox.node("volumes", "release", "volume-db@nas", folder, fate);
     sandbox.write("volumes/home/db/data/rows", "");
     sandbox.write("agent", JSON.stringify({ frameworks: [{ executors: [{ tasks }] }] }));
-    sandbox.write("master", JSON.stringify({ frameworks: [] }));
+    sandbox.write("master", JSON.stringify({ frameworks: [{ tasks: tasks.slice(0, 1) }] }));
     sandbox.command(
       "curl",
       'case $* in *:5051/state) cat "$HOME/agent" ;; *10.0.0.20:5050/state) cat "$HOME/master" ;; *) exit 7 ;; esac',
@@ -159,10 +175,14 @@ describe("scripts around volumes", () => {
   beforeEach(() => (sandbox = new Sandbox()));
   afterEach(() => sandbox.remove());
 
-  function fill(...paths: string[]) {
-    for (const index of paths.keys()) mkdirSync(sandbox.path(`volume-${index + 1}`), { recursive: true });
+  const fill = (...paths: string[]) => fillAs("mesos", ...paths.map((path) => [path, "", "own"]));
+
+  function fillAs(mounter: string, ...mounts: string[][]) {
+    for (const index of mounts.keys()) mkdirSync(sandbox.path(`volume-${index + 1}`), { recursive: true });
+    const script = readFileSync(shipped("mesos/launcher/bin/fill-volumes"), "utf8");
+    const own = script.replace("/opt/", `${shipped("machine/rootfs/agent")}/opt/`);
     const inSandbox = sandbox.write("run", 'cd "$HOME" && exec bash "$@"');
-    return sandbox.run(inSandbox, [shipped("mesos/launcher/bin/fill-volumes"), ...paths]);
+    return sandbox.run(inSandbox, ["-c", own, "fill-volumes", mounter, ...mounts.flat()]);
   }
 
   it("fill-volumes fills those that are empty, with modes and links, and leaves data alone", async () => {
@@ -199,6 +219,93 @@ describe("scripts around volumes", () => {
       expect((await fill("/var/lib", path)).code).toBe(66);
     },
   );
+
+  it("fill-volumes fills a folder that others have mounted once, also if two start at the same moment", async () => {
+    for (const image of ["a", "b"])
+      for (const file of "123") sandbox.write(`image/${image}/${image}${file}`, "");
+    mkdirSync(sandbox.path("volume-1/data"), { recursive: true });
+    const { ino } = statSync(sandbox.path("volume-1/data"));
+
+    const runs = await Promise.all(["/a", "/b"].map((path) => fillAs("mesos", [path, "", "shared"])));
+
+    expect(runs.map(({ code }) => code)).toEqual([0, 0]);
+    expect(["a1a2a3", "b1b2b3"]).toContain(readdirSync(sandbox.path("volume-1/data")).sort().join(""));
+    expect(statSync(sandbox.path("volume-1/data")).ino).toBe(ino);
+  });
+
+  it("fill-volumes finishes a fill that was cut off, and replaces nothing", async () => {
+    const ready = `volume-1/ready-${createHash("md5").update("\n").digest("hex")}`;
+    for (const file of ["rest", "taken"]) sandbox.write(`${ready}/${file}`, "from the image");
+    sandbox.write("volume-1/data/taken", "rows");
+
+    expect((await fill("/data")).code).toBe(0);
+
+    expect(["rest", "taken"].map((file) => sandbox.read(`volume-1/data/${file}`))).toEqual([
+      "from the image",
+      "rows",
+    ]);
+    expect(existsSync(sandbox.path(ready))).toBe(false);
+  });
+
+  it("fill-volumes lets an empty folder of an image set the mode of a shared volume only once", async () => {
+    const modeAfter = async (mode: number, use: string) => {
+      mkdirSync(sandbox.path(`image/${mode}`), { recursive: true });
+      chmodSync(sandbox.path(`image/${mode}`), mode);
+      await fillAs("mesos", [`/${mode}`, "", use]);
+      return (statSync(sandbox.path("volume-1/data")).mode & 0o777).toString(8);
+    };
+
+    expect([
+      await modeAfter(0o777, "shared"),
+      await modeAfter(0o700, "shared"),
+      await modeAfter(0o700, "own"),
+    ]).toEqual(["777", "777", "700"]);
+  });
+
+  it("fill-volumes creates and fills a subPath, follows links within the image, and none in the volume", async () => {
+    sandbox.write("image/run/app/seed", "from the image");
+    mkdirSync(sandbox.path("image/var"));
+    symlinkSync("/run", sandbox.path("image/var/run"));
+    mkdirSync(sandbox.path("outside"));
+
+    expect((await fillAs("wrapper", ["/var/run/app", "my $app/run", "shared"])).code).toBe(0);
+    expect(sandbox.read("volume-1/data/my $app/run/seed")).toBe("from the image");
+    symlinkSync(sandbox.path("outside"), sandbox.path("volume-1/data/link"));
+    expect((await fillAs("wrapper", ["/var/run/app", "link/run", "shared"])).code).toBe(33);
+    expect(readdirSync(sandbox.path("outside"))).toEqual([]);
+  });
+
+  it("volume-mounts.sh mounts folders of volumes within each other, and no link leads it out", async () => {
+    const lib = shipped("machine/rootfs/agent/opt/cdktf-mesos/lib");
+    const [root, site, outside] = ["root", "site", "outside"].map((name) => sandbox.path(name)) as [
+      string,
+      string,
+      string,
+    ];
+    for (const folder of [root, site, outside]) mkdirSync(folder);
+    symlinkSync(outside, `${site}/link`);
+    const script = sandbox.write(
+      "mount",
+      `set -e; source ${lib}/in-root.sh; source ${lib}/volume-mounts.sh; mount_volumes "$1" "$2"
+      cd "$1"; touch app/uploads/a ".$3/b"; touch app/c || echo refused`,
+    );
+    const inNamespace = sandbox.write("run", 'exec unshare --map-root-user --mount bash "$@"');
+    const mount = (...lines: string[][]) =>
+      sandbox.run(inNamespace, [script, root, lines.map((line) => line.join("\t")).join("\n"), outside]);
+
+    expect(
+      await mount(
+        ["RO", site, "/", "/app"],
+        ["RW", site, "/my $files", "/app/link"],
+        ["RW", site, "/my $files", "/app/uploads"],
+      ),
+    ).toMatchObject({ code: 0, stdout: "refused\n" });
+    expect(await mount(["RW", site, "/link", "/app"])).toMatchObject({
+      code: 1,
+      stderr: "the volume at /app has a symbolic link where its 'subPath' needs a folder\n",
+    });
+    expect([readdirSync(`${site}/my $files`), readdirSync(outside)]).toEqual([["a", "b"], []]);
+  });
 
   it("fill-volumes makes no new data for a volume that has had some", async () => {
     await fill("/data");

@@ -2,6 +2,7 @@
 import type { Service } from "../model/declared";
 import type { TaskId } from "../model/ids";
 import type { Leader, Task, View } from "../model/view";
+import type { VolumeClaims } from "./volume-claims";
 import type { Host } from "../system/ports";
 
 /** A status update of a task that this launcher has started or holds. The same update may come more than once. */
@@ -50,6 +51,8 @@ export interface Launcher {
   /** Whether this host may start and end tasks now: it leads by a recent view, and no `mesos-execute` of an earlier process is left. */
   readonly leads: boolean;
   readonly services: ReadonlyMap<string, Service>;
+  /** The volumes of the services and jobs that are being started. */
+  readonly claims: VolumeClaims;
   /** A view that was requested from the leader after this call. */
   refresh(): Promise<View>;
   /** Schedules a step of all parts. */

@@ -6,6 +6,7 @@ import { Frameworks } from "./frameworks";
 import { Launches } from "./launches";
 import { Leftovers } from "./leftovers";
 import type { Haste, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
+import { VolumeClaims } from "./volume-claims";
 import { Watcher } from "./watcher";
 
 /** Time limit for the leader's answer. After it, the view is too old to act on. */
@@ -21,6 +22,7 @@ const REST = { factor: 3, mostSec: 0.2 };
 export class LauncherProcess implements Launcher {
   public services = new Map<string, Service>();
   public readonly watcher: Watcher;
+  public readonly claims: VolumeClaims = new VolumeClaims(this);
   private readonly frameworks: Frameworks;
   private readonly launches: Launches;
   private readonly leftovers: Leftovers;
@@ -131,6 +133,7 @@ export class LauncherProcess implements Launcher {
     const owns = (name: string): boolean => this.parts.some((part) => part.owns?.(name));
     if (this.isRecent) this.frameworks.step(this.isLeader, this.leftovers.exist, owns);
     this.leftovers.step(owns);
+    this.claims.step();
     const isUnsettled = this.view.leader?.lacking !== 0 || this.leftovers.exist;
     const hastes: Haste[] = [{ viewSec: isUnsettled ? UNSETTLED_VIEW_SEC : undefined }];
     this.tell((part) => hastes.push(part.step() ?? {}));

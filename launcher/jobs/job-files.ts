@@ -4,6 +4,7 @@
  * - `JOB.json`: its definition, with secrets.
  * - `JOB.job`: `HASH DECLARED TRIES LIMIT_SEC START_SEC ZONE [SCHEDULE]`.
  * - `JOB.asked`: the time of the last run that a deploy or a person has asked for.
+ * - `JOB.paused`: no run may start, while its volumes are restored or moved.
  * - `JOB.runs`: the record of its runs, which only the launcher's process writes.
  *
  * For commands, the process also writes why runs do not start: see `statusFiles`.
@@ -42,8 +43,16 @@ export interface Refusal {
 
 type Reader = Pick<Host, "files" | "paths">;
 
-export function jobFile({ paths }: Reader, job: string, kind: "json" | "job" | "asked" | "runs"): string {
+export function jobFile(
+  { paths }: Reader,
+  job: string,
+  kind: "json" | "job" | "asked" | "paused" | "runs",
+): string {
   return `${paths.jobs}/${job}.${kind}`;
+}
+
+export function isPaused(host: Reader, job: string): boolean {
+  return host.files.exists(jobFile(host, job, "paused"));
 }
 
 /** The files about jobs that a reboot removes. */

@@ -3,9 +3,11 @@ import { labelOf, parseJson, type TaskInfo } from "../model/definition";
 import { fillId, type TaskId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { View } from "../model/view";
+import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { withStoredSecrets } from "../services/preparation";
-import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "../services/volumes";
-import { jobFile } from "./job-files";
+import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
+import { notEnded, volumesObstacle } from "../services/volumes";
+import { isPaused, jobFile } from "./job-files";
 
 export type Start = Pick<LaunchRequest, "task" | "leader" | "isStillWanted" | "line">;
 
@@ -16,6 +18,9 @@ export type Outcome =
 
 const NO_ROOM = "no agent has room for it";
 
+const PAUSED =
+  "it is stopped while its volumes are restored or moved. If that was interrupted, repeat it, or run the job by hand";
+
 /**
  * Starts one run. Only the leader whose agents were asked gets it: if this machine is paused and another leader starts the run meanwhile,
  * this one cannot start it a second time.
@@ -25,15 +30,29 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   const { id, service } = start.task;
   const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
   if (installed === undefined) return refused("its definition on this master is damaged; deploy again");
+  if (isPaused(host, service)) return refused(PAUSED);
   const definition = { ...installed, task_id: { value: id } };
-  const hasVolumes = (definition.container?.volumes ?? []).length > 0;
-  const obstacle = await (hasVolumes
-    ? prepareVolumes(launcher, start, definition)
-    : checkRoom(launcher, definition));
-  if (obstacle !== undefined) return obstacle;
+  if ((definition.container?.volumes ?? []).length === 0)
+    return (await checkRoom(launcher, definition)) ?? launchRun(launcher, start, definition);
+  const use = readVolumeUse(host, service, definition);
+  const rival = launcher.claims.rivalOf(start.task, use);
+  if (rival !== undefined) return refused(notEnded(rival));
+  const placed = forAgent(definition, use, launcher.view.agents);
+  return launcher.claims.during(
+    start.task,
+    use,
+    async () =>
+      (await prepareVolumes(launcher, start, placed, use)) ?? launchRun(launcher, start, withMounts(placed)),
+  );
+}
+
+async function launchRun(launcher: Launcher, start: Start, definition: TaskInfo): Promise<Outcome> {
+  const { host } = launcher;
+  const { service } = start.task;
   const complete = await withStoredSecrets(host, service, definition);
   if ("problem" in complete) return refused(complete.problem);
-  const result = await launcher.launch({ ...start, definition: complete.definition });
+  const isStillWanted = (): boolean => !isPaused(host, service) && start.isStillWanted();
+  const result = await launcher.launch({ ...start, isStillWanted, definition: complete.definition });
   return result.kind === "submitted"
     ? { ...result, hash: labelOf(definition, "definition") ?? "-" }
     : outcomeOf(result);
@@ -48,14 +67,15 @@ async function checkRoom(launcher: Launcher, { resources }: TaskInfo): Promise<O
   return fits(view) ? undefined : refused(NO_ROOM);
 }
 
-/** Checks that no other task has the volumes, and fills the empty ones, as for a service. */
+/** Checks that only tasks that share them have the volumes, and fills the empty ones, as for a service. */
 async function prepareVolumes(
   launcher: Launcher,
   start: Start,
   definition: TaskInfo,
+  use: VolumeUse,
 ): Promise<Outcome | undefined> {
   const { host } = launcher;
-  const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, definition.resources);
+  const obstacle = await volumesObstacle(host, await launcher.refresh(), start.task, use);
   if (obstacle !== undefined) return refused(obstacle);
   // Without the labels, it is not mistaken for a run.
   const fill = { ...fillDefinition(start.task, definition, fillScript(host)), labels: undefined };

@@ -11,6 +11,7 @@ import type { Host } from "../system/ports";
 import { labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import type { View } from "./view";
+import { readVolumeUse, withShares } from "./volume-use";
 
 /** The parts of a definition that the rules need. The rest, with its secrets, stays on disk. */
 export interface Installed extends TaskId {
@@ -65,6 +66,13 @@ export function readServices(host: Reader): Map<string, Service> {
 /** Undefined if the file is missing or damaged. */
 export function readDefinition({ files, paths }: Reader, task: string): TaskInfo | undefined {
   return parseJson<TaskInfo>(files.read(`${paths.tasks}/${task}.json`));
+}
+
+/** The resources that a task would ask Mesos for now. */
+export function needsOf(host: Reader, task: Installed, agents: View["agents"]): TaskInfo["resources"] {
+  const definition = task.hasVolumes ? readDefinition(host, task.id) : undefined;
+  if (definition === undefined) return task.resources;
+  return withShares(task.resources, readVolumeUse(host, task.service, definition), agents);
 }
 
 /** Whether this host starts and ends tasks: its master leads, or it is the only launcher, which can be any machine. */

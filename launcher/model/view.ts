@@ -11,6 +11,7 @@ import {
   type TaskJson,
 } from "./mesos-json";
 import type { Periods } from "./periods";
+import { heldVolumes } from "./volume-use";
 
 /** The part of the leading master's state that the launcher needs. It is plain data, so that commands can get it from the launcher. */
 export interface View {
@@ -84,6 +85,8 @@ export interface Task extends TaskId {
   readonly route?: Route;
   /** Its application and then its aliases, if it has an application. */
   readonly names?: readonly string[];
+  /** The resources of its volumes, if it has any. */
+  readonly volumes?: readonly string[];
 }
 
 /** The state of a task with routes, as the routers need it. */
@@ -154,6 +157,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
   const [drainSec, ports] = labelIn(json.labels, "routes")?.split(" ") ?? [];
   const canServe =
     state === "TASK_RUNNING" && address !== undefined && (!isChecked || last?.healthy !== undefined);
+  const volumes = heldVolumes(json.resources);
   const rank = !canServe ? 0 : isHealthy ? 2 : 1;
   return {
     id: id.id,
@@ -176,6 +180,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     address,
     names: labelIn(json.labels, "names")?.split(" "),
     route: ports === undefined || !isLive(state) ? undefined : { rank, drainSec: Number(drainSec), ports },
+    volumes: volumes.length > 0 ? volumes : undefined,
   };
 }
 

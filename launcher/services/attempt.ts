@@ -1,13 +1,15 @@
 import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
-import type { Installed } from "../model/declared";
+import { type Installed, needsOf } from "../model/declared";
 import { parseJson, type TaskInfo } from "../model/definition";
 import { fillId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { Leader } from "../model/view";
+import { readVolumeUse, type VolumeUse } from "../model/volume-use";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
-import { fillDefinition, fillScript, volumeRefusal, volumesObstacle } from "./volumes";
+import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
+import { notEnded, volumesObstacle } from "./volumes";
 
 export type Outcome =
   | { readonly kind: "submitted"; readonly framework: string }
@@ -44,17 +46,28 @@ export class Attempt {
     const definition = parseJson<TaskInfo>(text);
     // If the definition is damaged, mesos-execute reports that.
     if (definition === undefined) return this.launch(text);
-    const notReady = task.hasVolumes ? await this.prepareVolumes(definition) : undefined;
-    if (notReady !== undefined) return notReady;
-    const fetched = await withStoredSecrets(host, task.id, definition);
+    if (!task.hasVolumes) return this.launchWithSecrets(definition);
+    const use = readVolumeUse(host, task.service, definition);
+    const rival = launcher.claims.rivalOf(task, use);
+    if (rival !== undefined) return { kind: "blocked", why: notEnded(rival) };
+    const placed = forAgent(definition, use, launcher.view.agents);
+    return launcher.claims.during(
+      task,
+      use,
+      async () => (await this.prepareVolumes(placed, use)) ?? this.launchWithSecrets(withMounts(placed)),
+    );
+  }
+
+  private async launchWithSecrets(definition: TaskInfo): Promise<Outcome> {
+    const fetched = await withStoredSecrets(this.launcher.host, this.task.id, definition);
     if ("problem" in fetched) return this.lackSecret(fetched.problem);
     return this.launch(fetched.definition);
   }
 
-  private async prepareVolumes(definition: TaskInfo): Promise<Outcome | undefined> {
+  private async prepareVolumes(definition: TaskInfo, use: VolumeUse): Promise<Outcome | undefined> {
     const { launcher, task, recorder } = this;
     const { host } = launcher;
-    const before = await this.volumesObstacle(1);
+    const before = await this.volumesObstacle(use, 1);
     if (before !== undefined) return { kind: "blocked", why: before };
     const fill = JSON.stringify(fillDefinition(task, definition, fillScript(host)));
     const request = { ...this.request(fill), task: { ...task, id: fillId(task), isFill: true } };
@@ -74,16 +87,16 @@ export class Attempt {
       if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
       await host.clock.sleep(SOON.seconds);
     }
-    const after = await this.volumesObstacle(SOON.tries);
+    const after = await this.volumesObstacle(use, SOON.tries);
     return after === undefined ? undefined : { kind: "blocked", why: after };
   }
 
-  private async volumesObstacle(tries: number): Promise<string | undefined> {
+  private async volumesObstacle(use: VolumeUse, tries: number): Promise<string | undefined> {
     const { launcher, task } = this;
-    const obstacle = await volumesObstacle(launcher.host, launcher.view, task, task.resources);
+    const obstacle = await volumesObstacle(launcher.host, launcher.view, task, use);
     if (obstacle === undefined || tries === 1) return obstacle;
     await launcher.host.clock.sleep(SOON.seconds);
-    return this.volumesObstacle(tries - 1);
+    return this.volumesObstacle(use, tries - 1);
   }
 
   private lackSecret(problem: string): Outcome {
@@ -150,6 +163,7 @@ export class Attempt {
 }
 
 /** Whether an agent has room for a task. Without room, `mesos-execute` would keep all other tasks from starting until its time is over. */
-export function fits({ view }: Launcher, { resources }: Installed): boolean {
+export function fits({ host, view }: Launcher, task: Installed): boolean {
+  const resources = needsOf(host, task, view.agents);
   return view.agents.some((agent) => hasRoom(agent, resources));
 }

@@ -10,9 +10,12 @@ import type { TaskSpec } from "./task-properties/task-rules";
 import { UpdateStrategy } from "./task-properties/update-strategy";
 import { unplacedWarning } from "./placement/first-fit";
 import { requireGroup } from "./placement/groups";
+import { VolumeUsers } from "./task-definitions/volume-users";
 
 /** The tasks of a cluster, and the checks that can be made only when all of them are known. */
 export class DeclaredTasks {
+  /** The tasks and jobs that mount each volume. */
+  public readonly volumeUsers = new VolumeUsers();
   private readonly tasks: { readonly path: string; readonly spec: TaskSpec }[] = [];
   private readonly jobs: {
     readonly path: string;
@@ -20,8 +23,6 @@ export class DeclaredTasks {
     readonly runsOnDeploy: boolean;
   }[] = [];
   private readonly names = new Set<string>();
-  /** Name of the task that uses each volume, by the volume's name. */
-  private readonly volumeUsers = new Map<string, string>();
 
   constructor(
     private readonly cluster: IConstruct,
@@ -32,13 +33,13 @@ export class DeclaredTasks {
     Aspects.of(cluster).add({ visit: (node) => node === cluster && this.warn() });
   }
 
-  /** @throws ValidationError when the name or a volume is taken */
+  /** @throws ValidationError when the name is taken */
   public add(scope: IConstruct, spec: TaskSpec): void {
     this.claim(scope, spec, "taskName");
     this.tasks.push({ path: scope.node.path, spec });
   }
 
-  /** @throws ValidationError when the name or a volume is taken */
+  /** @throws ValidationError when the name is taken */
   public addJob(scope: IConstruct, spec: TaskSpec, runsOnDeploy: boolean): void {
     this.claim(scope, spec, "jobName");
     this.jobs.push({ path: scope.node.path, spec, runsOnDeploy });
@@ -52,7 +53,7 @@ export class DeclaredTasks {
       );
     }
     requireGroup(scope, this.agents, spec.agentGroup);
-    this.takeVolumes(scope, spec);
+    this.volumeUsers.add(spec);
     this.names.add(spec.taskName);
   }
 
@@ -61,18 +62,9 @@ export class DeclaredTasks {
     return this.tasks.map(({ spec }) => spec);
   }
 
-  private takeVolumes(scope: IConstruct, { taskName, volumes }: TaskSpec): void {
-    for (const { volume } of volumes) {
-      const user = this.volumeUsers.get(volume.volumeName);
-      if (user !== undefined) {
-        throw new ValidationError(
-          scope,
-          `'volumes' must be used once on the cluster, got "${volume.volumeName}", which the task "${user}" uses already; ` +
-            "add another volume",
-        );
-      }
-      this.volumeUsers.set(volume.volumeName, taskName);
-    }
+  /** Names of the jobs declared so far. */
+  public get jobNames(): readonly string[] {
+    return this.jobs.map(({ spec }) => spec.taskName);
   }
 
   private problems(): string[] {

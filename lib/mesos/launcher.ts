@@ -110,7 +110,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   /** Refuses tasks for which agents are too old. */
   public readonly agentCheck: AgentCheck = new AgentCheck(this, () => this.upload());
   /** Additions to definitions that restart no task. */
-  public readonly amendments = new Amendments(() => this.tasks.specs);
+  public readonly amendments = new Amendments(() => this.tasks);
   /** Ports at which every agent serves the same, except those whose number AWS changes: no client knows their addresses. */
   public readonly servedPorts = new Set<number>();
   /** The output for the command `cdktf-mesos`. */

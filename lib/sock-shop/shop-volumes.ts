@@ -30,7 +30,7 @@ export function addShopVolumes(
 /**
  * The volumes of the enabled services: those that are given, and new ones if the cluster's defaults have them.
  *
- * @throws ValidationError when a volume is given for a service that keeps no data in one
+ * @throws ValidationError when a volume is given for a service that keeps no data in one, or for two
  */
 export function shopVolumes(
   scope: Construct,
@@ -43,6 +43,15 @@ export function shopVolumes(
     throw new ValidationError(
       scope,
       `'volumes' must name databases of Sock Shop, got ${JSON.stringify(unknown)}; there are ${SHOP_VOLUMES.join(", ")}`,
+    );
+  }
+  const twice = Object.values(given).find(
+    (volume, index, all) => volume !== undefined && all.indexOf(volume) < index,
+  );
+  if (twice !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'volumes' must differ for each database, got ${JSON.stringify(twice.volumeName)} twice; add another volume`,
     );
   }
   const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;

@@ -21,6 +21,8 @@ export interface JobState {
   /** End of its last success. */
   readonly succeeded: number | null;
   readonly last: JobRun | null;
+  /** Its mounts. Absent if it has none, and on masters of an earlier release. */
+  readonly volumes?: readonly { readonly name: string }[];
 }
 
 /** A run of a job. */

@@ -25,7 +25,7 @@ export interface ReplicaStatus {
   /** How it has run out of memory within the last hour, if it has `memoryLimitMiB` and runs again. */
   readonly out_of_memory?: string;
   /** Its volumes, with their paths in the container. Absent if it has none. */
-  readonly volumes?: readonly { readonly name: string; readonly path: string }[];
+  readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
   /** Whether it has routes. Absent if it has none. */
   readonly routed?: boolean;
   /** Its tasks in Mesos: exactly one when all is in order. */

@@ -23,7 +23,7 @@ interface RestoreOptions {
 }
 
 export const command: Command = new Command("restore")
-  .description("Give a volume the data of a backup, and restart its service.")
+  .description("Give a volume the data of a backup, and restart its services.")
   .argument("<volume>")
   .argument("[backup]", "id of a snapshot in AWS, or of a backup in restic (default: its newest in restic)")
   .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
@@ -34,7 +34,7 @@ export const command: Command = new Command("restore")
   );
 
 /**
- * Gives a volume the data of a backup. The exit code is 1 if its service is not healthy in time then.
+ * Gives a volume the data of a backup. The exit code is 1 if one of its services is not healthy in time then.
  *
  * @param backup id of a snapshot in AWS or of a backup in restic; by default the newest in restic
  */
@@ -50,21 +50,21 @@ export async function restore(
   const change = backup?.startsWith("snap-")
     ? await prepareDisk(project, volume, backup, accept === true)
     : await prepareFiles(cluster, volume, backup, from);
-  let stopped: readonly string[] = [];
+  const state = { hasStopped: false };
   try {
     await change(() => {
-      stopped = services;
+      state.hasStopped = true;
       return stopUsers(cluster, services, [volume]);
     });
   } finally {
-    await startUsers(cluster, stopped);
+    if (state.hasStopped) await startUsers(cluster, services, [volume]);
   }
   if (!services.every((service) => becomesHealthy(cluster, service))) return;
   print(`${name} is restored`);
   for (const service of services) printDependents(cluster, replicasOf(cluster, service));
 }
 
-/** Changes the data of a volume. It stops the task as late as it can. */
+/** Changes the data of a volume. It stops the tasks as late as it can. */
 type Change = (stop: () => Promise<void>) => Promise<void>;
 
 async function prepareFiles(

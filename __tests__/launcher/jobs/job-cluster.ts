@@ -1,4 +1,5 @@
 import type { Launcher, LaunchRequest, LaunchResult, Part, RunResult } from "../../../launcher/daemon/part";
+import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
 import { jobsPart } from "../../../launcher/jobs/job-runner";
 import { parseRuns } from "../../../launcher/jobs/runs";
 import { leads } from "../../../launcher/model/declared";
@@ -160,6 +161,7 @@ function stateOf({ statuses }: FakeRun): string {
 }
 
 class FakeLauncher implements Launcher {
+  public readonly claims: VolumeClaims = new VolumeClaims(this);
   public readonly host: TestHost;
   public readonly services = new Map();
   public readonly part: Part;

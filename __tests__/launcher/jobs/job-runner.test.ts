@@ -1,3 +1,5 @@
+import type { Command } from "../../../launcher/commands/command";
+import { pauseService, resumeService } from "../../../launcher/commands/services/by-hand";
 import type { LaunchResult } from "../../../launcher/daemon/part";
 import { runId } from "../../../launcher/jobs/runs";
 import type { TaskInfo } from "../../../launcher/model/definition";
@@ -18,6 +20,23 @@ async function askRun(settings?: string, more?: Partial<TaskInfo>): Promise<void
   cluster.ask("job", ASKED);
   await cluster.pass(5);
 }
+
+it("holds back the runs of a job while it is stopped for a restore", async () => {
+  const change = (command: Command) => cluster.host.run("by hand", command, ["job"]);
+  cluster.install("job");
+  await change(pauseService);
+  cluster.ask("job", ASKED);
+  await cluster.pass(60);
+  expect([cluster.started, cluster.launcher.hindrances]).toEqual([
+    [],
+    [expect.stringContaining("is stopped")],
+  ]);
+
+  await change(resumeService);
+  cluster.launcher.reload("job");
+  await cluster.pass(5);
+  expect(cluster.started).toEqual([RUN]);
+});
 
 it("does nothing without jobs", async () => {
   cluster.host.mesos.tasks = jest.fn();

@@ -445,7 +445,7 @@ describe("a task with a volume", () => {
     executors = [];
     await host.pass(2);
     expect(host.executes.at(-1)?.definition).toMatchObject({
-      command: { arguments: ["bash", "-c", "the script", "fill-volumes", "/data"] },
+      command: { arguments: ["bash", "-c", "the script", "fill-volumes", "mesos", "/data", "", "own"] },
       container: {
         volumes: [{ container_path: "image" }, { container_path: "volume-1", host_path: "/volumes/db" }],
       },

@@ -3,7 +3,7 @@ import type { LauncherMachine } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
 import type { Cluster } from "./mesos/cluster";
 import type { Operator } from "./operator";
-import { REMOVABLE, type ServiceSpec, type Workload } from "./workload";
+import { REMOVABLE, RENAMED, type ServiceSpec, SHARED, type Workload } from "./workload";
 import type { World } from "./world/world";
 
 export interface Scene {
@@ -11,7 +11,7 @@ export interface Scene {
   readonly cluster: Cluster;
   readonly masters: readonly LauncherMachine[];
   readonly operator: Operator;
-  readonly workload: Workload;
+  workload: Workload;
   /** The services, agents and so on that a fault is busy with. */
   readonly busy: Set<unknown>;
 }
@@ -166,6 +166,24 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
   relieveAgent: (scene) => alone(scene, "drain", () => scene.operator.relieve(someAgent(scene))),
 };
 
+/** Replaces a service by one of another name. Terraform removes the one while it installs the other, so the old one may stay for long. */
+export function rename(scene: Scene): Promise<void> {
+  const { world, workload, operator } = scene;
+  const old = workload.services.find(({ name }) => RENAMED.includes(name));
+  if (old === undefined) return Promise.resolve();
+  const next = { ...old, name: RENAMED.find((name) => name !== old.name) as string };
+  return alone(scene, old.name, () =>
+    alone(scene, next.name, async () => {
+      world.note("operator", `renames ${old.name} to ${next.name}`);
+      const services = workload.services.map((one) => (one === old ? next : one));
+      scene.workload = { ...workload, services };
+      await operator.amend([...services, ...workload.jobs]);
+      const removal = world.sleep(world.random.period(0.5, 120)).then(() => operator.remove(old.name));
+      await Promise.all([operator.install(next), removal]);
+    }),
+  );
+}
+
 /** Deploys a new version, often a bad one, or another number of replicas, or removes a service. */
 export function deploy(scene: Scene): Promise<void> {
   const { world, workload, operator } = scene;
@@ -181,7 +199,11 @@ export function deploy(scene: Scene): Promise<void> {
     replicas: spec.replicas > 1 && random.chance(0.2) ? random.pick([2, 3]) : spec.replicas,
   };
   const removes = spec.name === REMOVABLE && random.chance(0.5);
-  return alone(scene, spec.name, () =>
-    removes ? operator.remove(spec.name) : operator.deploy(next, random.chance(0.4)),
-  );
+  return alone(scene, spec.name, async () => {
+    if (removes) return operator.remove(spec.name);
+    const isInterrupted = random.chance(0.4);
+    // A removal has taken its amendment along.
+    if (spec.volume === SHARED) await operator.amend([...workload.services, ...workload.jobs]);
+    return operator.deploy(next, isInterrupted);
+  });
 }

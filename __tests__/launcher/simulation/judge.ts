@@ -4,7 +4,7 @@ import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
 import type { Listed, Task, Witness } from "./mesos/task";
-import { type JobSpec, REMOVABLE, type ServiceSpec } from "./workload";
+import { type JobSpec, REMOVABLE, RENAMED, type ServiceSpec, SHARED } from "./workload";
 import type { World } from "./world/world";
 
 /** Mesos has no teardown on a condition, so a launcher can end a task of whose recovery the leader has learnt only so many seconds ago. */
@@ -33,7 +33,7 @@ export class Judge implements Witness {
 
   public declare(spec: ServiceSpec): void {
     this.services.set(spec.name, spec);
-    if (spec.name !== REMOVABLE)
+    if (spec.name !== REMOVABLE && !RENAMED.includes(spec.name))
       this.fewest.set(spec.name, Math.min(spec.replicas, this.fewest.get(spec.name) ?? Infinity));
   }
 
@@ -51,7 +51,9 @@ export class Judge implements Witness {
 
   public begins(task: Task): void {
     const writer = this.tasks.find(
-      (other) => other.hasProcesses && other.volumes.some((one) => task.volumes.includes(one)),
+      (other) =>
+        other.hasProcesses &&
+        other.volumes.some((one) => task.volumes.includes(one) && !mayShare(task, other, one)),
     );
     if (writer !== undefined) this.world.fail(`two writers: ${task} begins while ${writer} has its volume`);
     if (task.isRun) this.judgeRun(task);
@@ -159,6 +161,16 @@ export class Judge implements Witness {
     }
     return undefined;
   }
+}
+
+/** Different services and jobs share that one volume, unless one replaces the other. Replicas do only if they are declared so. */
+function mayShare(task: Task, other: Task, volume: string): boolean {
+  if (volume !== SHARED) return false;
+  // It writes only to an empty volume, under a lock.
+  if (task.id.isFill || other.id.isFill) return true;
+  const names = [task.id.service, other.id.service];
+  if (names[0] === names[1]) return labelOf(task.info, "concurrent") === SHARED;
+  return !names.every((name) => RENAMED.includes(name));
 }
 
 function leftOver({ elected, machines, agents, isWhole }: Cluster): string | undefined {

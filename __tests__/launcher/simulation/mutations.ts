@@ -13,10 +13,18 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   {
     name: "does not ask the agent whether a volume is free",
     file: "services/volumes.ts",
-    from: "volumesUser(state, needed, replica);",
-    to: "undefined;",
+    from: "volumesUser(state, task, use) ??",
+    to: "",
     violation: "two writers",
     seed: 27,
+  },
+  {
+    name: "lets every service share a volume that some do",
+    file: "model/volume-use.ts",
+    from: '?.includes(service ?? "") === false',
+    to: "?.length === 0",
+    violation: "two writers",
+    seed: 4,
   },
   {
     name: "does not ask the agents for their runs after an election",

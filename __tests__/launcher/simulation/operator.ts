@@ -3,7 +3,7 @@ import type { Judge } from "./judge";
 import { type LauncherMachine, type Outcome, UNREACHED } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
 import type { Cluster } from "./mesos/cluster";
-import { type JobSpec, jobUpload, type ServiceSpec, serviceUpload } from "./workload";
+import { amendmentsOf, type JobSpec, jobUpload, type ServiceSpec, serviceUpload } from "./workload";
 import { EPOCH, type World } from "./world/world";
 
 const START_TIMEOUT_SEC = 45;
@@ -41,6 +41,16 @@ export class Operator {
     this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
     this.judge.declare(spec);
     return this.upload("install-service", spec.name, serviceUpload(spec), generation);
+  }
+
+  /** Tells the masters which services and jobs share a volume. */
+  public async amend(specs: readonly (ServiceSpec | JobSpec)[]): Promise<Outcome[]> {
+    const [path, text] = ["/home/admin/amendments", amendmentsOf(specs)];
+    if (text === "") return [];
+    return this.onAll((master) => {
+      master.disk.put(path, text);
+      return master.run("amend-services", [path]);
+    });
   }
 
   public remove(name: string): Promise<Outcome[]> {

@@ -1,15 +1,18 @@
-import { askRun, deploy, type Fault, HARMFUL, HARMLESS, type Scene } from "./faults";
+import { askRun, deploy, type Fault, HARMFUL, HARMLESS, rename, type Scene } from "./faults";
 import { Judge } from "./judge";
 import { LauncherMachine, type Outcome } from "./launcher-machine";
 import { Cluster } from "./mesos/cluster";
 import { Operator } from "./operator";
-import { AGENTS, workloadOf } from "./workload";
+import { AGENTS, RENAMED, SHARED, sharingWorkloadOf, workloadOf } from "./workload";
 import { World } from "./world/world";
 
 /** Enough for the longest back-off, after Mesos has waited ten minutes for an agent. */
 const RECOVERY_SEC = 1500;
 /** For how long all must stay as declared. */
 const STEADY_SEC = 8;
+
+/** One seed in so many plays tasks that share a volume. */
+const SHARING_SEEDS = 4;
 
 export interface Result {
   readonly seed: number;
@@ -24,24 +27,25 @@ export async function play(seed: number): Promise<Result> {
   const world = new World(seed);
   const crash = (error: unknown): void => world.fail(`crash: ${(error as Error).stack}`);
   process.on("unhandledRejection", crash);
-  await world.run(story(world)).catch(crash);
+  await world.run(story(world, seed)).catch(crash);
   // Node reports rejected promises only now.
   await new Promise((done) => setImmediate(done));
   process.off("unhandledRejection", crash);
   return { seed, violation: world.violation, trace: world.trace, simulatedSec: world.time };
 }
 
-async function story(world: World): Promise<void> {
+async function story(world: World, seed: number): Promise<void> {
   const { random } = world;
   const judge = new Judge(world);
   const cluster = new Cluster(world, random.pick([1, 1, 3, 3, 3, 5]), judge);
   for (const resources of AGENTS) cluster.addAgent(resources);
   const masters = cluster.machines.map((machine) => new LauncherMachine(cluster, machine));
   const operator = new Operator(cluster, masters, judge);
-  const workload = workloadOf(random);
+  const workload = seed % SHARING_SEEDS === 0 ? sharingWorkloadOf(random) : workloadOf(random);
   const scene: Scene = { world, cluster, masters, operator, workload, busy: new Set() };
   world.note("operator", `has ${masters.length} masters for ${JSON.stringify(workload)}`);
 
+  await operator.amend([...workload.services, ...workload.jobs]);
   await Promise.all([
     ...workload.services.map((one) => operator.install(one)),
     ...workload.jobs.map((one) => operator.installJob(one)),
@@ -65,7 +69,8 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
   const { random } = world;
   const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
-  const work = [askRun, ...(isCalm ? [] : [deploy, deploy])];
+  const renames = scene.workload.services.some(({ volume }) => volume === SHARED) ? [rename, rename] : [];
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, ...renames])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {
@@ -82,8 +87,12 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
 }
 
 /** Declares a good version of each service again, which is often the one that was deployed last. */
-function lastDeploy({ world, cluster, operator, workload }: Scene, judge: Judge): Promise<unknown> {
-  const deploys = workload.services.map(async ({ name, version }) => {
+async function lastDeploy({ world, cluster, operator, workload }: Scene, judge: Judge): Promise<unknown> {
+  await insist(world, () => operator.amend([...workload.services, ...workload.jobs]));
+  const formerNames = workload.services
+    .filter(({ name }) => RENAMED.includes(name))
+    .map((spec) => ({ ...spec, name: RENAMED.find((name) => name !== spec.name) as string }));
+  const deploys = [...workload.services, ...formerNames].map(async ({ name, version }) => {
     const spec = judge.services.get(name);
     // A removal waits only so long for agents. No launcher looks after a task of an unknown service that one brings back later.
     while (spec === undefined && !cluster.isWhole) await world.sleep(1);

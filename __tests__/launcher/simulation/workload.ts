@@ -1,5 +1,11 @@
 /** The services and jobs that a simulation deploys. */
-import { LABELS, type Ranges, type Scalar, type TaskInfo } from "../../../launcher/model/definition";
+import {
+  LABELS,
+  type Ranges,
+  type Scalar,
+  type TaskInfo,
+  sharedResource,
+} from "../../../launcher/model/definition";
 import { definitionOf } from "../support/mesos-state";
 import type { Random } from "./world/random";
 
@@ -14,6 +20,8 @@ export interface ServiceSpec {
   readonly isChecked: boolean;
   readonly isSpread?: boolean;
   readonly volume?: string;
+  /** Whether its replicas may write to the volume at once. */
+  readonly isConcurrent?: boolean;
 }
 
 export interface JobSpec {
@@ -31,12 +39,18 @@ export interface Workload {
 /** The service that deploys also remove. */
 export const REMOVABLE = "cache";
 
+/** The volume that several services and jobs mount. */
+export const SHARED = "volume-site";
+
+/** The two names of a service with that volume. A deploy may replace one by the other, and they must never run at once. */
+export const RENAMED = ["store", "archive"];
+
 const TIME_LIMIT_SEC = 60;
 
 /** The resources of the agents. Three hold all services during an update, and two without one. */
-export const AGENTS = [["volume-db"], ["volume-files"], []].map((volumes) => ({
-  ...{ cpus: 8, mem: 8192, spread: "[0-999999]" },
-  ...Object.fromEntries(volumes.map((name) => [name, 1])),
+export const AGENTS = [["volume-db"], ["volume-files", SHARED], []].map((volumes) => ({
+  ...{ cpus: volumes.includes(SHARED) ? 16 : 8, mem: 8192, spread: "[0-999999]" },
+  ...Object.fromEntries(volumes.flatMap((name) => [name, sharedResource(name)]).map((name) => [name, 1])),
 }));
 
 /** Few tasks, so that faults meet them often. */
@@ -59,6 +73,35 @@ export function workloadOf(random: Random): Workload {
   };
 }
 
+/** One service that may be renamed, and others that share its volume. */
+export function sharingWorkloadOf(random: Random): Workload {
+  const common = () => ({ version: "good-0", isChecked: random.chance(0.7), volume: SHARED, replicas: 1 });
+  const update = random.pick(["START_FIRST", "STOP_FIRST"] as const);
+  const others: ServiceSpec[] = [
+    { ...common(), name: "uploads", update, replicas: 2, isConcurrent: true },
+    { ...common(), name: REMOVABLE, update: "STOP_FIRST" },
+  ];
+  const jobs: JobSpec[] = [
+    { name: "migrate", tries: random.pick([1, 2]), isScheduled: false, volume: SHARED },
+    { name: "report", tries: 1, isScheduled: true, volume: SHARED },
+  ];
+  return {
+    services: [
+      { ...common(), name: "store", update: "STOP_FIRST" },
+      ...random.shuffled(others).slice(0, random.pick([1, 1, 2])),
+    ],
+    jobs: random.shuffled(jobs).slice(0, random.pick([0, 1, 1, 2])),
+  };
+}
+
+/** The amendments that let the users of the shared volume run side by side. */
+export function amendmentsOf(specs: readonly (ServiceSpec | JobSpec)[]): string {
+  const names = specs.filter(({ volume }) => volume === SHARED).map(({ name }) => name);
+  const lineOf = (name: string): string =>
+    `${name} ${JSON.stringify({ sharers: { [SHARED]: names.filter((other) => other !== name) } })}\n`;
+  return names.map(lineOf).join("");
+}
+
 /** What a deploy uploads: a definition for each replica. */
 export function serviceUpload(spec: ServiceSpec): string {
   const { name, version, isSpread, isChecked } = spec;
@@ -68,7 +111,8 @@ export function serviceUpload(spec: ServiceSpec): string {
     type: "RANGES",
     ranges: { range: [{ begin: number, end: number }] },
   };
-  const info = infoOf(name, version, { [LABELS.update]: spec.update }, spec.volume);
+  const labels = { [LABELS.update]: spec.update, ...(spec.isConcurrent && { [LABELS.concurrent]: SHARED }) };
+  const info = infoOf(name, version, labels, spec.volume);
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
     task_id: { value: `${name}-${index + 1}` },

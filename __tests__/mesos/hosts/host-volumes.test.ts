@@ -1,7 +1,16 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, Testing, Token } from "cdktf";
 
-import { HostCluster, type IVolume, MesosTask, type MesosTaskProps, UpdateStrategy } from "../../../lib";
+import {
+  HostCluster,
+  type IVolume,
+  MesosJob,
+  MesosTask,
+  type MesosTaskProps,
+  SockShop,
+  UpdateStrategy,
+} from "../../../lib";
+import { Launcher } from "../../../lib/mesos/launcher";
 import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
 import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
@@ -60,6 +69,66 @@ describe("a volume on a host of your own", () => {
       ],
     });
     expect(definition.labels).toEqual({ labels: [{ key: "cdktf-mesos:update", value: "STOP_FIRST" }] });
+  });
+
+  it("gets more users without a change of the first one, whose masters learn who may run beside it", () => {
+    const declare = (isShared: boolean) => {
+      const cluster = hostCluster();
+      const volumes = [{ volume: cluster.addVolume("data", { host: NAS }), path: "/data" }];
+      if (isShared) {
+        task(cluster, { volumes }, "Web");
+        new MesosJob(TerraformStack.of(cluster), "Job", { cluster, jobName: "job", image: "app:1", volumes });
+      }
+      task(cluster, { volumes });
+      return { all: resources(cluster), amendments: Launcher.of(cluster).amendments.text() };
+    };
+    const [alone, shared] = [declare(false), declare(true)];
+
+    expect(shared.all.Db).toEqual(alone.all.Db);
+    expect(alone.amendments).toBe("db {}\n");
+    expect(shared.amendments.split("\n")).toEqual([
+      `web {"sharers":{"volume-data@${NAS}":["db","job"]}}`,
+      `db {"sharers":{"volume-data@${NAS}":["job","web"]}}`,
+      `job {"sharers":{"volume-data@${NAS}":["db","web"]}}`,
+      "",
+    ]);
+    expect(
+      [alone, shared].map(({ all }) => all["Mesos_Volumes_Host-nashomearpa_Offer"]?.triggers),
+    ).toMatchObject([
+      { volumes: `volume-data@${NAS}:${FOLDER}/data` },
+      { volumes: `shared-volume-data@${NAS} volume-data@${NAS}:${FOLDER}/data` },
+    ]);
+  });
+
+  it("may be mounted twice, within itself, and by several replicas that read it or may write at once", () => {
+    const cluster = hostCluster();
+    const volume = cluster.addVolume("data", { host: NAS });
+    const volumes = [
+      { volume, path: "/app", readOnly: true },
+      { volume, path: "/app/uploads", subPath: "uploads", allowConcurrentWriters: true },
+    ];
+    task(cluster, { volumes, replicas: 2, updateStrategy: UpdateStrategy.START_FIRST });
+
+    const all = resources(cluster);
+    const definition = JSON.parse(definitionsOf(all.Db ?? {}).split("\n")[0] ?? "") as TaskInfo;
+
+    expect(definition.resources.filter(({ name }) => name.includes("volume-"))).toHaveLength(1);
+    expect(definition.container.volumes?.map((mount) => mount.sub_path)).toEqual([undefined, "uploads"]);
+    expect(definition.labels.labels).toContainEqual({
+      key: "cdktf-mesos:concurrent",
+      value: `volume-data@${NAS}`,
+    });
+    expect(JSON.stringify(all["Mesos_Volumes_Host-nashomearpa_Offer"])).toContain("shared-volume-data@");
+  });
+
+  it("is refused for two databases of Sock Shop", () => {
+    const cluster = hostCluster();
+    const volume = cluster.addVolume("data");
+    const volumes = { "carts-db": volume, "orders-db": volume };
+
+    expect(() => new SockShop(TerraformStack.of(cluster), "Shop", { cluster, volumes })).toThrow(
+      `'volumes' must differ for each database, got "data" twice`,
+    );
   });
 
   it("is claimed before it can be deleted, offered before its task starts, and released after that has stopped", () => {
@@ -136,19 +205,13 @@ describe("a volume on a host of your own", () => {
     expect(() => cluster.addVolume(name, { host })).toThrow(`home/Mesos: ${words}`);
   });
 
-  it("is refused for a task that could lose or share its data", () => {
+  it("is refused for a task that could lose or damage its data", () => {
     const cluster = hostCluster();
     const at = (name: string, path: string, host = NAS) => ({
       volume: cluster.addVolume(name, { host }),
       path,
     });
-    const [data, inner, far, used] = [
-      at("data", "/a"),
-      at("inner", "/a/b"),
-      at("far", "/b", OTHER),
-      at("used", "/c"),
-    ];
-    task(cluster, { volumes: [used] }, "First");
+    const [data, inner, far] = [at("data", "/a"), at("inner", "/a/b"), at("far", "/b", OTHER)];
     const cases: [Partial<MesosTaskProps>, string][] = [
       [{ volumes: [data], replicas: 2 }, "'replicas' must be 1 with 'volumes', got 2"],
       [
@@ -157,10 +220,34 @@ describe("a volume on a host of your own", () => {
       ],
       [{ volumes: [data, far] }, `'volumes' must be on one agent, got ${NAS} and ${OTHER}`],
       [
-        { volumes: [used] },
-        `'volumes' must be used once on the cluster, got "used", which the task "first" uses`,
+        { volumes: [data, { ...inner, path: "/a" }] },
+        `'files', 'tmpfs' and 'volumes' must have different paths, got "/a" twice`,
       ],
-      [{ volumes: [inner, data] }, `'volumes.path' must not contain "/a/b" or be in it`],
+      [{ environment: { CDKTF_MESOS_VOLUMES: "" } }, "'environment' must not have a name that agents use"],
+      [
+        { volumes: [{ ...data, readOnly: true }, inner], replicas: 2 },
+        `'replicas' must be 1 with 'volumes', got 2; only one replica may write to "/a/b"`,
+      ],
+      [
+        { volumes: [{ ...data, readOnly: true }], replicas: 2, spread: true },
+        "'replicas' must be 1 with 'volumes' and 'spread', got 2",
+      ],
+      [
+        {
+          volumes: [{ ...data, readOnly: true }],
+          updateStrategy: UpdateStrategy.START_FIRST,
+          hostPorts: [80],
+        },
+        "'updateStrategy' must be STOP_FIRST with 'volumes' and 'hostPorts'",
+      ],
+      [
+        { volumes: [{ ...data, allowConcurrentWriters: "false" as unknown as boolean }] },
+        `'volumes.allowConcurrentWriters' must be true or false, got "false"`,
+      ],
+      ...["", "/a", "a/", "../a", "a/../..", ".", "a\tb"].map((subPath): (typeof cases)[number] => [
+        { volumes: [{ ...data, subPath }] },
+        "'volumes.subPath' must be a folder like",
+      ]),
       [{ volumes: [{ ...data, path: "/dev/shm" }] }, `'volumes.path' must not contain "/dev" or be in it`],
       [{ volumes: [{ ...data, path: "/a/../etc" }] }, "'volumes.path' must be a folder like"],
       [{ volumes: [{ ...data, path: "data" }] }, "'volumes.path' must be a folder like"],

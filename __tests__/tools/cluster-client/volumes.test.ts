@@ -9,6 +9,7 @@ import { outputOf, streamOf } from "../../../tools/cluster-client/ssh/stream";
 import type { ReplicaStatus } from "../../../tools/cluster-client/replicas";
 import { machineNamed } from "../../../tools/commands/replace";
 import { allowingLoss, volumesIn } from "../../../tools/cluster-client/volumes/deployed-volumes";
+import { refuseShared } from "../../../tools/commands/move-data/declared-volumes";
 import { lacksRoom, mayRestart } from "../../../tools/commands/move-data/make-room";
 import { runningTask } from "../../../tools/commands/move-data/index";
 import { readState, volumeRemarks, volumeTable } from "../../../tools/cluster-client/volumes/volume-states";
@@ -95,6 +96,20 @@ it("move-data copies only a single task that has no volumes", () => {
   expect(runningTask([replica({ mesos: [] })], "db")).toBeUndefined();
   expect(runningTask([replica({}), replica({ volumes: [] })], "db")).toBeUndefined();
   expect(() => runningTask([replica({}), replica({})], "db")).toThrow("must have one task");
+});
+
+it("move-data replaces no volume that has other data", () => {
+  const task = (volume: string, subPath?: string) => ({
+    name: "web",
+    stack: "s",
+    volumes: [{ name: volume, path: "/a", subPath }],
+  });
+  const words = "the data of web would replace all of the volume site";
+
+  expect(() => refuseShared([task("site")], [task("other"), task("other"), {}])).not.toThrow();
+  expect(() => refuseShared([task("site")], [task("site")])).toThrow(words);
+  expect(() => refuseShared([task("site"), task("site")], [])).toThrow(words);
+  expect(() => refuseShared([task("site", "uploads")], [])).toThrow(words);
 });
 
 it("move-data makes room only for tasks with volumes, and only with services of the shop that keep no data", () => {
@@ -202,18 +217,21 @@ describe("the script volume-data", () => {
     box.write("state", JSON.stringify({ frameworks: [{ id: "F", executors: [executor] }] }));
   });
 
-  it("stops all processes of the task during a copy, and lets them go on, also if tar fails", async () => {
+  it("stops all processes of its tasks during a copy, and lets them go on, also if tar fails", async () => {
+    const sharer = { id: `web-${id}`, tasks: [{ resources: { "shared-volume-a": 0.001 } }] };
+    box.write("state", JSON.stringify({ frameworks: [{ id: "F", executors: [executor, sharer] }] }));
+    const other = box.start(box.write("other", "exec sleep 60"), [], { MESOS_EXECUTOR_ID: sharer.id }).pid;
     const task = box.write("task", `env -i sleep 60 & echo $! >'${box.path("child")}'; wait`);
     const { pid } = box.start(task, [], { MESOS_EXECUTOR_ID: id });
     await eventually(() => fs.existsSync(box.path("child")) && box.read("child") !== "");
-    const states = `grep -h ^State /proc/${pid}/status /proc/${box.read("child").trim()}/status | cut -f 2 | cut -c 1`;
+    const states = `grep -h ^State /proc/${pid}/status /proc/${other}/status /proc/${box.read("child").trim()}/status | cut -f 2 | cut -c 1`;
 
     box.command("tar", states);
-    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\nT\n", stderr: "" });
+    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\nT\nT\n", stderr: "" });
     box.command("tar", "exit 2");
     expect(await run("copy", folder, "volume-a")).toMatchObject({ code: 2, stdout: "" });
 
-    expect(String(spawnSync("sh", ["-c", states]).stdout)).toMatch(/^[RS]\n[RS]\n$/);
+    expect(String(spawnSync("sh", ["-c", states]).stdout)).toMatch(/^([RS]\n){3}$/);
     expect(fs.readdirSync(box.path("volumes"))).toEqual(["a"]);
   });
 

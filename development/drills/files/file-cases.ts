@@ -426,7 +426,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     ),
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
     ...Object.fromEntries(
-      ["lib/launch-info.sh", "lib/task-limits.sh", "lib/task-user.sh"].map((file) => [
+      ["lib/launch-info.sh", "lib/task-limits.sh", "lib/task-user.sh", "lib/volume-mounts.sh"].map((file) => [
         `${OPT}/${file}`,
         "is only needed by tasks that the launcher starts, and this drill starts its own",
       ]),

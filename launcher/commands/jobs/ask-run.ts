@@ -24,6 +24,7 @@ export const ASK_RUN: Command = {
       const time = named ?? generationAt(context.clock.now() + 1);
       if (time > job.asked) {
         context.files.write(jobFile(context, name, "asked"), `${time}\n`);
+        context.files.remove(jobFile(context, name, "paused"));
         context.files.remove(statusFiles(context).refusal(name));
       }
       await context.launcher.reload(name);

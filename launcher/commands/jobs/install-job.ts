@@ -48,6 +48,7 @@ async function install(context: Context, job: string, upload: Upload, generation
   await noteJobVersion(context, job);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(jobFile(context, job, "job"), `${hash} ${secondsOf(Number(generation))} ${label}\n`);
+  files.remove(jobFile(context, job, "paused"));
   files.remove(statusFiles(context).refusal(job));
   await serveMetrics(context).finally(() => context.launcher.reload(job));
 }

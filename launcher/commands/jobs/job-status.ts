@@ -1,7 +1,9 @@
-import { type Job, jobNames, readJob } from "../../jobs/job-files";
+import { type Job, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
 import { type Run, succeededAt } from "../../jobs/runs";
+import { parseJson } from "../../model/definition";
+import { listedMounts } from "../../model/volume-use";
 import type { Host } from "../../system/ports";
 import type { Command } from "../command";
 import { hindranceOf } from "./planned";
@@ -38,6 +40,7 @@ function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
     waits: seconds === undefined ? why : `${why}, for ${seconds} s more`,
     succeeded: succeededAt(job.runs) || null,
     last: last === undefined ? null : runState(last, now),
+    volumes: listedMounts(parseJson(host.files.read(jobFile(host, job.name, "json")))),
   };
 }
 

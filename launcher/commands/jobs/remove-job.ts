@@ -5,6 +5,7 @@ import { pruneArchives } from "../../model/task-files";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
+import { amendmentFile } from "../services/amendments";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 
 /** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */
@@ -34,8 +35,10 @@ export function removeJob(context: Context, job: string): Promise<void> {
     if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
     files.remove(statusFiles(context).folderOf(job));
     pruneArchives(context, job);
+    files.remove(amendmentFile(context, job));
     // The definition goes last: if this fails, the next try finds the job by it.
-    for (const kind of ["asked", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
+    for (const kind of ["asked", "paused", "runs", "json"] as const)
+      files.remove(jobFile(context, job, kind));
     await removeMetricsWithoutJobs(context);
     context.log(`${job} is removed`);
   });

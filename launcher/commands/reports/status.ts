@@ -1,9 +1,17 @@
 import { type Attempt, attemptsIn } from "../../model/attempts";
-import { type Installed, leads, readDefinition, readServices, type Service } from "../../model/declared";
+import {
+  type Installed,
+  leads,
+  needsOf,
+  readDefinition,
+  readServices,
+  type Service,
+} from "../../model/declared";
 import { imageOf, labelOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { groupBy, type View, viewOf } from "../../model/view";
+import { type ListedMount, listedMounts } from "../../model/volume-use";
 import type { Host } from "../../system/ports";
 import { type Command, Failure } from "../command";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
@@ -23,7 +31,7 @@ export interface ReplicaStatus extends Partial<Absence> {
   /** Only of a replica with `memoryLimitMiB` that runs again: how it has run out of memory within the last hour. */
   readonly out_of_memory?: string;
   readonly routed?: true;
-  readonly volumes?: readonly { readonly name?: string; readonly path: string }[];
+  readonly volumes?: readonly ListedMount[];
   readonly mesos: readonly TaskStatus[];
 }
 
@@ -84,7 +92,8 @@ export async function statusOf(
       const mesos = tasksOf.get(task.replica) ?? [];
       let absence: Absence | undefined;
       if (view.leader !== undefined && mesos.length === 0 && !service.isPaused) {
-        absence = absenceOf(task, record, await attempts(), view.agents);
+        const resources = needsOf(host, task, view.agents);
+        absence = absenceOf({ ...task, resources }, record, await attempts(), view.agents);
         if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };
       }
       replicas.push({
@@ -117,10 +126,7 @@ function knownHere(
     state: record.state,
     decision: record.decision,
     routed: labelOf(definition, "routes") !== undefined || undefined,
-    volumes: definition?.container?.volumes?.map((volume) => ({
-      name: volume.host_path?.split("/").slice(-2)[0],
-      path: volume.container_path,
-    })),
+    volumes: listedMounts(definition),
   };
 }
 

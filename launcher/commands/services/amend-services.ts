@@ -6,7 +6,7 @@ import { definitionFile } from "./service-files";
 /**
  * Installs uploaded amendments, and adds each new one to the definitions that this master has. Tasks that run continue.
  *
- * The upload has a line for each service: its name and its amendment.
+ * The upload has a line for each service and job: its name and its amendment.
  */
 export const amendServices: Command = {
   usage: "FILE",

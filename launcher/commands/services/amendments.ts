@@ -1,5 +1,5 @@
 /** Amendments are additions to the definitions of a service. They are not part of the hash, so a changed one restarts no task. */
-import { LABELS, parseJson, type TaskInfo } from "../../model/definition";
+import { LABELS, parseJson, type TaskInfo, type Sharers } from "../../model/definition";
 import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 
@@ -10,6 +10,8 @@ export interface Amendment {
   readonly user?: string;
   /** The services that restart each time this one has started, with spaces between. */
   readonly restarts?: string;
+  /** Read at each start, also of a job. */
+  readonly sharers?: Sharers;
 }
 
 export function amendmentFile({ paths }: Host, name: string): string {

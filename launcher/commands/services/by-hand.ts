@@ -1,23 +1,30 @@
 /** The commands with which users stop, start and restart a service. Each runs on all masters. */
+import { jobFile, statusFiles } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";
-import { pausedFile } from "./service-files";
+import { isJob, pausedFile } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
 
 const unknown = (what: string): Failure =>
   new Failure(`${what}: this master has no definition of it; deploy it`);
 
-/** Stops every replica of one service, until `resume-service` or a deploy starts it. A reboot does not. */
+/**
+ * Stops every replica of one service, until `resume-service` or a deploy starts it. A reboot does not. It also ends the run of a job, and
+ * holds back the next ones.
+ */
 export const pauseService: Command = {
   usage: "NAME",
   accepts: (args) => args.length === 1,
   async run(context, [given]) {
     const name = requireName(given);
     await changing(context, name, async () => {
-      if (readService(context, name).installed.length > 0) {
-        context.files.write(pausedFile(context, name), "");
+      if (isJob(context, name) || readService(context, name).installed.length > 0) {
+        context.files.write(
+          isJob(context, name) ? jobFile(context, name, "paused") : pausedFile(context, name),
+          "",
+        );
         await context.launcher.reload(name);
       }
       const left = await awaitGone(context, name);
@@ -27,13 +34,18 @@ export const pauseService: Command = {
   },
 };
 
-/** Starts a service again, after `pause-service` or after Mesos refused its definition. */
+/** Starts a service again, after `pause-service` or after Mesos refused its definition. A job gets the run that is due. */
 export const resumeService: Command = {
   usage: "NAME",
   accepts: (args) => args.length === 1,
   async run(context, [given]) {
     const name = requireName(given);
     await changing(context, name, async () => {
+      if (isJob(context, name)) {
+        context.files.remove(jobFile(context, name, "paused"));
+        context.files.remove(statusFiles(context).refusal(name));
+        return context.launcher.reload(name);
+      }
       const tasks = readService(context, name).installed.map(({ id }) => id);
       if (tasks.length === 0) throw unknown(name);
       await startTasks(context, name, tasks);

@@ -37,7 +37,7 @@ export interface TaskSummary {
   /** Host names and paths of its routes. Absent if it has none. */
   readonly routes?: readonly string[];
   /** Absent if it has none. */
-  readonly volumes?: readonly { readonly name: string; readonly path: string }[];
+  readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 
 /** Summarizes a cluster. */
@@ -60,7 +60,11 @@ export function clusterSummary(
       links: task.links.map(({ taskName, port }) => ({ task: taskName, port })),
       ...(task.routes.length > 0 && { routes: task.routes.map(titleOf) }),
       ...(task.volumes.length > 0 && {
-        volumes: task.volumes.map(({ volume, path }) => ({ name: volume.volumeName, path })),
+        volumes: task.volumes.map(({ volume, path, subPath }) => ({
+          name: volume.volumeName,
+          path,
+          subPath,
+        })),
       }),
     })),
   };

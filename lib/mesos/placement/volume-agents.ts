@@ -44,11 +44,13 @@ export function crowded(kinds: readonly AgentKind[], demands: readonly Demand[])
     DIMENSIONS.flatMap(({ property, unit }) => {
       const there = Math.max(...kinds.map(({ resources }) => resources?.[property] ?? Infinity));
       const own = demands.filter((demand) => demand.agent === agent);
-      const needed = own.reduce((sum, demand) => sum + thousandths(demand[property]), 0);
-      if (own.length === 1 || needed <= thousandths(there)) return [];
+      const sizes = own.flatMap((one) => Array<number>(one.copies).fill(thousandths(one[property])));
+      const updates = own.filter(({ startsFirst }) => startsFirst).map((one) => thousandths(one[property]));
+      const needed = sizes.reduce((sum, size) => sum + size, Math.max(0, ...updates));
+      if (sizes.length + updates.length === 1 || needed <= thousandths(there)) return [];
       return [
         `the tasks with volumes on ${agent} must fit on it, got ${needed / 1000} ${unit} of tasks for ${there} ${unit}; ` +
-          "put some of the volumes on another agent",
+          "use fewer or smaller tasks, or put some of the volumes on another agent",
       ];
     }),
   );

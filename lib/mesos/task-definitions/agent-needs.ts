@@ -1,6 +1,7 @@
 /** The one place that says which properties of a task need an agent that a later release has set up. */
 import type { TaskSpec } from "../task-properties/task-rules";
-import { MOUNTS_VARIABLE, type TaskInfo, USER_VARIABLE } from "./definition-format";
+import { MOUNTS_VARIABLE, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
+import { volumeInfo } from "./volume-info";
 
 /** A property that a task uses, and the least level of an agent that carries it out. See `AGENT_LEVEL`. */
 export interface AgentNeed {
@@ -28,6 +29,7 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
   { property: "tmpfs", level: 1, isUsed: ({ tmpfs = [] }) => tmpfs.length > 0 },
   { property: "sharedMemoryMiB", level: 1, isUsed: (spec) => spec.sharedMemoryMiB !== undefined },
+  { property: "volumes", level: 1, isUsed: (spec) => needsWrapper(spec.volumes.map(volumeInfo)) },
 ];
 
 /** The properties of a task that agents of earlier releases would ignore. */

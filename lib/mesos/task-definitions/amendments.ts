@@ -1,17 +1,24 @@
 import { sha256 } from "../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { definitionText } from "./task-definition";
+import type { Sharers } from "./definition-format";
+
+/** The tasks and jobs of a stack. */
+interface Declared {
+  readonly specs: readonly TaskSpec[];
+  readonly jobNames: readonly string[];
+  readonly volumeUsers: { sharersOf(taskName: string): Sharers | undefined };
+}
 
 /**
- * Additions that the launchers make to the definitions of services. They are not part of a definition's hash, so a change restarts no
+ * Additions that the launchers make to the definitions of services and jobs. They are not part of a definition's hash, so a change restarts no
  * task: it takes effect when the task next starts.
  */
 export class Amendments {
   private readonly infos = new Map<string, object>();
   private readonly users = new Map<string, string>();
 
-  /** @param specs the services declared so far */
-  constructor(private readonly specs: () => readonly TaskSpec[]) {}
+  constructor(private readonly declared: () => Declared) {}
 
   /** Replaces fields in the TaskInfo of a service. Lists are replaced as a whole, labels cannot be. */
   public set(taskName: string, info: object): void {
@@ -23,7 +30,7 @@ export class Amendments {
     this.users.set(taskName, user);
   }
 
-  /** A line for each service with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
+  /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
   public text(): string {
     return this.lines()
       .map((line) => `${line}\n`)
@@ -40,12 +47,14 @@ export class Amendments {
   }
 
   private lines(): string[] {
-    return this.specs().map(({ taskName }) => {
+    const { specs, jobNames, volumeUsers } = this.declared();
+    return [...specs.map(({ taskName }) => taskName), ...jobNames].map((taskName) => {
       const restarts = this.restartedAfter(taskName).join(" ");
       const amendment = {
         info: this.infos.get(taskName),
         user: this.users.get(taskName),
         restarts: restarts === "" ? undefined : restarts,
+        sharers: volumeUsers.sharersOf(taskName),
       };
       return `${taskName} ${definitionText(amendment)}`;
     });
@@ -54,8 +63,8 @@ export class Amendments {
   private restartedAfter(taskName: string): string[] {
     const follows = ({ links }: TaskSpec) =>
       links.some((link) => link.taskName === taskName && link.restartAfter === true);
-    return this.specs()
-      .filter(follows)
+    return this.declared()
+      .specs.filter(follows)
       .map((spec) => spec.taskName);
   }
 }

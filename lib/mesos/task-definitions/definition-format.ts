@@ -91,7 +91,28 @@ export interface Mount {
   readonly container_path: string;
   readonly mode: "RO" | "RW";
   readonly host_path?: string;
+  /** Not of Mesos: a folder within that of a volume. The launcher has the agent's wrapper mount it. */
+  readonly sub_path?: string;
   readonly image?: Image;
+}
+
+/** The other tasks and jobs that may use a volume beside a task, by the volume's resource. */
+export type Sharers = Readonly<Record<string, readonly string[] | undefined>>;
+
+/**
+ * The resource of which each task that shares a volume takes a little. A task that has the volume to itself takes all of the volume's own
+ * resource instead, and can keep that when others join it.
+ */
+export function sharedResource(resource: string): string {
+  return `shared-${resource}`;
+}
+
+/** Whether the agent's wrapper must make these mounts. Mesos would follow the links that tasks have put into a volume. */
+export function needsWrapper(mounts: readonly Mount[]): boolean {
+  return mounts.some(
+    ({ container_path: path, sub_path: subPath }) =>
+      subPath !== undefined || mounts.some((outer) => path.startsWith(`${outer.container_path}/`)),
+  );
 }
 
 /** A label of a task or a framework. */
@@ -120,6 +141,8 @@ export const LABELS = {
   routes: "cdktf-mesos:routes",
   /** Of a task in an application: the application and its aliases, with blanks between. */
   names: "cdktf-mesos:names",
+  /** The resources of the volumes to which several replicas may write at once. */
+  concurrent: "cdktf-mesos:concurrent",
   /** Of a job: its tries, time limit, start timeout, time zone and schedule. */
   job: "cdktf-mesos:job",
   /** The hash of the uploaded definition. The launcher adds this label and those below. */
@@ -153,3 +176,6 @@ export const FILES_VARIABLE = "CDKTF_MESOS_FILES";
 
 /** Begins the name of a variable with a file's secret or Terraform value. Its name in the archive follows. Mesos never gets these. */
 export const FILE_PREFIX = "file ";
+
+/** Variable with the mounts that `volume-mounts.sh` makes on the agent. The launcher adds it; see `needsWrapper`. */
+export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";

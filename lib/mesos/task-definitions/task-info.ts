@@ -5,7 +5,6 @@ import { limitVariables, memoryLimit } from "./limit-info";
 import {
   type CommandInfo,
   LABELS,
-  type Mount,
   type Ranges,
   type Scalar,
   type TaskInfo,
@@ -15,10 +14,10 @@ import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
 import { routedPorts } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-rules";
-import type { TaskVolume } from "../task-properties/task-volume";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { hostVariables, nameLabels, networkInfo } from "./name-info";
 import { definitionHash, definitionText } from "./task-definition";
+import { concurrentLabel, volumeInfo, volumeResourcesOf } from "./volume-info";
 
 /** Label with the version of the secrets. */
 export const SECRETS_LABEL = LABELS.secrets;
@@ -58,6 +57,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
     [LABELS.update]: UpdateStrategy[spec.updateStrategy],
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
     ...nameLabels(spec),
+    ...concurrentLabel(spec.volumes),
     ...(spec.routes.length > 0 && {
       [LABELS.routes]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
     }),
@@ -74,7 +74,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       scalar("mem", spec.memoryMiB),
       ...ports(spec.hostPorts),
       ...(spec.agentGroup === undefined ? [] : [scalar(groupResource(spec.agentGroup), GROUP_NEEDED)]),
-      ...spec.volumes.map(({ volume }) => scalar(volume._place.resource, 1)),
+      ...volumeResourcesOf(spec.volumes).map((name) => scalar(name, 1)),
     ],
     command: commandInfo({ ...spec, environment: { ...spec.environment, ...hostVariables(spec) } }),
     limits: memoryLimit(spec),
@@ -94,10 +94,6 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ports: { ports: listens.map((number) => ({ number, protocol: "tcp" })) },
     },
   };
-}
-
-function volumeInfo({ volume, path, readOnly }: TaskVolume): Mount {
-  return { container_path: path, host_path: `${volume._place.folder}/data`, mode: readOnly ? "RO" : "RW" };
 }
 
 function killPolicy(graceSec: number | undefined): object | undefined {

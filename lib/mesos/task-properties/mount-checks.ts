@@ -7,7 +7,7 @@ import type { TaskTmpfs } from "./mount-options";
 import { wholeNumber } from "./number-checks";
 import { TaskFile } from "./task-file";
 import { validateTaskSecret } from "./task-secret";
-import { MOUNTED, validateMountPath } from "./task-volume";
+import { validateMountPath } from "./task-volume";
 
 /** Highest number of paths in `files`, and in `tmpfs`. An agent starts several programs for each. */
 export const MOST_MOUNTS = 64;
@@ -20,7 +20,7 @@ export function validateFiles(scope: Construct, property: string, files: Record<
   validateKnown(scope, property, files, "the object itself");
   validateCount(scope, property, Object.keys(files), "mount their folder");
   for (const [path, file] of Object.entries(files)) {
-    validateMountPath(scope, property, path, MOUNTED, 'a path like "/etc/nginx/nginx.conf"');
+    validateMountPath(scope, property, path, 'a path like "/etc/nginx/nginx.conf"');
     validateFile(scope, fileProperty(path), file);
   }
 }
@@ -73,7 +73,7 @@ export function validateTmpfs(scope: Construct, property: string, folders: TaskT
         `'${property}.path' must not be "/dev/shm", which every task has; set its size with 'sharedMemoryMiB'`,
       );
     }
-    validateMountPath(scope, `${property}.path`, path, MOUNTED, 'a folder like "/tmp"');
+    validateMountPath(scope, `${property}.path`, path, 'a folder like "/tmp"');
     validateKind(scope, `${property}.sizeMiB`, sizeMiB, { kind: "number" });
     if (sizeMiB !== undefined) validateMemorySize(scope, `${property}.sizeMiB`, sizeMiB);
     validateForm(scope, `${property}.mode`, mode, /^0?[0-7]{3,4}$/, 'octal digits like "1777"');

@@ -10,7 +10,7 @@ import { validateCpus } from "./number-checks";
 import { withRoutes } from "./route-checks";
 import { withMounts } from "./task-mounts";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
-import { UpdateStrategy } from "./update-strategy";
+import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
 
 const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskProps, TaskRule<unknown>][];
@@ -32,6 +32,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
+  validateVolumeAgent(scope, task);
   return withMounts(scope, withRoutes(scope, task));
 }
 
@@ -83,26 +84,4 @@ function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }:
       `'secrets' must have other names than 'environment', got ${JSON.stringify(twice)} in both`,
     );
   }
-}
-
-/**
- * Refuses settings with which two replicas could write to a volume, and volumes of another cluster or on several agents.
- *
- * @throws ValidationError naming the property, the value and the fix
- */
-export function validateVolumeUse(scope: Construct, task: CompleteTask): void {
-  const { volumes, replicas, updateStrategy } = task;
-  if (volumes.length === 0) return;
-  const refuse = (message: string) => new ValidationError(scope, message);
-  if (replicas !== 1) {
-    throw refuse(
-      `'replicas' must be 1 with 'volumes', got ${replicas}; declare a task and a volume for each replica`,
-    );
-  }
-  if (updateStrategy === UpdateStrategy.START_FIRST) {
-    throw refuse(
-      "'updateStrategy' must be STOP_FIRST with 'volumes', got START_FIRST; only one replica may use a volume",
-    );
-  }
-  validateVolumeAgent(scope, task);
 }

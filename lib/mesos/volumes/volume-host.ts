@@ -93,6 +93,11 @@ export class VolumeHost extends Construct {
     this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
   }
 
+  /** Has the agent offer the resource with the shares of a volume. It does so anyway, unless an earlier release has put the volume on it. */
+  public offerShares(resource: string): void {
+    if (!this.volumes.includes(resource)) this.volumes.push(resource);
+  }
+
   /** Has the agent of a volume run the jobs of scheduled backups, once `offered` exists. */
   public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
     if (this.backups !== undefined) return this.backups;

@@ -59,7 +59,7 @@ export async function carryFolders({ cluster, machines, acceptLoss, replace }: R
       await volumeData(renewed, volume.host, "start-empty", volume.folder);
     await putBack(renewed, volume);
   }
-  await startUsers(renewed, services);
+  await startUsers(renewed, services, carried);
   carried.forEach(forget);
 }
 
@@ -76,7 +76,7 @@ export async function finishCarrying(cluster: DeployedCluster, justFailed = fals
     if (volume.seen.state === "no-data") await putBack(cluster, volume);
     if (fs.existsSync(savedFile(volume))) fs.renameSync(savedFile(volume), olderFile(volume));
   }
-  await startUsers(cluster, usersOf(cluster, left));
+  await startUsers(cluster, usersOf(cluster, left), left);
   for (const volume of left) {
     if (justFailed) fs.rmSync(partFile(volume), { force: true });
     else forget(volume);

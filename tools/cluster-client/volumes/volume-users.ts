@@ -1,5 +1,6 @@
 import { progress } from "../../terminal/print";
 import type { DeployedCluster } from "../deployed-cluster";
+import { askJobs } from "../jobs";
 import { launcherScript } from "../launcher-directory";
 import { declaredReplicas } from "../replicas";
 import { onLaunchers } from "../service-control";
@@ -15,6 +16,13 @@ export function usersOf(cluster: DeployedCluster, volumes: readonly DeployedVolu
   return [...new Set(replicas.map(({ service }) => service))];
 }
 
+/** The deployed jobs that use one of these volumes. */
+async function jobsOf(cluster: DeployedCluster, volumes: readonly DeployedVolume[]): Promise<string[]> {
+  const { jobs } = await askJobs(cluster);
+  const isOne = (mount: { readonly name: string }) => volumes.some(({ name }) => name === mount.name);
+  return jobs.filter((job) => job.volumes?.some(isOne)).map(({ job }) => job);
+}
+
 /** @throws Error if a master cannot be reached, because it may start the service again */
 export async function pause(cluster: DeployedCluster, service: string): Promise<void> {
   progress(`stopping ${service}`);
@@ -25,19 +33,23 @@ export async function pause(cluster: DeployedCluster, service: string): Promise<
   );
 }
 
-/** Stops services, and waits until no process has one of their volumes. */
+/** Stops services and the jobs of volumes, and waits until no process has one of these. */
 export async function stopUsers(
   cluster: DeployedCluster,
   services: readonly string[],
   volumes: readonly DeployedVolume[],
 ): Promise<void> {
-  for (const service of services) await pause(cluster, service);
+  for (const service of [...(await jobsOf(cluster, volumes)), ...services]) await pause(cluster, service);
   for (const { host, resource } of volumes) await volumeData(cluster, host, "await-end", resource);
 }
 
-/** Starts services again, without waiting for them. A master that was just replaced does not have them yet. */
-export async function startUsers(cluster: DeployedCluster, services: readonly string[]): Promise<void> {
-  for (const service of services) {
+/** Starts them again, without waiting for them. A master that was just replaced does not have them yet. */
+export async function startUsers(
+  cluster: DeployedCluster,
+  services: readonly string[],
+  volumes: readonly DeployedVolume[],
+): Promise<void> {
+  for (const service of [...services, ...(await jobsOf(cluster, volumes))]) {
     progress(`starting ${service}`);
     const resume = launcherScript("resume-service", service);
     const isNew = `case $said in *'no definition'* | *'not found'* | *'No such file'*) ;; *) echo "$said" >&2; exit 1 ;; esac`;

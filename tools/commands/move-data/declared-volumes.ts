@@ -12,7 +12,7 @@ import { progress } from "../../terminal/print";
 export interface DeclaredTask {
   readonly name: string;
   readonly stack: string;
-  readonly volumes: readonly { readonly name: string; readonly path: string }[];
+  readonly volumes: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 
 /** The tasks with volumes on the cluster. In the app, it first switches on those of the shop if there are none. */
@@ -47,6 +47,28 @@ function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[]
       .flatMap(({ tasks = [] }) => tasks)
       .flatMap(({ name, volumes }) => (volumes === undefined ? [] : [{ name, stack, volumes }])),
   );
+}
+
+/**
+ * Refuses a copy that would replace other data: it takes the place of the whole volume.
+ *
+ * @param users the live services and jobs
+ */
+export function refuseShared(
+  moved: readonly DeclaredTask[],
+  users: readonly { readonly volumes?: readonly { readonly name: string }[] }[],
+): void {
+  const mounts = [...moved, ...users].flatMap(({ volumes = [] }) => volumes.map(({ name }) => name));
+  for (const task of moved) {
+    const shared = task.volumes.find(
+      ({ name, subPath }) => subPath !== undefined || mounts.indexOf(name) < mounts.lastIndexOf(name),
+    );
+    if (shared === undefined) continue;
+    throw new Error(
+      `the data of ${task.name} would replace all of the volume ${shared.name}, which has another mount or a 'subPath'; ` +
+        "move each folder into a volume of its own, and add other mounts afterwards",
+    );
+  }
 }
 
 /** Addresses of the resources that exist once the agents offer their volumes. */

@@ -3,6 +3,7 @@ import { deployedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
 import { hostOf } from "../../cluster-client/nodes";
+import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
 import { StackFolder } from "../../cluster-client/stack-folder";
@@ -13,7 +14,7 @@ import { CLUSTER_HELP } from "../../command-line/help";
 import { readStack, stackFolder } from "../../stacks/stack-files";
 import { IS_NEUTRAL } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
-import { type DeclaredTask, declareVolumes, offersIn } from "./declared-volumes";
+import { type DeclaredTask, declareVolumes, offersIn, refuseShared } from "./declared-volumes";
 import { makingRoom } from "./make-room";
 
 /** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
@@ -42,6 +43,7 @@ async function moveData(project: DeployedProject): Promise<void> {
     print("nothing to do: no live task lacks the volumes that the synthesized stacks declare");
     return;
   }
+  refuseShared(tasks, [...replicas, ...(await askJobs(await project.cluster())).jobs]);
   try {
     await createVolumes(project);
     const cluster = await project.cluster();

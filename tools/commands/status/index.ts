@@ -55,9 +55,9 @@ sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
                    agent, reachable, address, and well (true if all is in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
   routes           its routes, with their responses and times
-  volumes          each with name, path, state (ok, no-disk, no-data, no-answer
-                   or unknown), used_bytes, free_bytes, backup (none, ok or
-                   failed) and backup_time
+  volumes          each with name, path, subPath, state (ok, no-disk, no-data,
+                   no-answer or unknown), used_bytes, free_bytes, backup (none,
+                   ok or failed) and backup_time
 
 With --jobs, it has these for each job:
   job, schedule, timeZone, next, failed, late

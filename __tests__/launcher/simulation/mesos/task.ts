@@ -1,8 +1,10 @@
-import { type Label, labelOf, type TaskInfo, volumeResources } from "../../../../launcher/model/definition";
+import { type Label, labelOf, type TaskInfo } from "../../../../launcher/model/definition";
 import { parseTaskId, type TaskId } from "../../../../launcher/model/ids";
 import type { StatusV1 } from "../../../../launcher/model/mesos-json";
+import { heldVolumes } from "../../../../launcher/model/volume-use";
 import type { Process } from "../world/machine";
 import type { Agent } from "./agent";
+import { amountsOf } from "./resources";
 
 export interface FrameworkInfo {
   readonly name: string;
@@ -39,7 +41,7 @@ export class Task {
     if (id === undefined) throw new Error(`a task has the id ${info.task_id.value}`);
     this.id = id;
     this.version = info.container.mesos?.image.docker.name.split(":")[1] ?? "good";
-    this.volumes = volumeResources(info.resources);
+    this.volumes = heldVolumes(amountsOf([this]));
     this.isRun = !id.isFill && labelOf(info, "job") !== undefined;
   }
 

@@ -1,0 +1,150 @@
+import { LABELS, type Mount, type TaskInfo, USER_VARIABLE } from "../../../launcher/model/definition";
+import type { Amounts, Executor } from "../../../launcher/model/mesos-json";
+import { volumeRefusal } from "../../../launcher/services/volume-mounts";
+import { RunningLauncher } from "../daemon/running-launcher";
+import { agentJson, definitionOf, taskJson } from "../support/mesos-state";
+
+const id = (replica: string): string => `${replica}-20261224020000`;
+const [WHOLE, SHARES] = ["volume-site@a", "shared-volume-site@a"];
+const MOUNT: Mount = { container_path: "/data", host_path: "/volumes/site/data", mode: "RW" };
+
+let host: RunningLauncher;
+let executors: Executor[];
+beforeEach(() => {
+  host = new RunningLauncher();
+  executors = [];
+  host.mesos.agentState = async () => ({ id: "A-1", frameworks: [{ id: "F", executors }] });
+  offer({ [SHARES]: 1 });
+});
+
+function offer(more: Amounts, used: Amounts = {}): void {
+  host.leadBy({ slaves: [agentJson(1, { resources: { [WHOLE]: 1, ...more }, used_resources: used })] });
+}
+
+function definition(name: string, volumes: readonly Mount[], labels = {}): TaskInfo {
+  const plain = definitionOf(id(`${name}-1`));
+  const more = Object.entries<string>(labels).map(([key, value]) => ({ key, value }));
+  return {
+    ...plain,
+    resources: [{ name: WHOLE, type: "SCALAR", scalar: { value: 1 } }],
+    command: { ...plain.command, environment: { variables: [{ name: USER_VARIABLE, value: "" }] } },
+    container: { ...plain.container, volumes },
+    labels: { labels: [...plain.labels.labels, ...more] },
+  };
+}
+
+function install(name: string, sharers: string[], volumes = [MOUNT], labels = {}): void {
+  host.install(definition(name, volumes, labels));
+  host.files.put(`${host.paths.tasks}/${name}.amendment`, JSON.stringify({ sharers: { [WHOLE]: sharers } }));
+}
+
+function runs(replica: string, resource: string): void {
+  executors.push({ id: id(replica), tasks: [taskJson(id(replica), { resources: { [resource]: 1 } })] });
+}
+
+/** The definition of the task that follows the one that fills its volumes. */
+async function started(): Promise<TaskInfo | undefined> {
+  await host.start(3);
+  host.update(host.last, "TASK_FINISHED");
+  await host.pass(1);
+  return host.executes[1]?.definition;
+}
+
+describe("a task with a shared volume", () => {
+  it("takes a share beside a sharer that has all of the volume", async () => {
+    install("web", ["db"]);
+    runs("db-1", WHOLE);
+    offer({ [SHARES]: 1 }, { [WHOLE]: 1 });
+
+    expect((await started())?.resources).toEqual([
+      { name: SHARES, type: "SCALAR", scalar: { value: 0.001 } },
+    ]);
+  });
+
+  it.each([
+    ["a task that it replaces, or one of another stack", ["db"], "old-1"],
+    ["another replica", ["db"], "web-2"],
+    ["a task that shares it with others", [], "db-1"],
+  ])("waits for %s", async (_, sharers, replica) => {
+    install("web", sharers);
+    runs(replica, SHARES);
+    await host.start(30);
+
+    expect([host.started, host.record(id("web-1")).decision]).toEqual([
+      [],
+      `wait ${id(replica)} has not ended, and may still use its volumes`,
+    ]);
+  });
+
+  it.each<[string, Mount, object]>([
+    ["it only reads", { ...MOUNT, mode: "RO" }, {}],
+    ["they may write at once", MOUNT, { [LABELS.concurrent]: WHOLE }],
+  ])("runs beside its other replicas if %s", async (_, mount, labels) => {
+    install("web", [], [mount], labels);
+    runs("web-2", SHARES);
+
+    expect((await started())?.task_id.value).toBe(id("web-1"));
+  });
+
+  it("does not start at the same moment as the one that it replaces", async () => {
+    for (const name of ["new", "old"]) install(name, ["db"]);
+    await host.start(10);
+
+    expect(host.started).toHaveLength(1);
+  });
+
+  it("takes the whole volume if its agent offers no shares", async () => {
+    install("web", ["db"]);
+    offer({});
+
+    expect((await started())?.resources.map(({ name }) => name)).toEqual([WHOLE]);
+  });
+
+  it("says how to get shares if it needs them", async () => {
+    install("web", ["db"]);
+    runs("db-1", WHOLE);
+    offer({}, { [WHOLE]: 1 });
+    await host.start(5);
+
+    expect(host.record(id("web-1")).decision).toMatch(`bin/volumes offer require ${SHARES}`);
+  });
+});
+
+describe("the agent's wrapper", () => {
+  const inner = { ...MOUNT, container_path: "/data/in", sub_path: "in" };
+  const linked = { ...MOUNT, container_path: "/var/run/app" };
+
+  it.each<[string, Mount[], Amounts, string | undefined]>([
+    [
+      "mounts outer volumes first",
+      [inner, MOUNT],
+      {},
+      "RW\t/volumes/site/data\t/\t/data\nRW\t/volumes/site/data\t/in\t/data/in",
+    ],
+    [
+      "mounts behind a well-known link",
+      [linked],
+      { "level-1": 1 },
+      "RW\t/volumes/site/data\t/\t/var/run/app",
+    ],
+    ["is not asked for that on an older agent", [linked], {}, undefined],
+    ["leaves other mounts to Mesos", [MOUNT], { "level-1": 1 }, undefined],
+  ])("%s", async (_, volumes, resources, expected) => {
+    install("web", [], volumes);
+    offer(resources);
+
+    const task = await started();
+
+    expect(task?.command.environment?.variables[1]?.value).toBe(expected);
+    expect(task?.container.volumes).toEqual(expected === undefined ? volumes : undefined);
+  });
+
+  it.each([
+    [32, "renew the agents"],
+    [34, `the volume at "/data/in" has a file or a symbolic link where its 'subPath' "in" needs a folder`],
+  ])("is not reached if the fill exits with %i", (code, words) => {
+    expect(volumeRefusal(definition("web", [inner, MOUNT]), `Command exited with status ${code}`)).toContain(
+      words,
+    );
+  });
+});

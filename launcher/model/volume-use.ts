@@ -1,0 +1,90 @@
+/** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
+import type { Host } from "../system/ports";
+import {
+  labelOf,
+  parseJson,
+  type TaskInfo,
+  volumeResources,
+  sharedResource,
+  type Sharers,
+} from "./definition";
+import type { Amounts } from "./mesos-json";
+
+/** The least amount that Mesos counts, so a thousand tasks can share a volume. */
+const SHARE = 0.001;
+
+/** The services and jobs that may run beside a task, by the resource of each of its volumes. Its own name stands for its replicas. */
+export type VolumeUse = ReadonlyMap<string, readonly string[]>;
+
+export interface ListedMount {
+  readonly name?: string;
+  readonly path: string;
+  readonly subPath?: string;
+}
+
+/** The sharers come from the amendment, so a running task keeps its definition when they change. */
+export function readVolumeUse(
+  { files, paths }: Pick<Host, "files" | "paths">,
+  service: string,
+  definition: TaskInfo,
+): VolumeUse {
+  const amendment = parseJson<{ sharers?: Sharers }>(files.read(`${paths.tasks}/${service}.amendment`));
+  return new Map(
+    volumeResources(definition.resources).map((resource) => {
+      const others = amendment?.sharers?.[resource] ?? [];
+      return [resource, isConcurrent(definition, resource) ? [...others, service] : others];
+    }),
+  );
+}
+
+function isConcurrent(definition: TaskInfo, resource: string): boolean {
+  if (labelOf(definition, "job") !== undefined) return false;
+  if (labelOf(definition, "concurrent")?.split(" ").includes(resource)) return true;
+  const own = (definition.container.volumes ?? []).filter((one) => isOfVolume(one.host_path, resource));
+  return own.length > 0 && own.every(({ mode }) => mode === "RO");
+}
+
+/** The mounts of a definition, as `status` lists them; undefined without any. */
+export function listedMounts(definition: TaskInfo | undefined): ListedMount[] | undefined {
+  return definition?.container?.volumes?.map((mount) => ({
+    name: volumeNameOf(mount.host_path),
+    path: mount.container_path,
+    subPath: mount.sub_path,
+  }));
+}
+
+function volumeNameOf(hostPath: string | undefined): string | undefined {
+  return hostPath?.split("/").slice(-2)[0];
+}
+
+/** Whether a folder has the data of the volume with this resource, which is named like `volume-NAME@AGENT`. */
+export function isOfVolume(hostPath: string | undefined, resource: string): boolean {
+  return resource.split("@")[0] === `volume-${volumeNameOf(hostPath)}`;
+}
+
+/**
+ * The resources that a task asks Mesos for. It takes a whole volume if it shares it with nobody, or if the agent cannot share it yet.
+ */
+export function withShares(
+  resources: TaskInfo["resources"],
+  use: VolumeUse,
+  agents: readonly { readonly isActive: boolean; readonly resources: Amounts }[],
+): TaskInfo["resources"] {
+  return resources.map((resource) => {
+    const name = sharedResource(resource.name);
+    const isShared =
+      (use.get(resource.name) ?? []).length > 0 &&
+      agents.some((one) => one.isActive && name in one.resources);
+    return isShared ? { name, type: "SCALAR", scalar: { value: SHARE } } : resource;
+  });
+}
+
+/** The volumes of which a task has all or a share, by their own resources. */
+export function heldVolumes(amounts: Amounts = {}): string[] {
+  return Object.keys(amounts).flatMap((name) => /^(?:shared-)?(volume-.*)/.exec(name)?.[1] ?? []);
+}
+
+/** Whether a task of another service, or another replica, must not run beside the task with this use. */
+export function isRival(use: VolumeUse, service: string | undefined, volumes: readonly string[]): boolean {
+  return volumes.some((volume) => use.get(volume)?.includes(service ?? "") === false);
+}

@@ -1,0 +1,124 @@
+/** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
+import {
+  type Mount,
+  type TaskInfo,
+  USER_VARIABLE,
+  VOLUMES_VARIABLE,
+  volumeResources,
+  needsWrapper,
+} from "../model/definition";
+import { fillId, type TaskId } from "../model/ids";
+import type { Agent } from "../model/view";
+import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
+import type { Host } from "../system/ports";
+
+/** Agents whose wrapper mounts volumes offer this resource; see `lib/mesos/placement/level.ts`. */
+const RENEWED = "level-1";
+
+/** Paths that are symbolic links in most images. */
+const LINKED = /^\/var\/(run|lock)(\/|$)/;
+
+/** A definition with the shares that it needs, and with the mounts behind well-known links left to the wrapper, if its agent has that. */
+export function forAgent(definition: TaskInfo, use: VolumeUse, agents: readonly Agent[]): TaskInfo {
+  const { command, container, resources } = definition;
+  const isWrapped =
+    command.environment?.variables.some(({ name }) => name === USER_VARIABLE) &&
+    agents.some((agent) => [RENEWED, ...use.keys()].every((name) => name in agent.resources));
+  const volumes = container.volumes?.map((mount) =>
+    isWrapped && LINKED.test(mount.container_path) ? { ...mount, sub_path: mount.sub_path ?? "" } : mount,
+  );
+  return {
+    ...definition,
+    resources: withShares(resources, use, agents),
+    container: { ...container, volumes },
+  };
+}
+
+/** The text of the script that fills volumes. It runs on the agent. */
+export function fillScript({ files, paths }: Pick<Host, "files" | "paths">): string {
+  return files.read(`${paths.root}/bin/fill-volumes`) ?? "exit 1";
+}
+
+/** A volume is filled before its folders are, as it would no longer be empty afterwards. */
+function inFillOrder({ container }: TaskInfo): Mount[] {
+  return [...(container.volumes ?? [])].sort((a, b) => (a.sub_path?.length ?? 0) - (b.sub_path?.length ?? 0));
+}
+
+/** The task that checks the paths of another one's volumes, and fills empty ones. It has the same labels, so reports list it as an attempt. */
+export function fillDefinition(task: TaskId, definition: TaskInfo, script: string): Partial<TaskInfo> {
+  const { agent_id, resources, labels, container } = definition;
+  const volumes = inFillOrder(definition);
+  const own = volumeResources(resources);
+  const mounts = volumes.flatMap(({ container_path: path, sub_path: subPath = "", host_path: folder }) => [
+    path,
+    subPath,
+    own.some((resource) => isOfVolume(folder, resource)) ? "own" : "shared",
+  ]);
+  return {
+    name: "cdktf-mesos-fill",
+    task_id: { value: fillId(task) },
+    agent_id,
+    resources,
+    labels,
+    command: {
+      shell: false,
+      user: "root",
+      value: "/bin/bash",
+      arguments: [
+        "bash",
+        "-c",
+        script,
+        "fill-volumes",
+        needsWrapper(volumes) ? "wrapper" : "mesos",
+        ...mounts,
+      ],
+    },
+    container: {
+      type: "MESOS",
+      volumes: [
+        { container_path: "image", mode: "RO", image: container.mesos?.image },
+        ...volumes.map((volume, index) => ({
+          container_path: `volume-${index + 1}`,
+          mode: "RW" as const,
+          host_path: volume.host_path?.replace(/\/data$/, ""),
+        })),
+      ],
+    },
+  };
+}
+
+/** Why that task has refused a volume, from the message of its last update. `fill-volumes` explains the exit codes. */
+export function volumeRefusal(definition: TaskInfo, message = ""): string | undefined {
+  const code = Number(/^Command exited with status (\d+)$/.exec(message)?.[1]);
+  if (code === 32)
+    return "the agent with its volumes was set up by an earlier release, and cannot mount them; renew the agents: npx cdktf-mesos renew";
+  const volume = code > 32 && code <= 128 ? inFillOrder(definition)[(code - 33) % 32] : undefined;
+  if (volume === undefined) return undefined;
+  const problem = [
+    `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
+    "is a file or a symbolic link in the image, or lies behind one; name the real folder",
+    `has lost its data or its disk, so its agent lacks ${volume.host_path}; see: npx cdktf-mesos status`,
+  ][Math.floor((code - 33) / 32)];
+  return `the volume at ${JSON.stringify(volume.container_path)} ${problem}`;
+}
+
+/** The definition as Mesos gets it: without the mounts, if the wrapper must make them. */
+export function withMounts(definition: TaskInfo): TaskInfo {
+  const { command, container } = definition;
+  const { volumes = [] } = container;
+  if (!needsWrapper(volumes)) return definition;
+  const lines = [...volumes]
+    .sort((a, b) => a.container_path.length - b.container_path.length)
+    .map(({ mode, host_path: data, sub_path: subPath = "", container_path: path }) =>
+      [mode, data, `/${subPath}`, path].join("\t"),
+    );
+  const variables = [
+    ...(command.environment?.variables ?? []),
+    { name: VOLUMES_VARIABLE, value: lines.join("\n") },
+  ];
+  return {
+    ...definition,
+    command: { ...command, environment: { variables } },
+    container: { ...container, volumes: undefined },
+  };
+}

@@ -1,0 +1,21 @@
+import type { TaskVolume } from "../task-properties/task-volume";
+import { LABELS, type Mount } from "./definition-format";
+
+/** The resources of a task's volumes, each once. */
+export function volumeResourcesOf(volumes: readonly TaskVolume[]): string[] {
+  return [...new Set(volumes.map(({ volume }) => volume._place.resource))];
+}
+
+/** A mount as the launchers read it. */
+export function volumeInfo({ volume, path, readOnly, subPath }: TaskVolume): Mount {
+  const mode = readOnly ? "RO" : "RW";
+  return { container_path: path, host_path: `${volume._place.folder}/data`, mode, sub_path: subPath };
+}
+
+/** The label with the volumes to which several replicas may write at once, if there are any. */
+export function concurrentLabel(volumes: readonly TaskVolume[]): Record<string, string> {
+  const writable = volumes.filter(({ readOnly }) => !readOnly);
+  const exclusive = volumeResourcesOf(writable.filter((one) => !one.allowConcurrentWriters));
+  const concurrent = volumeResourcesOf(writable).filter((resource) => !exclusive.includes(resource));
+  return concurrent.length === 0 ? {} : { [LABELS.concurrent]: concurrent.join(" ") };
+}
