@@ -8,7 +8,7 @@ const RESOLVER_PORT = 53;
 const NXDOMAIN = 3;
 const SERVFAIL = 2;
 
-/** Answers queries for its own domain and forwards all others, over UDP and TCP. */
+/** Answers queries for its own domain and its records, and forwards all others, over UDP and TCP. */
 export function serveDns(config: DnsConfig, records: () => Records, failed: (error: Error) => void): void {
   const { listener, port } = config;
   const udp = dgram.createSocket("udp4");
@@ -49,12 +49,12 @@ async function respond(config: DnsConfig, records: Records, message: Buffer): Pr
   const [question] = query?.questions ?? [];
   if (query === undefined || question === undefined) return undefined;
   const name = question.name.toLowerCase().replace(/\.$/, "");
-  if (name !== config.domain && !name.endsWith(`.${config.domain}`)) {
+  const addresses = records.get(name);
+  if (addresses === undefined && name !== config.domain && !name.endsWith(`.${config.domain}`)) {
     return forward(config, message, query);
   }
   if (question.type === "SOA" && name === config.domain) return encode(query, [authority(config)], 0);
-  const addresses = records.get(name);
-  if (addresses === undefined) return encode(query, [], NXDOMAIN);
+  if (addresses === undefined || addresses.length === 0) return encode(query, [], NXDOMAIN);
   const answers = question.type === "A" ? addresses : [];
   return encode(
     query,

@@ -7,6 +7,7 @@ import { networksOf } from "../../mesos/task-info";
 import { unknownToAgent } from "../../mesos/task-status";
 import type { Machine } from "../machine";
 import type { Router } from "../router/router";
+import { ApplicationNames } from "../task-network/application-names";
 import { TaskNetwork } from "../task-network/task-network";
 import { AgentMemory } from "./agent-memory";
 import { Executor } from "./executor";
@@ -84,7 +85,8 @@ export class Cluster extends RunningCluster {
     const { seed, messageDelaySec, connected } = options;
     super(rules, { state: seed === undefined ? {} : { seed }, messageDelaySec });
     this.images = options.images ?? new OwnImages();
-    if (connected) this.network = new TaskNetwork();
+    const machines = () => [...this.nodes.values()].map(({ machine }) => machine);
+    if (connected) this.network = new TaskNetwork(new ApplicationNames(machines));
   }
 
   /** Starts the master at this address. */
@@ -197,11 +199,13 @@ export class Cluster extends RunningCluster {
     const memory = this.memoryOf(agent);
     for (const one of this.state.frameworks.find((other) => other.id === framework)?.tasks ?? [])
       memory.launched(one);
+    const address = networksOf(task).length === 0 ? agent.address : containerAddress(++this.containers);
+    this.network?.applications.add(address, task);
     const executor = new Executor({
       machine: agent,
       task,
       framework,
-      address: networksOf(task).length === 0 ? agent.address : containerAddress(++this.containers),
+      address,
       fault: faultOf(agent.root, task.name),
       attempt: count(this.launches, task.name),
       startDelaySec: this.options.startDelaySec ?? 0,

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { ALIAS_NETWORK_NAME } from "../../../../lib/mesos/task-definitions/definition-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
@@ -12,7 +13,7 @@ import { type Mount, mountFirst, prepareVolumes } from "../../mesos/task/volumes
 import { networksOf, type TaskInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
-import { IMAGE_RESOLV_CONF, TASK_RESOLV_CONF } from "../task-network/resolv-conf";
+import { nameServerOf, taskResolvConf } from "../task-network/resolv-conf";
 import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
 import { type OwnImages, OwnTask } from "./own-images";
 
@@ -20,7 +21,7 @@ import { type OwnImages, OwnTask } from "./own-images";
 export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 
 /** CNI networks that every agent has. */
-const NETWORKS = ["weave"];
+const NETWORKS = ["weave", ALIAS_NETWORK_NAME];
 
 /** A task that an agent launches. */
 export interface Launch {
@@ -129,10 +130,11 @@ async function startInImage(
   const { launcherDir, ...flags } = isAsOnAgent ? await installRealStart(machine) : QUICK_START;
   const [network] = networksOf(task);
   const hostname = network === undefined ? machine.name : (task.container?.hostname ?? path.basename(folder));
+  const nameServer = nameServerOf(task, address, image.isWhole === true);
   const files = {
     hostname: `${hostname}\n`,
     hosts: `127.0.0.1 localhost\n::1 localhost\n${address} ${hostname}\n`,
-    "resolv.conf": image.isWhole ? IMAGE_RESOLV_CONF : TASK_RESOLV_CONF,
+    "resolv.conf": taskResolvConf(task, nameServer),
   };
   // in a simulated image they need no mounts, which take time
   const etc = isAsOnAgent ? folder : `${folder}/rootfs/etc`;
@@ -144,7 +146,7 @@ async function startInImage(
   // simulated images share the machine's network, and listen at their own addresses there
   const own = image.isWhole && network !== undefined ? address : "";
   const users = isAsOnAgent && !machine.mode.hasAllUsers ? "one" : "all";
-  const start = ["unshare", "--mount", installStart(machine), own, users];
+  const start = ["unshare", "--mount", installStart(machine), own, nameServer, users];
   return machine.start([...start, ...argv], { env, cwd: provisioned.sandbox });
 }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Starts the container of a task in a rehearsal, from its sandbox and with mounts of its own: start-task.sh ADDRESS USERS COMMAND…
+# Starts the container of a task in a rehearsal, from its sandbox and with mounts of its own: start-task.sh ADDRESS DNS USERS COMMAND…
 #
-# In a machine's network, every address is the machine's own. With ADDRESS, the task gets another network, with a way to that one. USERS is
-# "one" if the machine has no user id but that of root.
+# In a machine's network, every address is the machine's own. With ADDRESS, the task gets another network, with a way to that one, also
+# for the address DNS. USERS is "one" if the machine has no user id but that of root.
 set -euo pipefail
 
 # An address that no task has. The machine answers for it, also to DNS queries.
@@ -24,14 +24,23 @@ connect() {
   echo 1 >/proc/sys/net/ipv4/ip_forward
 }
 
+# Lets packets for an address on loopback leave the task's network.
+route_to_machine() {
+  local link=$1 address=$2 target=$3 setting=/proc/sys/net/ipv4/conf/all/route_localnet
+  echo 1 >"${setting/all/$link}"
+  nsenter "--net=/run/netns/$link" sh -c "echo 1 >$setting"
+  ip -n "$link" route add "$target" via "$MACHINE" dev eth0 onlink src "$address" table local
+}
+
 main() {
-  local address=$1 users=$2 link enter=()
-  shift 2
+  local address=$1 dns=$2 users=$3 link enter=()
+  shift 3
   # a program in an image may open its output by name, which needs a file
   exec >>stdout 2>>stderr </dev/null
   if [[ -n $address ]]; then
     link=t${address//./-}
     connect "$link" "$address"
+    if [[ $dns != "$MACHINE" ]]; then route_to_machine "$link" "$address" "$dns"; fi
     enter=(nsenter "--net=/run/netns/$link")
   fi
   # The agent's programs give files to the task's user, who will be this one.

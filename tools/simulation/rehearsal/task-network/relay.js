@@ -44,13 +44,18 @@ function listen(target, socket) {
 }
 
 /** DNS queries are answered over TCP only. Images with musl begin with UDP, and change over if an answer says that it is cut off. */
-const dns = dgram.createSocket("udp4", (query, { port, address }) => {
-  if (query.length < 12) return;
-  query[2] |= 0x82;
-  dns.send(query, port, address);
-});
-// the nameserver of tasks in images
-dns.on("error", () => dns.close()).bind(53, "169.254.1.1");
+function referToTcp(nameServer) {
+  const dns = dgram.createSocket("udp4", (query, { port, address }) => {
+    if (query.length < 12) return;
+    query[2] |= 0x82;
+    dns.send(query, port, address);
+  });
+  dns.on("error", () => dns.close()).bind(53, nameServer);
+}
+
+// the name servers of tasks in images, without an application and with one
+referToTcp("169.254.1.1");
+referToTcp("127.0.0.11");
 
 process.on("message", (targets) => {
   for (const [target, server] of listeners) {

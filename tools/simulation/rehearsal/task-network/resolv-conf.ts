@@ -1,8 +1,23 @@
+import { TASK_DOMAIN } from "../../../../lib/mesos/task-definitions/task-domain";
+import type { TaskInfo } from "../../mesos/task-info";
+import { namesOf } from "./application-names";
+
 /** `/etc/resolv.conf` of an agent. Queries use TCP, because a machine's listeners support nothing else. */
 export const RESOLV_CONF = "nameserver 127.0.0.1\noptions use-vc\n";
 
-/** `/etc/resolv.conf` of a task, which also finds other tasks by names without their domain. */
-export const TASK_RESOLV_CONF = `${RESOLV_CONF}search mesos-executeinstance.weave.local\n`;
+/**
+ * The address at which a task reaches the DNS of its agent. That tells applications apart by where a query comes from: on the machine's
+ * network, one to a task's own address also comes from it.
+ *
+ * @param isWhole whether it runs in a real image, with a network of its own
+ */
+export function nameServerOf(task: TaskInfo, address: string, isWhole: boolean): string {
+  if (namesOf(task).length > 0) return isWhole ? "127.0.0.11" : address;
+  return isWhole ? "169.254.1.1" : "127.0.0.1";
+}
 
-/** The same for a task in an image. From its network, this address is the agent's. */
-export const IMAGE_RESOLV_CONF = TASK_RESOLV_CONF.replace("127.0.0.1", "169.254.1.1");
+/** `/etc/resolv.conf` of a task, which also finds other tasks by names without their domain. */
+export function taskResolvConf(task: TaskInfo, nameServer: string): string {
+  const search = namesOf(task).length > 0 ? "search .\noptions ndots:0" : `search ${TASK_DOMAIN}`;
+  return `nameserver ${nameServer}\noptions use-vc\n${search}\n`;
+}

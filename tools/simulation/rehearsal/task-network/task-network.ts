@@ -5,6 +5,7 @@ import { type MesosState, type Records, recordsOf } from "../../mesos/dns/record
 import { type ClusterState, runningAnywhere, type Task } from "../../mesos/cluster-state";
 import { stateJson } from "../../mesos/http/state-json";
 import type { Machine } from "../machine";
+import type { ApplicationNames } from "./application-names";
 import type { Relay, Ways } from "./relay";
 
 /** Port on which an agent answers DNS queries. */
@@ -30,11 +31,14 @@ export class TaskNetwork {
   private state?: ClusterState;
   private told = "[]";
 
+  constructor(public readonly applications: ApplicationNames) {}
+
   /** Connects an agent. */
   public connect(machine: Machine, relay: Relay): void {
-    machine
-      .listener(DNS_PORT)
-      ?.on("connection", (socket) => answerOverTcp(socket, CONFIG, () => this.records()));
+    machine.listener(DNS_PORT)?.on("connection", (socket) => {
+      const records = () => new Map([...this.records(), ...this.applications.seenFrom(socket.remoteAddress)]);
+      answerOverTcp(socket, CONFIG, records);
+    });
     this.relays.set(machine.name, relay);
     this.tellAll();
   }

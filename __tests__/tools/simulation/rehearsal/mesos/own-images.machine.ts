@@ -41,7 +41,13 @@ describeAsRoot("an image that a rehearsal was given", () => {
   });
 
   /** Starts a task, waits for a text of mesos-execute, looks at the task, and ends it. */
-  async function run(image: string, text: string, look = () => Promise.resolve([""]), program = {}) {
+  async function run(
+    image: string,
+    text: string,
+    look = () => Promise.resolve([""]),
+    program = {},
+    network: object = { name: "weave" },
+  ) {
     const variables = [
       { name: "CDKTF_MESOS_USER", value: "" },
       { name: "SERVE", value: "yes" },
@@ -55,7 +61,7 @@ describeAsRoot("an image that a rehearsal was given", () => {
       container: {
         type: "MESOS",
         mesos: { image: { type: "DOCKER", docker: { name: image } } },
-        network_infos: [{ name: "weave" }],
+        network_infos: [network],
       },
       discovery: { visibility: "CLUSTER", name: "web", ports: { ports: [{ number: 8080 }] } },
       health_check: {
@@ -92,6 +98,37 @@ describeAsRoot("an image that a rehearsal was given", () => {
     const { said } = await run("registry.example/me/web:1", "TASK_F", undefined, id);
 
     expect(said).toContain("TASK_FINISHED");
+  });
+
+  it("has the names of its application at 127.0.0.11, and its extra hosts", async () => {
+    const table = [
+      "1",
+      "blog",
+      "blog db",
+      "blog cache 10.32.9.1",
+      "wiki db 10.32.9.2",
+      "* db 10.32.9.3",
+      ".",
+    ];
+    await cluster.mustRun(
+      master,
+      `mkdir -p /run/cdktf-mesos; echo '${table.join("\n")}' >/run/cdktf-mesos/names`,
+    );
+    const labels = { labels: [{ key: "cdktf-mesos:names", value: "blog own" }] };
+    const script = "grep nameserver /etc/resolv.conf; for name in cache db nas; do ping $name; done";
+    const ping =
+      'ping() { echo "$1 $(busybox ping -c 1 -w 1 "$1" 2>&1 | grep -Eo -m 1 "([0-9]+[.]){3}[0-9]+|bad address")"; }';
+    const variables = [
+      { name: "CDKTF_MESOS_USER", value: "root" },
+      { name: "CDKTF_MESOS_EXTRA_HOSTS", value: "192.0.2.7 nas,::1 six" },
+    ];
+    const program = { shell: true, value: `${ping}; ${script}`, environment: { variables } };
+    await run("registry.example/me/web:1", "TASK_F", undefined, program, { name: "weave-aliases", labels });
+
+    const output = await onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/stdout || true`);
+    expect(output.join("")).toContain(
+      "nameserver 127.0.0.11\ncache 10.32.9.1\ndb bad address\nnas 192.0.2.7\n",
+    );
   });
 
   it("is refused as by Mesos", async () => {
