@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { within } from "../../tools/simulation/lab/within";
 import { freePort } from "../support/free-port";
 import { NodeSandbox } from "./node-sandbox";
+import { eventually } from "./sandbox";
 import { testWith } from "./test-with";
 
 const ALIASES = "run/cdktf-mesos-aliases";
@@ -148,7 +149,8 @@ describe("the network of tasks in an application", () => {
     expect((await plugin("ADD", "../x")).stderr).toContain("is for tasks with an application, got '../x'");
   });
 
-  it("removes an application's files with its last container, and gives each address back", async () => {
+  it("removes an application's files with its last container, and gives each address back later", async () => {
+    sandbox.command("sleep", `until [[ -e ${sandbox.path("later")} ]]; do /bin/sleep 0.05; done`);
     const applications = () => readdirSync(sandbox.path(ALIASES, "applications"));
     await plugin("ADD");
     await plugin("ADD", "blog", "c2");
@@ -159,6 +161,8 @@ describe("the network of tasks in an application", () => {
     expect(applications()).toEqual([]);
     expect(sandbox.calls("systemctl").at(-1)).toEqual(["stop", "mesos-aliases@c1.service"]);
     expect((await plugin("DEL")).code).toBe(0);
-    expect(sandbox.read("weave")).toBe("ADD\nADD\nDEL\nDEL\nDEL\n");
+    expect(sandbox.read("weave")).toBe("ADD\nADD\n");
+    sandbox.write("later", "");
+    await eventually(() => sandbox.read("weave") === "ADD\nADD\nDEL\nDEL\nDEL\n");
   });
 });
