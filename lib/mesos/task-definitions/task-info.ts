@@ -76,7 +76,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       ...(spec.agentGroup === undefined ? [] : [scalar(groupResource(spec.agentGroup), GROUP_NEEDED)]),
       ...volumeResourcesOf(spec.volumes).map((name) => scalar(name, 1)),
     ],
-    command: commandInfo({ ...spec, environment: { ...spec.environment, ...hostVariables(spec) } }),
+    command: commandInfo(spec),
     limits: memoryLimit(spec),
     container: {
       type: "MESOS",
@@ -120,10 +120,8 @@ function scalar(name: string, value: number): Scalar {
 function commandInfo(spec: TaskSpec): CommandInfo {
   const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const plain = Object.entries({ ...given, ...limitVariables(spec) }).map(([name, value]) => ({
-    name,
-    value,
-  }));
+  const settings = { ...limitVariables(spec), ...hostVariables(spec) };
+  const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({
     name,
