@@ -80,6 +80,35 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
     expect(code).toBe(0);
   });
 
+  it("shares a live volume without a restart of its task, and stops all its users for a restore", async () => {
+    const task = async () =>
+      /"task":"database-1-\d+","framework":"[^"]+"/.exec(
+        (await kept.shell("npx cdktf-mesos status --json")).output,
+      )?.[0];
+    const before = await task();
+    const mount = '{ volume, path: "/srv", subPath: "files", readOnly: true }';
+    const reader = `{ cluster, image: "reader:1", volumes: [${mount}] }`;
+    await edit(
+      "app.synth();",
+      `new MesosTask(stack, "Reader", { ...${reader}, taskName: "reader", replicas: 2 });
+      new MesosJob(stack, "Scan", { ...${reader}, jobName: "scan", runOnDeploy: false });
+      app.synth();`,
+    );
+
+    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
+    expect([before, await task()]).toEqual([expect.any(String), before]);
+
+    const restic = "export RESTIC_PASSWORD=test RESTIC_REPOSITORY=$PWD/backups RESTIC_CACHE_DIR=$PWD/cache";
+    const { code, output } = await kept.shell(
+      `${restic}\nnpx cdktf-mesos backup\nnpx cdktf-mesos restore data`,
+    );
+
+    expect([code, output]).toEqual([
+      0,
+      expect.stringMatching(/stopping scan[^]*stopping database[^]*stopping reader[^]*is restored/),
+    ]);
+  });
+
   it("destroys everything, and leaves nothing", async () => {
     const { code, output } = await kept.end();
 

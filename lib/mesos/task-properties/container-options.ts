@@ -88,8 +88,7 @@ export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOpt
   readonly memoryMiB?: number;
   /**
    * Mounts of volumes, at most 32, whose data outlives the task. It then runs on their agent, in one replica unless the mounts allow more.
-   * The tasks and jobs of one stack that mount a volume use it together, at most 1000 replicas; one of another stack waits until they
-   * have ended.
+   * The tasks and jobs of one stack that mount a volume use it together. One of another stack waits until they have ended.
    *
    * @default - none: what the task writes is gone when it ends
    */
