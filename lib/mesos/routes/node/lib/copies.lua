@@ -84,7 +84,7 @@ local function follow_all(has_started)
     local copies, routed = {}, routed_ports()
     for task, address, ports in (read("copies") or ""):gmatch("(%S+) (%S+) (%S+) %S+\n") do
       copies[task] = copies[task] or {}
-      copies[task][address] = ports
+      copies[task][address] = ports:gsub(",%a+/%d+", "") -- without published ports
     end
     local is_replaced = has_started and core.get_info().Stopping == 1
     for name, backend in pairs(core.backends) do

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # Installs the packages of the router from the distribution. Sourced after the node's node.sh; holds a function only.
 
-# Installs programs that the machine lacks: packages_install PROGRAM…, each from the package of its name.
+# Installs programs that the machine lacks: packages_install PROGRAM…, each from the package of its name, or given as PROGRAM:PACKAGE.
 #
 # The service that such a package brings stays off, as we have our own. One that was there before is the owner's, and stays as it is.
 packages_install() (
   local program missing=() node=/opt/cdktf-mesos/lib
-  for program; do command -v "$program" >/dev/null || missing+=("$program"); done
+  for program; do command -v "${program%:*}" >/dev/null || missing+=("${program#*:}"); done
   if ((${#missing[@]} == 0)); then return; fi
   node_lock
   node_log "installing ${missing[*]}"

@@ -7,8 +7,9 @@
 #
 #   index         TIME PERIOD COPIES ROUTES CERTIFICATES: when the leader was last asked, the seconds between two requests of an agent, and
 #                 the ids of the next three files, or "-". For a while after the replicas have changed, their file follows in base64
-#   copies        SERVICE ADDRESS PORTS REPLICA, for each replica that may get requests; SERVICE alone if it has replicas that may not
-#   routes        SERVICE JSON, see routes.jq
+#   copies        SERVICE ADDRESS PORTS REPLICA, for each replica that may get requests; SERVICE alone if it has replicas that may not.
+#                 PORTS has commas between those of its routes, or 0, and its published ones, like tcp/5432
+#   routes        SERVICE JSON, see routes.jq and ports.jq
 #   certificates  see certificates.sh
 #   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line
 #
