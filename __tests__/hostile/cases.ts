@@ -30,6 +30,7 @@ import {
   NetworkLoadBalancer,
   type NetworkLoadBalancerProps,
   type OutboundRule,
+  type PublishedPort,
   RouteCertificate,
   type RouterOptions,
   SecurityCheck,
@@ -194,6 +195,13 @@ const outbound = (stack: TerraformStack, rule: Partial<OutboundRule>) =>
 const router = (stack: TerraformStack, options: Partial<RouterOptions>) =>
   void hosts(stack, { router: { cidrs: ["192.0.2.0/24"], ...options } });
 const route = (stack: TerraformStack, props: TaskRoute) => task(stack, { ports: [80], routes: [props] });
+const publish = (stack: TerraformStack, port: Partial<PublishedPort>) =>
+  void new MesosTask(stack, "Task", {
+    cluster: testCluster(stack, { agentCount: 1, router: { cidrs: [] } }),
+    taskName: "db",
+    image: "postgres",
+    publishedPorts: [{ port: 5432, cidrs: ["192.0.2.0/24"], ...port }],
+  });
 const networkBalancer = (stack: TerraformStack, props: Partial<NetworkLoadBalancerProps>) =>
   void new NetworkLoadBalancer(stack, "Balancer", {
     cluster: testCluster(stack, { agentCount: 1, router: { cidrs: ["192.0.2.0/24"] } }),
@@ -832,6 +840,11 @@ export const TEXTS: Places<string> = {
     like: ["a version"],
     put: (stack, registryAuthVersion) => cluster(stack, { registryAuthVersion }),
   },
+  "PublishedPort.cidrs": {
+    like: ["198.18.7.0/24"],
+    put: (stack, cidr) => publish(stack, { cidrs: [cidr] }),
+    named: "publishedPorts.cidrs",
+  },
   "RouteCertificate.own.chain": {
     like: ["-----BEGIN CERTIFICATE-----\nseven"],
     put: (stack, chain) =>
@@ -1279,6 +1292,16 @@ export const NUMBERS: Places<number> = {
       const to = new MesosTask(stack, "To", { ...shared, taskName: "to", ports: [80, 81] });
       new MesosTask(stack, "From", { ...shared, taskName: "from", links: [to.link({ port })] });
     },
+  },
+  "PublishedPort.port": {
+    like: [8081],
+    put: (stack, port) => publish(stack, { port }),
+    named: "publishedPorts.port",
+  },
+  "PublishedPort.taskPort": {
+    like: [8081],
+    put: (stack, taskPort) => publish(stack, { taskPort }),
+    named: "publishedPorts.taskPort",
   },
   "TaskRoute.port": {
     like: [81],

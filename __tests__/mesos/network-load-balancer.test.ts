@@ -158,10 +158,6 @@ describe("NetworkLoadBalancer", () => {
       (scope) => ({ cluster: importedCluster(scope) as never }),
     ],
     [
-      "'cluster' must have a network in 'router.cidrs', got []",
-      (scope) => ({ cluster: routed(scope, { router: { cidrs: [] } }) }),
-    ],
-    [
       "'cluster' must be in a network with a public subnet, got none",
       (scope) => ({ cluster: routed(scope, { network: inPrivate(scope) }) }),
     ],

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { planHosts } from "../../lib/mesos/hosts/host-plan";
 import { hostTraffic } from "../../lib/mesos/hosts/host-traffic";
+import type { ClusterPort } from "../../lib/mesos/routes/published-ports";
 import { testStack } from "../support/stacks";
 import { NodeSandbox } from "./node-sandbox";
 
@@ -47,7 +48,7 @@ describe("check-firewall, with real rules", () => {
     role: "master" | "agent",
     load: string,
     rules: string,
-    { follow = false, accept = false, only = /./ } = {},
+    { follow = false, accept = false, only = /./, ports = [] as ClusterPort[] } = {},
   ) {
     sandbox = new NodeSandbox(role, "host");
     const [host] = role === "master" ? PLAN.masters : PLAN.agents;
@@ -58,7 +59,7 @@ describe("check-firewall, with real rules", () => {
       WEAVE_RANGE: PLAN.taskRange,
     });
     // each packet takes some processes
-    const lines = hostTraffic(host, PLAN, SHOP).split(/(?<=\n)/);
+    const lines = hostTraffic(host, PLAN, SHOP, undefined, ports).split(/(?<=\n)/);
     sandbox.write("traffic", lines.filter((line) => only.test(line)).join(""));
     sandbox.write("rules", rules);
     sandbox.command("netfilter-persistent", "");
@@ -138,6 +139,27 @@ describe("check-firewall, with real rules", () => {
         only: /through|across/,
       }),
     ).toEqual({ code: 0, said: "" });
+  });
+
+  it.each([
+    [
+      "nft -f -",
+      owners("nftables.conf"),
+      "nft insert rule inet filter forward oifname weave ct status dnat accept\n",
+    ],
+    [
+      "iptables-legacy-restore",
+      "*filter\n:FORWARD DROP [0:0]\nCOMMIT\n",
+      " -I FORWARD -o weave -m conntrack --ctstate DNAT -j ACCEPT\n",
+    ],
+    // Weave opens that one itself, and the input of a host does not matter.
+    ["iptables-nft-restore", owners("oracle.rules"), ""],
+  ])("checks that published ports are forwarded, with %s", async (load, rules, advice) => {
+    const dns = { port: 53, protocol: "udp", cidrs: ["192.168.0.0/16"], why: "DNS" } as ClusterPort;
+    const { code, said } = await check("agent", load, rules, { follow: true, only: /to-task/, ports: [dns] });
+
+    expect(code).toBe(advice === "" ? 0 : 1);
+    expect(said).toContain(advice);
   });
 
   it("only warns of an agent that works: closed to Weave, and with one port open to one client", async () => {

@@ -1,6 +1,6 @@
 /** Checks that a `SecurityGuard` makes. */
 export enum SecurityCheck {
-  /** Ports for administrators, and ports that machines of a cluster use among themselves, must not be open to everybody. */
+  /** Ports for administrators, ports that machines of a cluster use among themselves, and published ports of databases must not be open to everybody. */
   OPEN_PORT = "open-port",
   /** Volumes must be encrypted. */
   VOLUME_ENCRYPTION = "volume-encryption",

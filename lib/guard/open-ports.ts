@@ -1,5 +1,6 @@
 import { parseCidr } from "../network/cidr";
-import { LOCAL_PORTS, PORT_RULES, SSH_PORT } from "../mesos/node/ports";
+import { DNS_PORT, LOCAL_PORTS, PORT_RULES, SSH_PORT } from "../mesos/node/ports";
+import { PUBLISHED_RULE } from "../mesos/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 
@@ -32,12 +33,23 @@ interface Ingress {
 
 /** Finds rules that open ports for administrators or for traffic inside a cluster to everybody. */
 export function openPorts(configuration: Configuration): Finding[] {
-  return resourcesOf(configuration).flatMap((resource) =>
-    ingressesOf(resource).flatMap((ingress) => {
-      const open = networksOf(ingress, configuration).filter(isEverybody);
-      const ports = innerPorts(ingress);
-      return open.length === 0 || ports.length === 0 ? [] : [finding(resource.path, open, ports)];
-    }),
+  return resourcesOf(configuration)
+    .filter((resource) => !isPublishedDns(resource))
+    .flatMap((resource) =>
+      ingressesOf(resource).flatMap((ingress) => {
+        const open = networksOf(ingress, configuration).filter(isEverybody);
+        const ports = innerPorts(ingress);
+        return open.length === 0 || ports.length === 0 ? [] : [finding(resource.path, open, ports)];
+      }),
+    );
+}
+
+/** Such a rule is one of a load balancer, and leads to a task instead of Mesos-DNS. */
+function isPublishedDns({ block }: Resource): boolean {
+  return (
+    String(block.description).startsWith(PUBLISHED_RULE) &&
+    block.from_port === DNS_PORT &&
+    block.to_port === DNS_PORT
   );
 }
 
@@ -95,7 +107,8 @@ function networksOf({ networks, forEach }: Ingress, { variable = {} }: Configura
   return [...new Set(all.flatMap((text) => text.match(/[0-9a-fA-F.:]+\/\d+/g) ?? []))];
 }
 
-function isEverybody(network: string): boolean {
+/** Whether a network is so large that it counts as everybody. */
+export function isEverybody(network: string): boolean {
   const [address = "", prefix] = network.split("/");
   return (address.includes(":") || parseCidr(network) !== undefined) && Number(prefix) < SHORTEST_PREFIX;
 }

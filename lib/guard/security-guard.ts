@@ -3,6 +3,7 @@ import type { IConstruct } from "constructs";
 import { configurationOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 import { openMetadata, plainVolumes } from "./machines";
+import { openDatabases } from "./open-databases";
 import { openPorts } from "./open-ports";
 import { unpinned } from "./unpinned";
 
@@ -14,7 +15,7 @@ interface Acceptance {
 }
 
 /**
- * An aspect that fails the synth if a construct is insecure: it refuses ports for administrators or for traffic inside a
+ * An aspect that fails the synth if a construct is insecure: it refuses ports for administrators, for databases or for traffic inside a
  * cluster that are open to everybody, unencrypted volumes, IMDSv1, and artifacts without a fixed version.
  *
  * ```ts
@@ -97,5 +98,6 @@ function findingsOf(stack: TerraformStack, constructs: ReadonlyMap<string, ICons
     ...plainVolumes(configuration),
     ...openMetadata(configuration),
     ...[...constructs.values()].flatMap(unpinned),
+    ...[...constructs.values()].flatMap(openDatabases),
   ].filter(({ path }) => constructs.has(path));
 }

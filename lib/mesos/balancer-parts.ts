@@ -56,10 +56,17 @@ export class BalancerParts {
     return tags(this.cluster.clusterName, part === undefined ? name : `${name}-${part}`);
   }
 
-  /** Opens a TCP port of the balancer to networks. */
-  public allowFromCidrs(id: string, port: number, cidrs: string[], description: string): void {
+  /** Opens a port of the balancer to networks. */
+  public allowFromCidrs(
+    id: string,
+    port: number,
+    cidrs: string[],
+    description: string,
+    ipProtocol = "tcp",
+  ): void {
     ingressFromCidrs(this.scope, `${id}FromCidrs`, cidrs, {
       securityGroupId: this.groupId,
+      ipProtocol,
       fromPort: port,
       toPort: port,
       description,
@@ -67,10 +74,10 @@ export class BalancerParts {
     });
   }
 
-  /** Lets the balancer connect to a TCP port of the agents. */
-  public allowToAgents(id: string, port: number): void {
+  /** Lets the balancer connect to a port of the agents. */
+  public allowToAgents(id: string, port: number, ipProtocol = "tcp"): void {
     const rule = {
-      ipProtocol: "tcp",
+      ipProtocol,
       fromPort: port,
       toPort: port,
       description: `requests and health checks of the ${this.kind.title}`,

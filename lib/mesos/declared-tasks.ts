@@ -5,6 +5,7 @@ import type { AgentPool } from "./placement/agent-pool";
 import { capacityProblems, tooLarge } from "./placement/capacity";
 import type { Demand } from "./placement/demand";
 import { masterLoadWarning } from "./placement/master-load";
+import { listenedPorts } from "./task-properties/published-port";
 import { linkProblems } from "./task-properties/task-link";
 import type { TaskSpec } from "./task-properties/task-rules";
 import { UpdateStrategy } from "./task-properties/update-strategy";
@@ -71,7 +72,7 @@ export class DeclaredTasks {
     const linked = [...this.tasks, ...this.jobs].map(({ spec, ...rest }) => ({
       ...spec,
       ...rest,
-      listens: [...spec.ports, ...spec.hostPorts],
+      listens: listenedPorts(spec),
     }));
     return [
       ...linkProblems(linked),

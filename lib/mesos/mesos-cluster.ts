@@ -35,6 +35,7 @@ import { keepWeaveRange } from "./live-cluster-rules/weave-range";
 import { leanAgentArchive } from "./node/node-files";
 import type { NodeArtifacts } from "./node/node-artifacts";
 import { ZOOKEEPER_PORT } from "./node/ports";
+import { openPublishedPorts } from "./routes/cloud-ports";
 import { openRouters } from "./routes/cloud-routers";
 import { Routers } from "./routes/routers";
 import { otherKeyFiles } from "./ssh/host-logins";
@@ -326,6 +327,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
         ),
     });
     openRouters(this, routers, this.firewall);
+    openPublishedPorts(this, routers, this.firewall);
     routers.install(this.agentsFrom(0));
     return routers;
   }

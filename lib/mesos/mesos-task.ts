@@ -18,6 +18,7 @@ import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
 import { warnOfLittleMemory } from "./task-properties/image-memory";
 import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
 import type { MesosTaskProps } from "./task-properties/mesos-task-props";
+import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { Launcher } from "./launcher";
@@ -34,6 +35,12 @@ export class MesosTask extends Construct {
    * @internal
    */
   public readonly _image: string;
+  /**
+   * Its published ports.
+   *
+   * @internal
+   */
+  public readonly _published: readonly Forwarding[];
 
   /** Every port it listens on. */
   private readonly listens: readonly number[];
@@ -50,7 +57,8 @@ export class MesosTask extends Construct {
     this.taskName = props.taskName;
     this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
-    this.listens = [...spec.ports, ...spec.hostPorts];
+    this.listens = listenedPorts(spec);
+    this._published = forwardings(spec);
 
     const { taskName, startTimeoutSec, archive } = spec;
     const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });

@@ -11,7 +11,8 @@ import { validateIdentifier } from "../private/identifier";
 import { validateKinds } from "../private/property-kinds";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import type { MesosCluster } from "./mesos-cluster";
-import { ROUTER_PORTS } from "./node/ports";
+import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "./node/ports";
+import type { ClusterPort } from "./routes/published-ports";
 import { ROUTER_HEALTH_PATH } from "./routes/routers";
 
 /** Properties for `NetworkLoadBalancer`. */
@@ -41,14 +42,33 @@ export interface NetworkLoadBalancerProps {
 const UNHEALTHY_DRAIN_SEC = 3600;
 
 /**
+ * The longest time for which AWS lets a TCP connection be idle, in seconds, and the most listeners of a balancer.
+ *
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/network/update-idle-timeout.html
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/network/load-balancer-limits.html
+ */
+const [IDLE_SEC, MOST_LISTENERS] = [6000, 50];
+
+/** A port of the balancer, and the agents to which it forwards. */
+interface Listening {
+  readonly listener: AwsListener;
+  readonly targets: AwsTargetGroup;
+}
+
+/**
  * A network load balancer that passes TCP ports 80 and 443 on to the routers of all agents, which see the address of the client.
  *
  * It accepts the networks of `router.cidrs`. The agents themselves then no longer do.
+ *
+ * It does the same for the `publishedPorts` of all tasks, whether they are declared before or after it. For TCP and UDP alike, an agent
+ * gets connections while its router answers over HTTP. A balancer has at most 50 ports.
  */
 export class NetworkLoadBalancer extends Construct {
   /** DNS name that AWS gives the load balancer. */
   public readonly dnsName: string;
   private readonly parts: BalancerParts;
+  private readonly balancer: AwsLb;
+  private readonly ports = new Map<number, Listening>();
 
   constructor(
     scope: Construct,
@@ -70,30 +90,78 @@ export class NetworkLoadBalancer extends Construct {
       title: "network load balancer",
     });
     // Without cross-zone balancing, the address of a zone without a healthy agent would serve nothing.
-    const balancer = this.parts.createBalancer({
+    this.balancer = this.parts.createBalancer({
       loadBalancerType: "network",
       enableCrossZoneLoadBalancing: true,
     });
-    for (const { id: portId, port, why } of ROUTER_PORTS) {
-      this.parts.allowFromCidrs(portId, port, cidrs, why);
-      this.parts.allowToAgents(portId, port);
-      new AwsListener(this, portId, {
-        loadBalancerArn: balancer.arn,
-        port,
-        protocol: "TCP",
-        defaultAction: [{ type: "forward", targetGroupArn: this.createTargets(portId, port) }],
-        tags: this.parts.tags(port),
-      });
-    }
-    this.nameIt(balancer);
-    this.dnsName = balancer.dnsName;
-    cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
+    this.passRoutes(cidrs);
+    cluster._routers.published.each((port) => this.publish(port));
+    this.node.addValidation({ validate: () => this.problems() });
+    this.nameIt(this.balancer);
+    this.dnsName = this.balancer.dnsName;
+    if (cidrs.length > 0) cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
   }
 
-  private createTargets(id: string, port: number): string {
+  private passRoutes(cidrs: string[]): void {
+    const [http] = ROUTER_PORTS;
+    // The health checks need that port even then.
+    if (cidrs.length === 0) return this.parts.allowToAgents(http.id, http.port);
+    for (const { id, port, why } of ROUTER_PORTS) {
+      this.parts.allowFromCidrs(id, port, cidrs, why);
+      this.parts.allowToAgents(id, port);
+      this.listen(id, port, port);
+    }
+  }
+
+  /** AWS allows one listener for each number, so TCP and UDP share it. Only pure TCP has the settings that are reset here. */
+  private publish({ id, port, protocol, cidrs, why }: ClusterPort): void {
+    const agentPort = port === DNS_PORT ? BALANCED_DNS_PORT : port;
+    this.parts.allowFromCidrs(id, port, cidrs, why, protocol);
+    this.parts.allowToAgents(id, agentPort, protocol);
+    const shared = this.ports.get(port);
+    const { listener, targets } = shared ?? this.listen(`Published-${port}`, port, agentPort);
+    if (shared === undefined && protocol === "tcp") {
+      listener.tcpIdleTimeoutSeconds = IDLE_SEC;
+      return;
+    }
+    listener.protocol = targets.protocol = shared === undefined ? "UDP" : "TCP_UDP";
+    listener.resetTcpIdleTimeoutSeconds();
+    targets.resetTargetHealthState();
+    targets.resetConnectionTermination();
+  }
+
+  private listen(id: string, port: number, agentPort: number): Listening {
+    const targets = this.createTargets(id, agentPort);
+    const listener = new AwsListener(this, id, {
+      loadBalancerArn: this.balancer.arn,
+      port,
+      protocol: "TCP",
+      defaultAction: [{ type: "forward", targetGroupArn: targets.arn }],
+      tags: this.parts.tags(port),
+    });
+    this.ports.set(port, { listener, targets });
+    return { listener, targets };
+  }
+
+  private problems(): string[] {
+    const { size } = this.ports;
+    if (size === 0) {
+      return [
+        `${this.node.path}: 'cluster' must have a network in 'router.cidrs', got []; name those that may connect to the load balancer, ` +
+          "or give a task 'publishedPorts'",
+      ];
+    }
+    if (size <= MOST_LISTENERS) return [];
+    return [
+      `${this.node.path}: 'cluster' must have at most ${MOST_LISTENERS} ports behind a load balancer, with those of the routes, got ` +
+        `${size}; AWS allows no more, so publish fewer`,
+    ];
+  }
+
+  private createTargets(id: string, port: number): AwsTargetGroup {
     const { cluster } = this.props;
     const [http] = ROUTER_PORTS;
-    const { arn } = new AwsTargetGroup(this, `${id}Targets`, {
+    const targets = new AwsTargetGroup(this, `${id}Targets`, {
       vpcId: cluster.network.vpcId,
       port,
       protocol: "TCP",
@@ -111,12 +179,12 @@ export class NetworkLoadBalancer extends Construct {
     cluster._eachAgent(
       ({ instanceId }, _number, key) =>
         new AwsTargetGroupAttachment(this, `${id}Agent-${key}`, {
-          targetGroupArn: arn,
+          targetGroupArn: targets.arn,
           targetId: instanceId as string,
           port,
         }),
     );
-    return arn;
+    return targets;
   }
 
   private nameIt(balancer: AwsLb): void {
@@ -148,12 +216,6 @@ function validateCluster(scope: Construct, { _routers: routers, network }: Mesos
       scope,
       "'cluster' must have 'router', got one without; " +
         'name the networks that may use its routes there, like router: { cidrs: ["0.0.0.0/0"] }',
-    );
-  }
-  if (routers.options.cidrs.length === 0) {
-    throw new ValidationError(
-      scope,
-      "'cluster' must have a network in 'router.cidrs', got []; name those that may connect to the load balancer",
     );
   }
   if (network.publicSubnetIds.length === 0) {

@@ -1,6 +1,7 @@
 import { COMMAND } from "../terminal/command-name";
 import { textTable } from "../terminal/text-table";
 import type { DeployedCluster } from "./deployed-cluster";
+import type { PortState } from "./published-ports";
 import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
 
@@ -25,6 +26,7 @@ export interface RouterReport {
   readonly host: string;
   readonly running?: boolean;
   readonly routes?: readonly RouteState[];
+  readonly ports?: readonly PortState[];
   readonly uncertified?: readonly { readonly host: string; readonly reason: string }[];
 }
 

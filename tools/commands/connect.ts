@@ -17,6 +17,9 @@ import { COMMAND } from "../terminal/command-name";
 /** Only root may listen below this port. */
 const FIRST_FREE_PORT = 1024;
 
+/** The ports of a definition that SSH can forward. */
+const TCP_PORTS = '[.discovery.ports.ports[]? | select(.protocol != "udp").number] | unique';
+
 export const command: Command = new Command("connect")
   .description("Forward a port of this computer to a service, such as a database, until Ctrl-C.")
   .argument("<service>")
@@ -44,7 +47,7 @@ async function connect(
 }
 
 function onlyPort(cluster: DeployedCluster, replica: ReplicaStatus): number {
-  const ports = readDefinition(cluster, replica, "[.discovery.ports.ports[]?.number] | unique") as number[];
+  const ports = readDefinition(cluster, replica, TCP_PORTS) as number[];
   const [port] = ports;
   if (port !== undefined && ports.length === 1) return port;
   const declared = port === undefined ? "no port" : `the ports ${ports.join(", ")}`;

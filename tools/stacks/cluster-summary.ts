@@ -18,6 +18,12 @@ export interface Task {
   readonly hostPorts?: readonly number[];
   /** Host names and paths at which the routers serve it. */
   readonly routes?: readonly string[];
+  readonly publishedPorts?: readonly {
+    readonly port: number;
+    /** `tcp` or `udp`. */
+    readonly protocol: string;
+    readonly cidrs: readonly string[];
+  }[];
   readonly volumes?: readonly { readonly name: string; readonly path: string }[];
   readonly links?: readonly { readonly task: string; readonly port: number }[];
 }

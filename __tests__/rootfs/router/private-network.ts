@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket as UdpSocket } from "node:dgram";
 import type { Server, Socket } from "node:net";
 import { join } from "node:path";
 import { isOnPath } from "../../../tools/terminal/find-program";
@@ -19,7 +20,8 @@ export class PrivateNetwork {
   private readonly holder: ChildProcess;
   private sockets = 0;
 
-  private constructor() {
+  /** @param around a command that runs another one in a network, if this one is to be inside of another */
+  private constructor(around?: string[]) {
     this.files.write("resolv.conf", "nameserver 127.0.0.1\n");
     this.files.write("nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     if (!IS_ROOT) {
@@ -28,7 +30,8 @@ export class PrivateNetwork {
     }
     const namespaces = ["--net", "--mount", "--pid", "--kill-child", ...(IS_ROOT ? [] : ["--map-root-user"])];
     const maker = [process.execPath, join(__dirname, "socket-maker.js")];
-    this.holder = spawn("unshare", [...namespaces, "bash", "-c", SET_UP, "bash", ...maker], {
+    const [program = "", ...args] = around ?? ["unshare", ...namespaces, "bash", "-c", SET_UP, "bash"];
+    this.holder = spawn(program, [...args, ...maker], {
       cwd: this.files.directory,
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
@@ -51,6 +54,27 @@ export class PrivateNetwork {
     return network;
   }
 
+  /** Another network for sockets, which ends with this one. Its interface `eth0` has these addresses, and leads to `link` here. */
+  async neighbour(link: string, gateway: string, ...addresses: string[]): Promise<PrivateNetwork> {
+    const steps = [
+      ...[`link add eth0 type veth peer name ${link} netns 1`, "link set lo up", "link set eth0 up"],
+      ...addresses.map((address) => `address add ${address} dev eth0`),
+      `route add default via ${gateway}`,
+    ];
+    const script = `set -e; ${steps.map((step) => `ip ${step}; `).join("")}exec "$@"`;
+    const network = new PrivateNetwork([
+      ...this.enter.split(" "),
+      "unshare",
+      "--net",
+      "bash",
+      "-c",
+      script,
+      "bash",
+    ]);
+    await network.answer(0);
+    return network;
+  }
+
   /** The command that runs another one in this network. */
   get enter(): string {
     const namespaces = `/proc/${this.holder.pid}/ns`;
@@ -64,9 +88,12 @@ export class PrivateNetwork {
     server.unref();
   }
 
-  /** Connects to 127.0.0.1. */
-  connect(port: number, localAddress = "127.0.0.1"): Promise<Socket> {
-    return this.open({ connect: { host: "127.0.0.1", port, localAddress } });
+  connect(port: number, localAddress = "127.0.0.1", host = "127.0.0.1"): Promise<Socket> {
+    return this.open({ connect: { host, port, localAddress } });
+  }
+
+  async bindUdp(address: string, port = 0): Promise<UdpSocket> {
+    return (await this.open<UdpSocket>({ bind: { address, port } })).unref();
   }
 
   remove(): void {

@@ -17,9 +17,16 @@ export async function awaitRoutes(context: Context, name: string): Promise<void>
   await awaitRouters(context, name);
   const line = context.files.read(routesFile(context, name)) ?? "";
   const titles = await queryRoutes(context, line, ".[] | title");
-  report(context, `the routers serve ${name} at ${titles.join(", ")}`);
+  report(context, `the routers serve ${name} at ${[...titles, ...publishedPorts(line)].join(", ")}`);
   if (readShared(context, "names")?.trim())
     await reportCertificates(context, await queryRoutes(context, line, ".[].host // empty"));
+}
+
+/** The published ports in the line of a service, like `tcp 5432`. */
+function publishedPorts(line: string): string[] {
+  const json = line.slice(line.indexOf(" ") + 1);
+  const ports = parseJson<{ ports?: { protocol: string; port: number }[] }>(json)?.ports ?? [];
+  return ports.map(({ protocol, port }) => `${protocol} ${port}`);
 }
 
 /** The lines have the same name before them when `wait-service` prints them. */

@@ -1,6 +1,7 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
 import type { AgentPool } from "../placement/agent-pool";
+import { type Forwarding, forwardings } from "../task-properties/published-port";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { titleOf } from "../task-properties/task-route";
 
@@ -37,6 +38,8 @@ export interface TaskSummary {
   /** Host names and paths of its routes. Absent if it has none. */
   readonly routes?: readonly string[];
   /** Absent if it has none. */
+  readonly publishedPorts?: readonly Forwarding[];
+  /** Absent if it has none. */
   readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 
@@ -59,6 +62,7 @@ export function clusterSummary(
       hostPorts: task.hostPorts,
       links: task.links.map(({ taskName, port }) => ({ task: taskName, port })),
       ...(task.routes.length > 0 && { routes: task.routes.map(titleOf) }),
+      ...(task.publishedPorts.length > 0 && { publishedPorts: forwardings(task) }),
       ...(task.volumes.length > 0 && {
         volumes: task.volumes.map(({ volume, path, subPath }) => ({
           name: volume.volumeName,

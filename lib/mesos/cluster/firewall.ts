@@ -67,17 +67,19 @@ export class Firewall extends Construct {
     }
   }
 
-  /** Opens a TCP port of a role's machines to networks. Returns the rule, unless the list is empty. */
+  /** Opens a port of a role's machines to networks. Returns the rule, unless the list is empty. */
   public allowFromCidrs(
     role: Role,
     id: string,
     port: number,
     cidrs: string[],
     why: string,
+    ipProtocol = "tcp",
   ): AwsIngressRule | undefined {
     if (cidrs.length === 0) return undefined;
     const rule = ingressFromCidrs(this.roles[role], `${id}FromCidrs`, cidrs, {
       securityGroupId: this.groupIds[role],
+      ipProtocol,
       fromPort: port,
       toPort: port,
       description: why,
@@ -179,13 +181,12 @@ export function ingressFromCidrs(
   scope: Construct,
   id: string,
   cidrs: string[],
-  rule: Omit<AwsIngressRuleConfig, "cidrIpv4" | "forEach" | "ipProtocol">,
+  rule: Omit<AwsIngressRuleConfig, "cidrIpv4" | "forEach">,
 ): AwsIngressRule {
   const iterator = TerraformIterator.fromList(cidrs);
   const resource = new AwsIngressRule(scope, id, {
     forEach: iterator,
     cidrIpv4: Token.asString(iterator.value),
-    ipProtocol: "tcp",
     ...rule,
   });
   countForEach(resource, () => cidrs);

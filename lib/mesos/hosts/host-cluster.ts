@@ -108,7 +108,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   /** Ports and interfaces that a firewall of your own must open, a line for each. SSH comes on top of them. */
   public get portsToOpen(): string[] {
     return (["masters", "agents"] as const).flatMap((role) =>
-      portsToOpen(role, this.open, this.routers.options),
+      portsToOpen(role, this.open, this.routers.options, this.routers.published.all),
     );
   }
 
@@ -174,7 +174,10 @@ export class HostCluster extends Construct implements IMesosCluster {
     const checked = routers.checkPorts(
       setups.map(({ setup, ...agent }) => ({ ...agent, node: setup.adopted })),
     );
-    for (const { setup } of setups) setup.changeFirewallAfter(checked);
+    for (const { setup } of setups) {
+      setup.changeFirewallAfter(checked);
+      setup.checkFirewallFor(routers.publishedWords);
+    }
     routers.install(new Map(agents.map(({ id, machine }) => [id, machine])), checked);
     const cidrs = router?.cidrs ?? [];
     if (cidrs.length > 0) this.open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
@@ -236,7 +239,8 @@ export class HostCluster extends Construct implements IMesosCluster {
         removal,
         firewall: rules?.[role],
         traffic: Lazy.stringValue({
-          produce: () => hostTraffic(host, this.plan, this.open, this.routers.options),
+          produce: () =>
+            hostTraffic(host, this.plan, this.open, this.routers.options, this.routers.published.all),
         }),
         files: files.references[role],
         settings: hostSettings(role, host, { ...props, ...this.plan, files: files.lists[role] }),

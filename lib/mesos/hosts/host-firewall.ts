@@ -9,6 +9,7 @@ import {
   ROUTER_PORTS,
 } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
+import type { ClusterPort } from "../routes/published-ports";
 
 /** Number of the protocol by which agents share an address. */
 export const VRRP = 112;
@@ -79,7 +80,12 @@ function routerRules({ sharedAddress }: RouterOptions): string[] {
 }
 
 /** Ports and interfaces that an owner's own firewall must open on hosts of a role, for people. */
-export function portsToOpen(role: Role, open: readonly OpenPort[], router?: RouterOptions): string[] {
+export function portsToOpen(
+  role: Role,
+  open: readonly OpenPort[],
+  router?: RouterOptions,
+  published: readonly ClusterPort[] = [],
+): string[] {
   return [
     ...ownRules(role)
       .filter(isWeave)
@@ -94,6 +100,10 @@ export function portsToOpen(role: Role, open: readonly OpenPort[], router?: Rout
       const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
       return `${role}: tcp ${port} from ${from}: ${why}`;
     }),
+    ...(role === "agents" ? published : []).map(
+      ({ protocol, port, cidrs, why }) =>
+        `${role}: ${protocol} ${port} from ${cidrs.join(", ")}, which is forwarded to the interface weave (DNAT): ${why}`,
+    ),
     ...(role === "agents" && router?.sharedAddress !== undefined
       ? [`${role}: protocol ${VRRP} (VRRP) from all agents: they agree on who has the shared address`]
       : []),

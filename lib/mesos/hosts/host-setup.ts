@@ -66,6 +66,11 @@ export class HostSetup extends Construct {
     this.firewall.dependsOn?.push(...resources.map((one) => dependable(one)));
   }
 
+  /** Has the owner's firewall checked again when the published ports change. They are not in our own rules, as the router guards them. */
+  public checkFirewallFor(published: string): void {
+    this.firewall.triggers = { ...this.firewall.triggersInput, published };
+  }
+
   private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {
     const { files, settings } = this.props;
     const [archive, env] = [`${UPLOAD}.files`, `${UPLOAD}.env`];

@@ -2,6 +2,7 @@ import { Fn, Token } from "cdktf";
 import { addressAt, type Cidr, parseCidr } from "../../network/cidr";
 import { MESOS_MASTER_PORT, METRICS_PORT, type OpenPort, PORT_RULES, type PortRule } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
+import type { ClusterPort } from "../routes/published-ports";
 import type { PlannedHost } from "./cluster-host";
 import { VRRP } from "./host-firewall";
 import type { HostPlan } from "./host-plan";
@@ -10,8 +11,8 @@ import type { HostPlan } from "./host-plan";
 interface Traffic {
   /** The setup stops if something `needed` is blocked, or everything `published`. It only warns of the rest. */
   readonly need: "needed" | "published" | "wanted";
-  /** To or from the host, on its own interfaces or on Weave's; from a task to other networks; from a task to a task. */
-  readonly way: "in" | "out" | "in-weave" | "out-weave" | "through" | "across-weave";
+  /** To or from the host, on its own interfaces or on Weave's; from a task to other networks; from a task to a task; from outside to a task. */
+  readonly way: "in" | "out" | "in-weave" | "out-weave" | "through" | "across-weave" | "to-task";
   /** `tcp`, `udp`, or a protocol's number. */
   readonly protocol: string;
   readonly port?: number;
@@ -37,10 +38,16 @@ export function hostTraffic(
   plan: HostPlan,
   open: readonly OpenPort[],
   router?: RouterOptions,
+  ports: readonly ClusterPort[] = [],
 ): string {
   const traffic = plan.masters.includes(host)
     ? masterTraffic(host, plan)
-    : [...agentTraffic(plan), ...open.map(published), ...sharedAddress(host, plan, router)];
+    : [
+        ...agentTraffic(plan),
+        ...open.map(published),
+        ...ports.map(forwarded),
+        ...sharedAddress(host, plan, router),
+      ];
   return traffic.map(line).join("");
 }
 
@@ -74,7 +81,7 @@ function masterTraffic(host: PlannedHost, { masters, agents, taskRange }: HostPl
 function agentTraffic({ masters, taskRange }: HostPlan): Traffic[] {
   const [{ nodeAddress: master }] = masters as [PlannedHost];
   const task = taskIn(taskRange);
-  const forwarded = { need: "needed", protocol: "tcp", port: 443 } as const;
+  const onward = { need: "needed", protocol: "tcp", port: 443 } as const;
   return [
     ...weave("out", addresses(masters), "to the masters", true),
     ...weave("in", addresses(masters), "from other hosts", false),
@@ -83,8 +90,8 @@ function agentTraffic({ masters, taskRange }: HostPlan): Traffic[] {
     onWeave("in-weave", 5051, task, "tasks"),
     { ...onWeave("in-weave", 53, task, "tasks"), protocol: "udp" },
     { ...onWeave("in-weave", METRICS_PORT, task, "tasks"), need: "wanted" },
-    { ...forwarded, way: "across-weave", ends: [task], purpose: "between tasks on the interface weave" },
-    { ...forwarded, way: "through", ends: ["0.0.0.0/0"], purpose: "from tasks to other networks" },
+    { ...onward, way: "across-weave", ends: [task], purpose: "between tasks on the interface weave" },
+    { ...onward, way: "through", ends: ["0.0.0.0/0"], purpose: "from tasks to other networks" },
   ];
 }
 
@@ -103,6 +110,10 @@ function onWeave(way: "in-weave" | "out-weave", port: number, end: string, who =
 
 function published({ port, cidrs, why }: OpenPort): Traffic {
   return { need: "published", way: "in", protocol: "tcp", port, ends: cidrs, purpose: `for ${why}` };
+}
+
+function forwarded({ protocol, port, cidrs, why }: ClusterPort): Traffic {
+  return { need: "published", way: "to-task", protocol, port, ends: cidrs, purpose: `for ${why}` };
 }
 
 function sharedAddress(host: PlannedHost, { agents }: HostPlan, router?: RouterOptions): Traffic[] {

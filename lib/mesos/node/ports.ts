@@ -24,6 +24,12 @@ export const ZOOKEEPER_PORT = 2181;
 /** Default port of SSH servers. */
 export const SSH_PORT = 22;
 
+/** Port of DNS servers, such as Mesos-DNS on each agent. */
+export const DNS_PORT = 53;
+
+/** Port of the agents to which a network load balancer sends a published port 53, so that Mesos-DNS stays closed. */
+export const BALANCED_DNS_PORT = 6785;
+
 /** Port where an agent serves the metrics of Mesos and Weave to its own tasks. */
 export const METRICS_PORT = 6781;
 
@@ -133,10 +139,10 @@ function weaveRules(to: Role): PortRule[] {
   ];
 }
 
-/** Purpose for which the machines of a cluster use a TCP port themselves; `undefined` if they do not use it. */
-export function usedFor(port: number): string | undefined {
+/** Purpose for which the machines of a cluster use a port themselves; `undefined` if they do not use it. */
+export function usedFor(port: number, protocol = "tcp"): string | undefined {
   const between = PORT_RULES.find(
-    ({ protocol, ports: [first, last] = [0, 0] }) => protocol === "tcp" && first <= port && port <= last,
+    ({ protocol: its, ports: [first, last] = [0, 0] }) => its === protocol && first <= port && port <= last,
   );
-  return (between ?? LOCAL_PORTS.find((local) => local.protocol === "tcp" && local.port === port))?.why;
+  return (between ?? LOCAL_PORTS.find((local) => local.protocol === protocol && local.port === port))?.why;
 }

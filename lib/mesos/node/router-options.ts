@@ -1,8 +1,8 @@
-/** Options for the routers of a cluster: HAProxy on every agent, which serves the `routes` of all tasks on ports 80 and 443. */
+/** Options for the routers of a cluster: HAProxy on every agent, which serves the `routes` of all tasks on ports 80 and 443. They also forward `publishedPorts`. */
 export interface RouterOptions {
   /**
    * Networks that may use the routes, like `["0.0.0.0/0"]`. The firewall opens both ports to them: those of the agents, or those of a
-   * `NetworkLoadBalancer`. With an empty list, you open them yourself.
+   * `NetworkLoadBalancer`. With an empty list they stay closed, unless you open them yourself. Each published port has networks of its own.
    */
   readonly cidrs: string[];
   /**

@@ -3,6 +3,7 @@ import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
 import { ROUTER_PORTS } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
+import { isRouted } from "../task-definitions/route-upload";
 import { hasPublicName, hostOf, type TaskRoute, titleOf } from "../task-properties/task-route";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { redirectLoop } from "./redirect-loop";
@@ -43,12 +44,13 @@ export class DeclaredRoutes {
   }
 
   /**
-   * Registers the routes of a task.
+   * Registers the routes and published ports of a task.
    *
    * @returns the dependencies of its resource
    * @throws ValidationError when a route or a port is taken, or the cluster has no routers
    */
-  public add(scope: IConstruct, { taskName, routes, hostPorts }: TaskSpec): ITerraformDependable[] {
+  public add(scope: IConstruct, spec: TaskSpec): ITerraformDependable[] {
+    const { taskName, routes, hostPorts } = spec;
     if (ROUTER_PORTS.some(({ port }) => hostPorts.includes(port))) this.rival ??= taskName;
     for (const route of routes) this.take(scope, { route, taskName, path: scope.node.path });
     const [first] = this.routes.values();
@@ -59,13 +61,36 @@ export class DeclaredRoutes {
           `"${first.taskName}" with routes; give "${this.rival}" a route instead`,
       );
     }
-    if (routes.length === 0 || this.routers === undefined) return [];
+    this.publish(scope, spec);
+    if (!isRouted(spec) || this.routers === undefined) return [];
     this.routers.hasRoutes = true;
     if (this.routers.options !== undefined) return this.routers.installed;
     throw new ValidationError(
       scope,
       "'routes' must be on a cluster with 'router', got one without; " +
         'name the networks that may use them there, like router: { cidrs: ["0.0.0.0/0"] }',
+    );
+  }
+
+  private publish(scope: IConstruct, spec: TaskSpec): void {
+    const { routers, rival } = this;
+    if (spec.publishedPorts.length > 0 && routers?.options === undefined) {
+      throw new ValidationError(
+        scope,
+        routers === undefined
+          ? "'publishedPorts' must be in the stack that creates the cluster, got an imported cluster; declare this task in that " +
+              "stack, which has the firewall and the load balancer"
+          : "'publishedPorts' must be on a cluster with 'router', got one without; add router: { cidrs: [] } to the cluster, " +
+              "which opens no other port",
+      );
+    }
+    routers?.published.add(scope, spec);
+    const first = routers?.published.all[0];
+    if (first === undefined || rival === undefined) return;
+    throw new ValidationError(
+      scope,
+      `'hostPorts' must not have 80 or 443 on a cluster with 'publishedPorts', got the task "${rival}" with such a port and ` +
+        `"${first.taskName}" with published ports; the routers answer health checks there, so give "${rival}" a route instead`,
     );
   }
 

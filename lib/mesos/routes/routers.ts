@@ -15,6 +15,7 @@ import { scriptDirectory } from "../../machine/script-directory";
 import { resolvedOnce } from "../../private/resolved-once";
 import { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../cluster/join";
+import { BALANCED_DNS_PORT, DNS_PORT } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
 import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
 import { machineList, sshEnvironment } from "../ssh/host-keys";
@@ -24,6 +25,7 @@ import { onDestroy } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import { definitionText } from "../task-definitions/task-definition";
 import { dnsProviderProblem } from "./dns-providers";
+import { PublishedPorts } from "./published-ports";
 import { validateRouter } from "./router-checks";
 
 /** Properties for `Routers`. */
@@ -68,7 +70,7 @@ const UPLOAD = `${UPLOADS}/router`;
 
 /**
  * Installs the router on each agent, and what keeps the certificates on each master. They get it over SSH, so live machines need no
- * renewal. HAProxy starts only when a task has routes.
+ * renewal. HAProxy starts only when a task has routes or published ports.
  */
 export class Routers extends Construct {
   public readonly options?: RouterOptions;
@@ -76,8 +78,14 @@ export class Routers extends Construct {
   public readonly removal: TerraformData;
   /** Resources that exist once all machines have the router. */
   public readonly installed: ITerraformDependable[] = [];
-  /** Whether tasks of the same stack have routes. */
+  /** Whether tasks of the same stack have routes or published ports. */
   public hasRoutes = false;
+  /** The published ports of all tasks. */
+  public readonly published = new PublishedPorts(() =>
+    [...this.machines.values()].flatMap((machine) =>
+      this.props.masters.includes(machine) ? [] : (machine.port ?? this.props.ssh.port),
+    ),
+  );
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
   private files?: TerraformAsset;
@@ -103,6 +111,17 @@ export class Routers extends Construct {
   /** The load balancer in front of them, if there is one. */
   public get balancer(): RouterBalancer | undefined {
     return this.front?.balancer;
+  }
+
+  /** Whether a load balancer in front of them passes connections on as they are. */
+  public get hasNetworkBalancer(): boolean {
+    return this.balancer !== undefined && this.balancer.proxies === undefined;
+  }
+
+  /** The published ports as words like `tcp/5432`; undefined if there are none, so that a trigger with it is left out. */
+  public get publishedWords(): string {
+    const words = () => this.published.all.map(({ protocol, port }) => `${protocol}/${port}`).sort();
+    return Lazy.stringValue({ produce: () => words().join(" ") || undefined });
   }
 
   /**
@@ -136,7 +155,7 @@ export class Routers extends Construct {
   }
 
   /**
-   * Makes sure that no other program has the ports of the routers on hosts of your own.
+   * Makes sure that no other program has the ports of the routers, or a published one, on hosts of your own.
    *
    * @param agents each with the end of its construct id, and the resource that makes it a node
    * @returns what exists once all hosts have passed; nothing without routers
@@ -151,12 +170,16 @@ export class Routers extends Construct {
     if (this.options === undefined) return [];
     // A program may take a port while there are no routes.
     const serves = Lazy.stringValue({ produce: () => String(this.hasRoutes) });
+    const published = this.publishedWords;
+    const check = Lazy.stringValue({
+      produce: () => (this.published.all.length > 0 ? `check ${published}` : "check"),
+    });
     const checks = agents.map(
       ({ id, machine, node }) =>
         new NullResource(this, `Check-${id}`, {
-          triggers: { instance_id: machine.instanceId as string, serves },
+          triggers: { instance_id: machine.instanceId as string, serves, published },
           dependsOn: [node],
-          provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp("check")]),
+          provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp(check)]),
         }),
     );
     return [new TerraformData(this, "Checked", { dependsOn: checks })];
@@ -201,12 +224,17 @@ export class Routers extends Construct {
     const options = this.options as RouterOptions;
     const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;
     const proxies = this.balancer?.proxies;
-    const networkBalancer = (this.balancer !== undefined && proxies === undefined) || undefined;
+    const networkBalancer = this.hasNetworkBalancer || undefined;
     const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined, networkBalancer };
     if (isMaster)
       return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
     const trustedProxies = [...(options.trustedProxies ?? []), ...(proxies ?? [])];
-    return { ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers };
+    const { all } = this.published;
+    return {
+      ...{ ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers },
+      ...(all.length > 0 && { publishesPorts: true }),
+      ...(networkBalancer && all.some(({ port }) => port === DNS_PORT) && { dnsPort: BALANCED_DNS_PORT }),
+    };
   }
 
   /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */
@@ -238,6 +266,6 @@ export class Routers extends Construct {
   }
 }
 
-function setUp(step: "check" | "install"): RemoteExecProvisioner {
+function setUp(step: string): RemoteExecProvisioner {
   return { type: "remote-exec", inline: [`sudo bash ${UPLOAD}/bin/set-up-router ${step}`] };
 }

@@ -137,7 +137,7 @@ export const LABELS = {
   update: "cdktf-mesos:update",
   /** The version of the secrets, so that the definition also changes when only secrets do. */
   secrets: "cdktf-mesos:secrets",
-  /** Of a task with routes: the seconds that its open requests get, and its ports. */
+  /** Of a task with routes or published ports: the seconds that its open requests get, and its ports. */
   routes: "cdktf-mesos:routes",
   /** Of a task in an application: the application and its aliases, with blanks between. */
   names: "cdktf-mesos:names",

@@ -1,10 +1,26 @@
-import { hasPublicName, hostOf, pathOf } from "../task-properties/task-route";
+import { forwardings, publishedTaskPorts } from "../task-properties/published-port";
+import { hasPublicName, hostOf, pathOf, routedPorts } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
 import type { TaskSpec } from "../task-properties/task-rules";
 
-/** The routes of a task as `accept-routes` on the masters reads them, without their secrets; undefined if it has none. */
-export function routeUpload({ routes, replicas }: TaskSpec): object | undefined {
-  if (routes.length === 0) return undefined;
+/** Whether the routers serve a task. */
+export function isRouted(spec: TaskSpec): boolean {
+  return spec.routes.length + forwardings(spec).length > 0;
+}
+
+/** The label of such a task, like `5 3000,tcp/22`. The masters pass its ports on to the routers as they are. */
+export function routeLabel(spec: TaskSpec): string {
+  const published = ["tcp", "udp"].flatMap((protocol) =>
+    publishedTaskPorts(spec, protocol).map((port) => `${protocol}/${port}`),
+  );
+  return `${spec.drainSec} ${[routedPorts(spec.routes).join(",") || 0, ...published].join(",")}`;
+}
+
+/** The routes and published ports of a task as `accept-routes` on the masters reads them, without secrets; undefined if it has none. */
+export function routeUpload(spec: TaskSpec): object | undefined {
+  if (!isRouted(spec)) return undefined;
+  const { routes, replicas } = spec;
+  const ports = forwardings(spec);
   return {
     copies: replicas,
     routes: routes.map((route) => ({
@@ -19,6 +35,7 @@ export function routeUpload({ routes, replicas }: TaskSpec): object | undefined 
       chain: route.certificate?._chain,
       isPublic: hasPublicName(route),
     })),
+    ...(ports.length > 0 && { ports }),
   };
 }
 

@@ -12,10 +12,11 @@ import {
 } from "./definition-format";
 import { spreadResource } from "../placement/spread";
 import { secretReference } from "../task-properties/stored-secret";
-import { routedPorts } from "../task-properties/task-route";
+import { publishedTaskPorts } from "../task-properties/published-port";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { hostVariables, nameLabels, networkInfo } from "./name-info";
+import { isRouted, routeLabel } from "./route-upload";
 import { definitionHash, definitionText } from "./task-definition";
 import { concurrentLabel, volumeInfo, volumeResourcesOf } from "./volume-info";
 
@@ -58,13 +59,14 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
     ...(spec.secretsVersion !== undefined && { [SECRETS_LABEL]: spec.secretsVersion }),
     ...nameLabels(spec),
     ...concurrentLabel(spec.volumes),
-    ...(spec.routes.length > 0 && {
-      [LABELS.routes]: `${spec.drainSec} ${routedPorts(spec.routes).join(",") || 0}`,
-    }),
+    ...(isRouted(spec) && { [LABELS.routes]: routeLabel(spec) }),
   };
   const labels = Object.entries({ ...spec.labels, ...own }).map(([key, value]) => ({ key, value }));
   const onHost = spec.hostPorts.length > 0;
-  const listens = [...spec.ports, ...spec.hostPorts];
+  const listens = [
+    ...[...spec.ports, ...spec.hostPorts].map((number) => ({ number, protocol: "tcp" })),
+    ...publishedTaskPorts(spec, "udp").map((number) => ({ number, protocol: "udp" })),
+  ];
   return {
     name: spec.taskName,
     task_id: { value: "" },
@@ -91,7 +93,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
     discovery: {
       visibility: "CLUSTER",
       name: spec.taskName,
-      ports: { ports: listens.map((number) => ({ number, protocol: "tcp" })) },
+      ports: { ports: listens },
     },
   };
 }

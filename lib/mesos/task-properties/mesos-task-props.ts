@@ -36,13 +36,16 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly routes?: TaskRoute[];
   /**
-   * TCP and UDP ports of the cluster that lead to the task, for the networks that each of them names.
+   * TCP and UDP ports of the cluster that forward to the task, each for the networks that it names, at most 100. The cluster needs a
+   * `router`, and must be created in the same stack.
+   *
+   * A change restarts the task only if it changes the set of `taskPort`s, or the health check.
    *
    * @default - none
    */
   readonly publishedPorts?: PublishedPort[];
   /**
-   * Time that open requests of `routes` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
+   * Time that open requests of `routes` and connections of `publishedPorts` get before their replica is stopped, in seconds, from 0 to 120. New ones go to other replicas by then.
    *
    * @default 5
    */
@@ -51,7 +54,7 @@ export interface MesosTaskProps extends ContainerOptions {
    * Check that shows Mesos whether the task is healthy. The task counts as started once the check has passed, and is
    * killed and restarted when it is unhealthy.
    *
-   * @default - that of `routes`; without any, a task is healthy as long as its process runs
+   * @default - that of `routes`, or else a connection to the first TCP port of `publishedPorts`; without any, a task is healthy as long as its process runs
    */
   readonly healthCheck?: HealthCheck;
   /**

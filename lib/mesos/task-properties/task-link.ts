@@ -7,7 +7,7 @@ import { validatePort } from "./number-checks";
 export interface TaskLink {
   /** Name of the other task, which must be on the same cluster: the `taskName` of its `MesosTask`. */
   readonly taskName: string;
-  /** TCP port of the other task, one of its `ports` or `hostPorts`. */
+  /** Port of the other task: one of its `ports` or `hostPorts`, or a `taskPort` that it publishes. */
   readonly port: number;
   /**
    * Whether the other task must be running before this one is started.
@@ -27,7 +27,7 @@ export interface TaskLink {
 /** Options for `MesosTask.link`. */
 export interface TaskLinkOptions {
   /**
-   * TCP port to link to: one of the task's `ports` or `hostPorts`, or that of a route.
+   * Port to link to: one of the task's `ports` or `hostPorts`, that of a route, or a `taskPort` that it publishes.
    *
    * @default - the task's only port
    */

@@ -13,6 +13,7 @@ import { validateFiles, validateMemorySize, validateTmpfs } from "./mount-checks
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
+import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateLinkedPorts } from "./task-link";
 import { validateSecrets } from "./task-secret";
@@ -92,7 +93,7 @@ export const TASK_RULES = {
   ports: { kind: "numbers", check: validatePorts, default: () => [] },
   hostPorts: { kind: "numbers", check: validatePorts, default: () => [] },
   routes: { kind: "objects", check: validateRoutes, default: () => [] },
-  publishedPorts: { kind: "objects" },
+  publishedPorts: { kind: "objects", check: validatePublishedPorts, default: () => [] },
   drainSec: { kind: "number", check: wholeNumber(0, 120), default: () => 5 },
   volumes: { kind: "objects", check: validateVolumes, default: () => [] },
   files: { kind: "object", check: validateFiles },

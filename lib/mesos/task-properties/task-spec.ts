@@ -7,6 +7,7 @@ import { validateMemoryLimit } from "./limit-checks";
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
+import { withPublishedPorts } from "./published-port-checks";
 import { withRoutes } from "./route-checks";
 import { withMounts } from "./task-mounts";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
@@ -33,7 +34,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
-  return withMounts(scope, withRoutes(scope, task));
+  return withMounts(scope, withPublishedPorts(scope, withRoutes(scope, task)));
 }
 
 /** All properties of a task, given or by default. */

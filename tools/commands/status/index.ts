@@ -5,6 +5,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
 import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
+import { type PortState, portStates, portTable } from "../../cluster-client/published-ports";
 import {
   askRouters,
   routeRemarks,
@@ -55,6 +56,8 @@ sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
                    agent, reachable, address, and well (true if all is in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
   routes           its routes, with their responses and times
+  published_ports  each with port, protocol, taskPort, cidrs, and copies (the
+                   number of replicas that get new connections)
   volumes          each with name, path, subPath, state (ok, no-disk, no-data,
                    no-answer or unknown), used_bytes, free_bytes, backup (none,
                    ok or failed) and backup_time
@@ -110,7 +113,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     json ? [] : machineRemarks(cluster),
     json ? [] : rebootRemarks(cluster),
   ]);
-  const routes = routeStates(routers);
+  const [routes, ports] = [routeStates(routers), portStates(routers)];
   const remarks = [
     ...machines,
     ...launcherRemarks(replicas, machines),
@@ -122,8 +125,16 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   ];
   return {
     lines: json
-      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes)))]
-      : statusLines(WORDS, replicas, remarks, volumeTable(volumes), routeTable(routes), jobTable(jobs)),
+      ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports)))]
+      : statusLines(
+          WORDS,
+          replicas,
+          remarks,
+          volumeTable(volumes),
+          routeTable(routes),
+          portTable(ports),
+          jobTable(jobs),
+        ),
     ok: replicas.length + jobs.length > 0 && replicas.every(isHealthy) && jobs.every(isJobHealthy),
   };
 }
@@ -149,7 +160,9 @@ function withStates(
   replica: ReplicaStatus,
   seen: readonly SeenVolume[],
   routes: readonly RouteState[],
+  ports: readonly PortState[],
 ): object {
+  const published = ports.filter(({ task }) => task === replica.service);
   const volumes = replica.volumes?.map((one) => ({
     ...one,
     ...seen.find(({ name }) => name === one.name)?.seen,
@@ -158,6 +171,7 @@ function withStates(
     ...replica,
     volumes,
     routes: replica.routed && routes.filter(({ task }) => task === replica.service),
+    published_ports: published.length > 0 ? published : undefined,
   };
 }
 

@@ -47,7 +47,7 @@ export class ScriptReader {
   /** @param task its summary, if it is a service */
   constructor(
     private readonly role: Role | undefined,
-    private readonly task?: Pick<Task, "copies" | "routes">,
+    private readonly task?: Pick<Task, "copies" | "routes" | "publishedPorts">,
   ) {}
 
   public read(line: string): Reading {
@@ -82,7 +82,7 @@ export class ScriptReader {
       return { message, step: "failed; so has the previous version" };
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
     if (state.startsWith("has been TASK_RUNNING"))
-      return this.task?.routes ? { step: "waiting for the routers" } : {};
+      return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};
     const known = REPLICA_STATES.find(([pattern]) => pattern.test(state));
     return known === undefined ? { message } : { step: this.afterChange(replica, state, known[1]) };
   }

@@ -1,4 +1,5 @@
-import type { ClusterSummary } from "../../stacks/cluster-summary";
+import { networksText } from "../../cluster-client/published-ports";
+import type { ClusterSummary, Task } from "../../stacks/cluster-summary";
 import { triggersOf, uploadOf } from "./changes";
 import { areSameRoutes } from "./definitions";
 import type { Summary } from "./summary";
@@ -6,7 +7,7 @@ import { changedTriggers, type Service } from "./tasks";
 
 type RouteItem = Summary["routes"][number];
 
-/** Finds the services that stay, and whose routes change. The routes of a service that stops go with it. */
+/** Finds the services that stay, and whose routes or published ports change. The routes of a service that stops go with it. */
 export function routeItems(services: readonly Service[], clusters: readonly ClusterSummary[]): RouteItem[] {
   return services.flatMap((service) => {
     const {
@@ -16,8 +17,15 @@ export function routeItems(services: readonly Service[], clusters: readonly Clus
     const action = actionOf(service);
     if (action === undefined) return [];
     const task = clusters.find((one) => one.name === cluster)?.tasks?.find((one) => one.name === name);
-    return { name, cluster, action, detail: task?.routes?.join(", ") ?? "", addresses: [] };
+    return { name, cluster, action, detail: detailOf(task), addresses: [] };
   });
+}
+
+function detailOf({ routes = [], publishedPorts = [] }: Partial<Task> = {}): string {
+  const ports = publishedPorts.map(
+    ({ protocol, port, cidrs }) => `${protocol} ${port} for ${networksText(cidrs)}`,
+  );
+  return [...routes, ...ports].join(", ");
 }
 
 function actionOf({ name, resource }: Service): RouteItem["action"] | undefined {

@@ -8,6 +8,9 @@ import type { Place } from "./places";
 /** Ports at which the routers of agents serve the routes of tasks. */
 const ROUTER_PORTS = [80, 443];
 
+/** A network load balancer sends a published port 53 to another port of the agents, as in `lib/mesos/node/ports.ts`. */
+const [DNS_PORT, BALANCED_DNS_PORT] = [53, 6785];
+
 /** Ports at which all machines download from the internet. */
 const DOWNLOAD_PORTS = [80, 443];
 
@@ -36,8 +39,8 @@ export function connectionsOf(known: Template, places: readonly Place[]): Connec
       const from = reach.outside === "from" ? outsider(reach.from).id : placeOf(reach.from)?.boxId;
       const to = placeOf(reach.to);
       if (from === undefined || to === undefined) return [];
-      const { first, last } = reach.traffic;
-      const tasks = to.cluster && first === last ? tasksOn(to.cluster, first) : undefined;
+      const { first, last, protocol } = reach.traffic;
+      const tasks = to.cluster && first === last ? tasksOn(to.cluster, first, protocol) : undefined;
       return (tasks ?? [to.boxId]).map((box) => ({ from, to: box, label: labelOf(reach) }));
     }),
   };
@@ -61,19 +64,23 @@ function isDownload({ to, traffic: { protocol, first, last } }: Reach): boolean 
 
 /** Who can connect to agents that are machines of your own, and have no security groups. */
 export function openPortsOf(cluster: Cluster): Connections {
-  const open = (cluster.open ?? []).flatMap(({ port, cidrs }) =>
+  const ports = cluster.open && [
+    ...cluster.open.map((one) => ({ ...one, protocol: "tcp" })),
+    ...cluster.tasks.flatMap(({ publishedPorts = [] }) => publishedPorts),
+  ];
+  const open = (ports ?? []).flatMap(({ port, protocol, cidrs }) =>
     [cidrs]
       .flat()
       .flatMap((cidr) => networksOf(cidr))
-      .map((network) => ({ port, from: isEverywhere(network) ? "internet" : network })),
+      .map((network) => ({ port, protocol, from: isEverywhere(network) ? "internet" : network })),
   );
   return {
     outsiders: open.map(({ from }) => outsider(from)),
-    arrows: open.flatMap(({ from, port }) =>
-      (tasksOn(cluster, port) ?? [roleId(cluster, "agents")]).map((to) => ({
+    arrows: open.flatMap(({ from, port, protocol }) =>
+      (tasksOn(cluster, port, protocol) ?? [roleId(cluster, "agents")]).map((to) => ({
         from: outsider(from).id,
         to,
-        label: `port ${port}`,
+        label: `${protocol === "tcp" ? "port" : protocol} ${port}`,
       })),
     ),
   };
@@ -83,9 +90,14 @@ function outsider(name: string): Box {
   return { id: `outside ${name}`, lines: [name], isOutside: true };
 }
 
-/** The task that listens on a port of the agents, or all that the routers serve there; undefined if there are none. */
-function tasksOn(cluster: Cluster, port: number): string[] | undefined {
-  const own = cluster.tasks.find(({ hostPorts = [] }) => hostPorts.includes(port));
+/** The task that listens on a port of the agents or publishes it, or all that the routers serve there; undefined if there are none. */
+function tasksOn(cluster: Cluster, port: number, protocol: string): string[] | undefined {
+  const published = port === BALANCED_DNS_PORT ? DNS_PORT : port;
+  const own = cluster.tasks.find(
+    ({ hostPorts = [], publishedPorts = [] }) =>
+      hostPorts.includes(port) ||
+      publishedPorts.some((one) => one.port === published && one.protocol === protocol),
+  );
   const routed = cluster.tasks.filter(({ routes }) => routes !== undefined && ROUTER_PORTS.includes(port));
   const tasks = own === undefined ? routed : [own];
   return tasks.length === 0 ? undefined : tasks.map(({ name }) => taskId(cluster, name));

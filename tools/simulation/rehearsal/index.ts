@@ -59,9 +59,10 @@ export interface Rehearsal extends SimulatedAccount {
    * Opens a connection to a port at a machine's private address, by its instance's id.
    *
    * @param address of a task, to connect to that task from the machine instead
+   * @param protocol `udp` for a connection on which each line is a datagram in base64
    * @returns undefined when no agent of this id is connected to a task network
    */
-  dial(id: string, port: number, address?: string): Socket | undefined;
+  dial(id: string, port: number, address?: string, protocol?: string): Socket | undefined;
   /** Sets the faults of tasks on current and future machines, and replaces those set before. */
   plan(faults: Faults): void;
   /** Makes the machines accept connections without ever answering, as if they hung; or makes them answer again. */
@@ -117,7 +118,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     imageAdvice: () => images.advice,
     existingMachines: () => [...existing.machines(), ...own.machines()],
     machine: (id) => instance(id)?.machine,
-    dial: (id, port, address) => dialTasks(instance(id), port, address),
+    dial: (id, ...target) => dialTasks(instance(id), ...target),
     plan: (planned) => {
       faults = planned;
       for (const one of instances()) planFaults(one.machine.root, faults);
@@ -176,6 +177,7 @@ function dialTasks(
   agent: Instance | undefined,
   port: number,
   address?: string,
+  protocol?: string,
 ): ReturnType<Rehearsal["dial"]> {
-  return agent?.cluster.network?.dial(agent.machine.name, address ?? agent.machine.address, port);
+  return agent?.cluster.network?.dial(agent.machine.name, address ?? agent.machine.address, port, protocol);
 }

@@ -9,6 +9,7 @@ import type { NamedFault } from "./rehearsal-faults";
 import type { RehearsalStep, RehearsedService } from "./rehearsal-report";
 import type { RehearsedProject } from "./rehearsed-project";
 import { serviceStatus } from "./service-status";
+import { PublishedPorts } from "./router/published-ports";
 import { openShop } from "./shop";
 
 /** Options for the steps of a rehearsal. */
@@ -168,9 +169,16 @@ export class Play {
     print(`Your application: ${shop.url}`);
     if (this.project.account.routers().length > 0)
       print(`Any route, over HTTP: curl --header 'Host: NAME' ${shop.url}`);
+    const ports = new PublishedPorts(this.project.account);
+    const follow = async () => (await ports.follow()).forEach((line) => print(line));
+    await follow();
+    // a later deploy may publish others
+    const following = setInterval(() => void follow(), 2000);
     print("");
     print(`To destroy everything and remove its files, press Ctrl-C here, or run: kill ${process.pid}`);
     await this.interrupt.wait();
+    clearInterval(following);
+    ports.close();
     shop.close();
     return true;
   }

@@ -42,7 +42,10 @@ export function targetsOf({ task, port }: Route, routes: readonly Route[], repli
   if (port === undefined) return [];
   return [...replicas.matchAll(/^(\S+) (\S+) (\S+) \S+$/gm)].flatMap(
     ([, service, address = "", list = ""]): Target[] => {
-      const [first = 0, ...others] = list.split(",").map(Number);
+      const [first = 0, ...others] = list
+        .replace(/,[a-z]+\/\d+/g, "")
+        .split(",")
+        .map(Number);
       if (service !== task) return [];
       if ([first, ...others].includes(port)) return [[address, port]];
       const isRouted = routes.some((route) => route.task === task && route.port === first);

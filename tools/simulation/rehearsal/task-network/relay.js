@@ -6,6 +6,7 @@
  */
 const dgram = require("node:dgram");
 const net = require("node:net");
+const readline = require("node:readline");
 
 const listeners = new Map();
 
@@ -20,14 +21,27 @@ function join(one, other) {
   }
 }
 
+/** Sends each line of a connection as a datagram, and each answer back as a line, in base64. */
+function carryDatagrams(from, address, port) {
+  const to = dgram.createSocket("udp4", (answer) => from.write(`${answer.toString("base64")}\n`));
+  // nothing listens there yet
+  to.on("error", () => undefined);
+  from.on("close", () => to.close());
+  readline
+    .createInterface({ input: from })
+    .on("error", () => from.destroy())
+    .on("line", (line) => from.destroyed || to.send(Buffer.from(line, "base64"), port, address));
+}
+
 /** A connection from elsewhere. */
 function enter(from) {
   from.on("error", () => from.destroy());
   from.once("data", (data) => {
     const end = data.indexOf("\n");
-    const [address, port] = data.subarray(0, end).toString().split(" ");
+    const [address, port, protocol] = data.subarray(0, end).toString().split(" ");
     from.unshift(data.subarray(end + 1));
-    join(from, net.connect({ port: Number(port), host: address }));
+    if (protocol === "udp") carryDatagrams(from, address, Number(port));
+    else join(from, net.connect({ port: Number(port), host: address }));
   });
 }
 

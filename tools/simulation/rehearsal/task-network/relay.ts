@@ -63,11 +63,11 @@ export class Relay {
     if (this.child.connected) this.child.send(ways);
   }
 
-  /** Opens a connection in the machine's network. */
-  public connect(address: string, port: number): net.Socket {
+  /** Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. */
+  public connect(address: string, port: number, protocol = "tcp"): net.Socket {
     // a relative path is shorter
     const socket = net.connect(path.relative(process.cwd(), path.join(this.folder, this.socket)));
-    socket.write(`${address} ${port}\n`);
+    socket.write(`${address} ${port} ${protocol}\n`);
     return socket;
   }
 

@@ -58,8 +58,10 @@ export class TaskNetwork {
   }
 
   /** Opens a connection to an address from an agent's network. */
-  public dial(machine: string, address: string, port: number): net.Socket | undefined {
-    return this.relays.get(machine)?.connect(address, port);
+  public dial(machine: string, address: string, port: number, protocol?: string): net.Socket | undefined {
+    // Relays pass only TCP on to each other.
+    const own = protocol === "udp" ? this.reached().find((task) => task.address === address) : undefined;
+    return this.relays.get(own?.machine ?? machine)?.connect(address, port, protocol);
   }
 
   private tellAll(): void {

@@ -21,6 +21,17 @@ const APPLICATION_ONLY = [
   "idle_timeout",
 ];
 
+/**
+ * Protocols of the target groups to which a listener of a network load balancer can forward.
+ *
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/network/load-balancer-target-groups.html
+ */
+const CARRIED: Readonly<Record<string, readonly string[]>> = {
+  TCP: ["TCP", "TCP_UDP"],
+  UDP: ["UDP", "TCP_UDP"],
+  TCP_UDP: ["TCP_UDP"],
+};
+
 /** @see https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/lb */
 export const LOAD_BALANCER: Rules = {
   plan: ({ prior, planned }) => {
@@ -133,6 +144,17 @@ function refuseListener(object: Fields, { cloud }: World): void {
     throw new CloudError(
       "DuplicateListener",
       "A listener already exists on this port for this load balancer",
+    );
+  }
+  const groups = targetGroups(object).map((id) => cloud.get("aws_lb_target_group", text(id) ?? ""));
+  const carried = CARRIED[text(object.protocol) ?? ""];
+  if (
+    carried !== undefined &&
+    groups.some((group) => group !== undefined && !carried.includes(text(group.protocol) ?? ""))
+  ) {
+    throw new CloudError(
+      "IncompatibleProtocols",
+      "The listener and the target group have incompatible protocols",
     );
   }
   if (object.protocol === "HTTPS" && text(object.certificate_arn) === undefined) {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Prints the commands by which the owner of a host opens its firewall. Sourced after node.sh.
 #
-# The caller sets the traffic: `way` (in, out or through), `interface`, `protocol`, `port`, and `networks`, which is empty for all.
+# The caller sets the traffic: `way` (in, out, through or to-task), `interface`, `protocol`, `port`, and `networks`, which is empty for all.
 # It also sets the rule that blocks it: `program`, `family`, `table`, `chain` and `rule`, and what it has `dropped`: request or answer.
 # Weave's network is opened as a whole, because tasks get any port.
 # shellcheck disable=SC2154
@@ -35,6 +35,7 @@ commands_ufw() {
   if [[ $chain == ufw-user-* ]]; then allow="prepend allow"; fi
   case $way,$interface,$protocol in
     through,*) echo "open sudo ufw route $allow in on weave" ;;
+    to-task,*) echo "open sudo ufw route $allow out on weave from ${network:-any}" ;;
     *,weave,*) echo "open sudo ufw $allow $way on weave" ;;
     *,tcp | *,udp) echo "open sudo ufw $allow $way proto $protocol from ${network:-any} to any port $port" ;;
     *,50) echo "open sudo ufw $allow $way proto esp from any to any" ;;
@@ -45,7 +46,7 @@ commands_ufw() {
 
 commands_firewalld() {
   local zone what="port port=$port protocol=$protocol" first='' add
-  if [[ $interface == weave || $way == through ]]; then
+  if [[ $interface == weave || $way == through || $way == to-task ]]; then
     add="--zone=trusted --change-interface=weave"
   else
     if [[ $chain =~ ^(filter_)?IN_([^_]+)(_deny|_pre|_post)?$ ]]; then
@@ -73,6 +74,7 @@ commands_iptables() {
   if ((port > 0)); then match+=" --dport $port"; fi
   case $dropped,$way,$interface in
     answer,*) echo "$insert -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT" ;;
+    *,to-task,*) echo "$insert -o weave -m conntrack --ctstate DNAT -j ACCEPT" ;;
     *,through,* | *,in,weave) echo "$insert -i weave -j ACCEPT" ;;
     *,out,weave) echo "$insert -o weave -j ACCEPT" ;;
     *) echo "$insert ${network:+-s $network }$match -j ACCEPT" ;;
@@ -89,6 +91,7 @@ commands_nft() {
   if ((port > 0)); then match="$protocol dport $port"; fi
   case $dropped,$way,$interface in
     answer,*) echo "$insert ct state established,related accept" ;;
+    *,to-task,*) echo "$insert oifname weave ct status dnat accept" ;;
     *,through,*) printf '%s\n' "$insert iifname weave accept" "$insert oifname weave ct state established,related accept" ;;
     *,in,weave) echo "$insert iifname weave accept" ;;
     *,out,weave) echo "$insert oifname weave accept" ;;

@@ -21,7 +21,7 @@ declare -A copy_counted=() copy_placed=()
 # Whether this host has a rule that could block something.
 copy_is_needed() {
   {
-    nft list ruleset | sed '/^table inet cdktf_mesos /,/^}/d'
+    nft list ruleset | sed -E '/^table (inet|ip) cdktf_mesos /,/^}/d'
     if copy_has_legacy; then iptables-legacy-save; fi
   } 2>&1 | grep -Ei 'drop|reject' >/dev/null
 }
@@ -106,6 +106,8 @@ copy_weave_rules() {
     copy_in "$COPY_HOST" "$program" --wait -I FORWARD -o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT || return
     copy_counted[$program]=$(copy_drops "$program")
   done
+  # from "weave expose"
+  copy_in "$COPY_HOST" iptables-nft --wait -I FORWARD -o weave -d "$1" -j ACCEPT || return
   copy_in "$COPY_HOST" iptables-nft -t nat -A POSTROUTING -s "$1" ! -d "$1" -j MASQUERADE
 }
 
@@ -133,6 +135,15 @@ RULES
     if read -r -t 0.1 -u "$copy_events"; then return; fi
   done
   return 1
+}
+
+# Forwards a port to a task, as the router does: copy_publish PROTOCOL PORT ADDRESS
+copy_publish() {
+  copy_in "$COPY_HOST" nft --file - <<RULES
+add chain ip cdktf_mesos published { type nat hook prerouting priority -110; }
+flush chain ip cdktf_mesos published
+add rule ip cdktf_mesos published iifname != "weave" $1 dport $2 dnat to $3
+RULES
 }
 
 # Puts a packet with a new port into the trace.
