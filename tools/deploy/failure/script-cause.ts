@@ -115,8 +115,8 @@ function lastOutput(lines: readonly string[], detail: readonly string[]): string
 
 function commandsFor({ kind, name }: Role, lines: readonly string[]): string[] {
   const word = shellWord(name);
-  // the check of the agents names its own command
-  if (kind === "cluster" && lines.some((line) => line.endsWith(" renew"))) return [];
+  // the check of the agents
+  if (kind === "cluster" && lines.some((line) => line.endsWith(" renew"))) return ["renew"];
   // without a verdict, it has not reached the launcher, and neither would these commands
   const hasRun = lines.some((line) => /^wait-(?:service|run): /.test(line));
   // the last lines are now those of the previous version; a rehearsal keeps no older ones
