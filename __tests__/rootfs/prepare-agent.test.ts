@@ -55,7 +55,8 @@ describe("prepare-agent", () => {
       return sandbox.read("sys/fs/cgroup/mesos/memory.max");
     };
 
-    expect(await limitWith(100)).toBe(`${machineMiB - 768}M\n`);
+    expect(await limitWith(100)).toBe(`${356 + Math.floor(machineMiB / 8)}M\n`);
+    expect(await limitWith(machineMiB - 1100)).toBe(`${machineMiB - 768}M\n`);
     expect(await limitWith(machineMiB)).toBe(`${machineMiB + 256}M\n`);
   });
 

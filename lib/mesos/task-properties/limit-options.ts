@@ -17,7 +17,8 @@ export interface LimitOptions {
    * is reserved, and counts when tasks are placed.
    *
    * If an agent runs out of memory, the kernel kills a task that uses more than it has reserved, and `status` says so. Which tasks do is
-   * checked once a second. Needs a renewed agent.
+   * checked once a second. All tasks of an agent together get at most what it offers, 256 MiB, and an eighth of its machine.
+   * Needs a renewed agent.
    *
    * @default - `memoryMiB`
    */

@@ -36,14 +36,12 @@ rank_for_oom() {
 # Gives the highest score while the task is beyond its reservation: follow_usage RESERVED_BYTES SCORE_WITHIN. It starts no programs, and
 # ends with the container.
 follow_usage() {
-  local name bytes used pid score last=$2
+  local statistics pid score last=$2 pattern=$'\nanon ([0-9]+).*\nshmem ([0-9]+)'
   exec 3<> <(:)
   while ! read -r -t 1 -u 3 && [[ -e $memory/memory.stat ]]; do
-    used=0
-    while read -r name bytes; do
-      if [[ $name == anon || $name == shmem ]]; then used=$((used + bytes)); fi
-    done <"$memory/memory.stat"
-    score=$((used > $1 ? 1000 : $2))
+    read -r -d '' statistics <"$memory/memory.stat" || true
+    [[ $'\n'$statistics =~ $pattern ]] || continue
+    score=$((BASH_REMATCH[1] + BASH_REMATCH[2] > $1 ? 1000 : $2))
     if ((score == last)); then continue; fi
     last=$score
     while read -r pid; do echo "$score" >"/proc/$pid/oom_score_adj" || true; done <"$memory/cgroup.procs"
