@@ -704,6 +704,10 @@ export const TEXTS: Places<string> = {
     like: ["KILL"],
     put: (stack, name) => task(stack, { capabilities: [name] }),
   },
+  "LimitOptions.ulimits": {
+    like: ["memlock"],
+    put: (stack, name) => task(stack, { ulimits: { [name]: { soft: 7 } } }),
+  },
   "ContainerOptions.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MailOptions.sender": {

@@ -61,3 +61,20 @@ it("status --usage has the agents measure each replica, and says which needs oth
     "db-2: not measured; Mesos reports nothing while a task starts, or without the cgroup controllers cpu and memory",
   ]);
 });
+
+test("compares a task that may grow with its limit, and names it while it uses more than it has reserved", () => {
+  const growing = (copy: string, usedMiB: number) => ({
+    ...{ copy, restarts: 0, memory_bytes: usedMiB * 2 ** 20 },
+    ...{ memory_reserved_bytes: 64 * 2 ** 20, memory_limit_bytes: 512 * 2 ** 20 },
+  });
+
+  expect(usageLines(TERMINAL_WORDS, [growing("a-1", 90), growing("b-1", 200), growing("c-1", 500)])).toEqual([
+    "replica  CPUs  MiB of memory         restarts",
+    "a-1      -     90 of 64, limit 512   0",
+    "b-1      -     200 of 64, limit 512  0",
+    "c-1      -     500 of 64, limit 512  0",
+    "",
+    "c-1: close to the memory limit, at which Linux kills it; raise 'memoryLimitMiB'",
+    "b-1, c-1: more memory used than reserved, so Linux may kill it if its agent runs out; to prevent that, raise 'memoryMiB'",
+  ]);
+});
