@@ -216,10 +216,10 @@ export function imageNameOf({ container }: Pick<TaskInfo, "container">): string 
 }
 
 /** A network that a container joins. A CNI plugin gets all of this. */
-export interface NetworkInfo {
+export type NetworkInfo = {
   readonly name?: string;
   readonly labels?: TaskInfo["labels"];
-}
+};
 
 /** The CNI networks a task's container joins. */
 export function networksOf({ container }: Pick<TaskInfo, "container">): readonly string[] {

@@ -44,7 +44,12 @@ export function answerOverTcp(socket: net.Socket, config: DnsConfig, records: ()
   });
 }
 
-async function respond(config: DnsConfig, records: Records, message: Buffer): Promise<Buffer | undefined> {
+/** The answer to a query; undefined if it cannot be read. */
+export async function respond(
+  config: DnsConfig,
+  records: Records,
+  message: Buffer,
+): Promise<Buffer | undefined> {
   const query = decode(message);
   const [question] = query?.questions ?? [];
   if (query === undefined || question === undefined) return undefined;

@@ -57,21 +57,22 @@ function listen(target, socket) {
   listeners.set(target, server.listen(Number(port), address));
 }
 
-/** DNS queries are answered over TCP only. Images with musl begin with UDP, and change over if an answer says that it is cut off. */
-function referToTcp(nameServer) {
-  const dns = dgram.createSocket("udp4", (query, { port, address }) => {
-    if (query.length < 12) return;
-    query[2] |= 0x82;
-    dns.send(query, port, address);
-  });
-  dns.on("error", () => dns.close()).bind(53, nameServer);
+/** Passes DNS queries over UDP to the parent, which sends the same message back with its answer. */
+function takeQueries(server) {
+  const socket = dgram.createSocket("udp4", (query, { port, address }) =>
+    process.send({ dns: query.toString("base64"), server, port, address }),
+  );
+  socket.on("error", () => undefined).bind(53, server);
+  return [server, socket];
 }
 
-// the name servers of tasks in images, without an application and with one
-referToTcp("169.254.1.1");
-referToTcp("127.0.0.11");
+/** The name servers of tasks in images, without an application and with one. */
+const nameServers = new Map(["169.254.1.1", "127.0.0.11"].map(takeQueries));
 
 process.on("message", (targets) => {
+  const { dns, port, address } = targets;
+  if (dns !== undefined)
+    return nameServers.get(targets.server).send(Buffer.from(dns, "base64"), port, address);
   for (const [target, server] of listeners) {
     if (target in targets) continue;
     server.close();

@@ -63,6 +63,16 @@ export class Relay {
     if (this.child.connected) this.child.send(ways);
   }
 
+  /** Has a function answer the DNS queries that tasks in images send over UDP. */
+  public answerDns(answer: (query: Buffer, from: string) => Promise<Buffer | undefined>): void {
+    this.child.on("message", (query: { dns: string; address: string }) => {
+      void answer(Buffer.from(query.dns, "base64"), query.address).then((dns) => {
+        if (dns && this.child.connected)
+          this.child.send({ ...query, dns: dns.toString("base64") }, () => undefined);
+      });
+    });
+  }
+
   /** Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. */
   public connect(address: string, port: number, protocol = "tcp"): net.Socket {
     // a relative path is shorter

@@ -5,14 +5,17 @@ import { namesOf } from "./application-names";
 /** `/etc/resolv.conf` of an agent. Queries use TCP, because a machine's listeners support nothing else. */
 export const RESOLV_CONF = "nameserver 127.0.0.1\noptions use-vc\n";
 
+/** The name server of a task in an application. */
+export const APPLICATION_DNS = "127.0.0.11";
+
 /**
- * The address at which a task reaches the DNS of its agent. That tells applications apart by where a query comes from: on the machine's
- * network, one to a task's own address also comes from it.
+ * The address at which a task reaches the DNS of its agent. Simulated images share the machine's network, so only this address shows which
+ * of them asks.
  *
  * @param isWhole whether it runs in a real image, with a network of its own
  */
 export function nameServerOf(task: TaskInfo, address: string, isWhole: boolean): string {
-  if (namesOf(task).length > 0) return isWhole ? "127.0.0.11" : address;
+  if (namesOf(task).length > 0) return isWhole ? APPLICATION_DNS : address;
   return isWhole ? "169.254.1.1" : "127.0.0.1";
 }
 

@@ -1,12 +1,13 @@
 import type * as net from "node:net";
 import { DNS_DEFAULTS, type DnsConfig } from "../../mesos/dns/config";
-import { answerOverTcp } from "../../mesos/dns/dns-server";
+import { answerOverTcp, respond } from "../../mesos/dns/dns-server";
 import { type MesosState, type Records, recordsOf } from "../../mesos/dns/records";
 import { type ClusterState, runningAnywhere, type Task } from "../../mesos/cluster-state";
 import { stateJson } from "../../mesos/http/state-json";
 import type { Machine } from "../machine";
 import type { ApplicationNames } from "./application-names";
 import type { Relay, Ways } from "./relay";
+import { APPLICATION_DNS } from "./resolv-conf";
 
 /** Port on which an agent answers DNS queries. */
 export const DNS_PORT = 53;
@@ -35,10 +36,15 @@ export class TaskNetwork {
 
   /** Connects an agent. */
   public connect(machine: Machine, relay: Relay): void {
+    const seenFrom = (address?: string) =>
+      new Map([...this.records(), ...this.applications.seenFrom(address)]);
     machine.listener(DNS_PORT)?.on("connection", (socket) => {
-      const records = () => new Map([...this.records(), ...this.applications.seenFrom(socket.remoteAddress)]);
-      answerOverTcp(socket, CONFIG, records);
+      // a simulated image in an application asks at its own address
+      const { localAddress, remoteAddress } = socket;
+      const task = localAddress === APPLICATION_DNS ? remoteAddress : localAddress;
+      answerOverTcp(socket, CONFIG, () => seenFrom(task));
     });
+    relay.answerDns((query, from) => respond(CONFIG, seenFrom(from), query));
     this.relays.set(machine.name, relay);
     this.tellAll();
   }

@@ -115,7 +115,10 @@ describeAsRoot("an image that a rehearsal was given", () => {
       `mkdir -p /run/cdktf-mesos; echo '${table.join("\n")}' >/run/cdktf-mesos/names`,
     );
     const labels = { labels: [{ key: "cdktf-mesos:names", value: "blog own" }] };
-    const script = "grep nameserver /etc/resolv.conf; for name in cache db nas; do ping $name; done";
+    // nslookup asks over UDP only, as musl did until 1.2.4
+    const script =
+      "grep nameserver /etc/resolv.conf; for name in cache db nas; do ping $name; done; " +
+      "busybox nslookup -type=a own | grep -c 10.32";
     const ping =
       'ping() { echo "$1 $(busybox ping -c 1 -w 1 "$1" 2>&1 | grep -Eo -m 1 "([0-9]+[.]){3}[0-9]+|bad address")"; }';
     const variables = [
@@ -127,7 +130,7 @@ describeAsRoot("an image that a rehearsal was given", () => {
 
     const output = await onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/stdout || true`);
     expect(output.join("")).toContain(
-      "nameserver 127.0.0.11\ncache 10.32.9.1\ndb bad address\nnas 192.0.2.7\n",
+      "nameserver 127.0.0.11\ncache 10.32.9.1\ndb bad address\nnas 192.0.2.7\n1\n",
     );
   });
 
