@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { App, TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
+import { withMounts } from "../../lib/mesos/task-definitions/mount-info";
 import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import { exceedsLimits, FILE_LIMITS } from "../../lib/mesos/task-properties/file-source";
 import { measureSource } from "../../lib/mesos/task-properties/files-archive";
@@ -27,7 +28,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(folder, { recursive: true }));
 
 const propsOf = (props: Partial<MesosTaskProps>) => ({ cluster, taskName: "web", image: "nginx", ...props });
-const specOf = (props: Partial<MesosTaskProps>) => taskSpec(stack, propsOf(props));
+const specOf = (props: Partial<MesosTaskProps>) => withMounts(stack, taskSpec(stack, propsOf(props)));
 const mountsOf = (props: Partial<MesosTaskProps>) =>
   specOf(props).environment.CDKTF_MESOS_MOUNTS?.split("\n");
 const hashOf = (file: TaskFile) => specOf({ files: { "/a": file } }).environment.CDKTF_MESOS_FILES;

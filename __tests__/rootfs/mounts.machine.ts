@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { storeArchive, withFiles } from "../../launcher/model/task-files";
 import { type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
 import type { TaskInfo } from "../../lib/mesos/task-definitions/definition-format";
+import { withMounts } from "../../lib/mesos/task-definitions/mount-info";
 import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
 import { TestHost } from "../launcher/support/test-host";
@@ -51,7 +52,10 @@ function start(props: Partial<MesosTaskProps>, script: string, hasArchive = true
   const stack = testStack();
   const cluster = importedCluster(stack);
   const volumes = [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/run/data" }];
-  const spec = taskSpec(stack, { cluster, taskName: "web", image: "nginx", volumes, ...props });
+  const spec = withMounts(
+    stack,
+    taskSpec(stack, { cluster, taskName: "web", image: "nginx", volumes, ...props }),
+  );
   const info = taskInfo(spec, "web-1");
   const value = { type: "VALUE", value: { data: Buffer.from(SECRET).toString("base64") } };
   const fetched = JSON.stringify(info, (key, member: unknown) => (key === "secret" ? value : member));

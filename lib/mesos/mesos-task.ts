@@ -11,6 +11,7 @@ import {
 } from "./installation";
 import { launcherTriggers } from "./launcher-access";
 import type { TaskInfo } from "./task-definitions/definition-format";
+import { withMounts } from "./task-definitions/mount-info";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
 import { TASK_DOMAIN } from "./task-definitions/task-domain";
 import { replicaNames, taskInfo } from "./task-definitions/task-info";
@@ -47,7 +48,7 @@ export class MesosTask extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
-    const spec = taskSpec(this, props);
+    const spec = withMounts(this, taskSpec(this, props));
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
     const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));

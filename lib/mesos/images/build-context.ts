@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { type FileKind, kindOf } from "../../private/file-kind";
 import type { DockerIgnore } from "./docker-ignore";
 
 /** A file, link or folder that a build can see. */
 export interface ContextEntry {
   /** Relative to the context, with slashes. */
   readonly path: string;
-  /** As in git, a file is only executable or not: other rights differ from one computer to the next. */
-  readonly kind: "file" | "program" | "link" | "folder";
+  readonly kind: FileKind;
 }
 
 /** Each synth reads all files, so more would make every command slow. */
@@ -52,14 +52,6 @@ export function listContext(
   };
   visit("");
   return entries;
-}
-
-/** Sockets, pipes and devices have none. */
-export function kindOf(stats: fs.Stats): ContextEntry["kind"] | undefined {
-  if (stats.isSymbolicLink()) return "link";
-  if (stats.isDirectory()) return "folder";
-  if (!stats.isFile()) return undefined;
-  return stats.mode & 0o100 ? "program" : "file";
 }
 
 /** The paths of scripts whose line with `#!` ends in CR. Windows marks no file as executable, so their names count too. */

@@ -3,6 +3,7 @@ import { ValidationError } from "../../errors";
 import { type PropertyKinds, refuseUnknown, validateKinds } from "../../private/property-kinds";
 import { LABELS, type TaskInfo } from "../task-definitions/definition-format";
 import { nameLabels } from "../task-definitions/name-info";
+import { withMounts } from "../task-definitions/mount-info";
 import { taskInfo } from "../task-definitions/task-info";
 import type { ContainerOptions } from "../task-properties/container-options";
 import { wholeNumber } from "../task-properties/number-checks";
@@ -60,7 +61,7 @@ export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
   wholeNumber(1, 7 * 86400)(scope, "timeLimitSec", timeLimitSec);
   wholeNumber(1, 100)(scope, "tries", tries);
   wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);
-  const task = taskSpec(scope, { ...props, taskName: jobName });
+  const task = withMounts(scope, taskSpec(scope, { ...props, taskName: jobName }));
   if (task.links.some(({ restartAfter }) => restartAfter)) {
     throw new ValidationError(
       scope,

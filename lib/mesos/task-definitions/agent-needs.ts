@@ -1,6 +1,6 @@
 /** The one place that says which properties of a task need an agent that a later release has set up. */
 import type { TaskSpec } from "../task-properties/task-rules";
-import { MOUNTS_VARIABLE, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
+import { needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
 import { volumeInfo } from "./volume-info";
 
 /** A property that a task uses, and the least level of an agent that carries it out. See `AGENT_LEVEL`. */
@@ -19,14 +19,15 @@ const PREFIX = "CDKTF_MESOS_";
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
   CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
-  // Several properties share it, which `OTHERS` lists.
-  [MOUNTS_VARIABLE]: { property: "mounts", level: 0 },
 };
 
 /** Properties that need a renewed agent, although they set no such variable. */
 const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
   { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
+  // `withMounts` adds the variables of these four to the task's own.
+  { property: "files", level: 1, isUsed: (spec) => spec.archive !== undefined },
+  { property: "readOnlyRoot", level: 1, isUsed: (spec) => Boolean(spec.readOnlyRoot) },
   { property: "tmpfs", level: 1, isUsed: ({ tmpfs = [] }) => tmpfs.length > 0 },
   { property: "sharedMemoryMiB", level: 1, isUsed: (spec) => spec.sharedMemoryMiB !== undefined },
   { property: "volumes", level: 1, isUsed: (spec) => needsWrapper(spec.volumes.map(volumeInfo)) },

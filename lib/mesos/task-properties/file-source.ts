@@ -1,7 +1,7 @@
 /** The limits of `files`, and the list of what is behind `TaskFile.fromPath`. */
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { type ContextEntry, kindOf } from "../images/build-context";
+import { type FileKind, kindOf } from "../../private/file-kind";
 
 /** Limits for all `files` of a task together. */
 export const FILE_LIMITS = {
@@ -26,7 +26,9 @@ export interface FilesSize {
 }
 
 /** A file, link or folder in a source. The path is empty for the source itself, and otherwise begins with a slash. */
-export interface SourceEntry extends ContextEntry {
+export interface SourceEntry {
+  readonly path: string;
+  readonly kind: FileKind;
   readonly bytes: number;
 }
 

@@ -9,7 +9,6 @@ import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { withPublishedPorts } from "./published-port-checks";
 import { withRoutes } from "./route-checks";
-import { withMounts } from "./task-mounts";
 import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
@@ -34,7 +33,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
-  return withMounts(scope, withPublishedPorts(scope, withRoutes(scope, task)));
+  return withPublishedPorts(scope, withRoutes(scope, task));
 }
 
 /** All properties of a task, given or by default. */

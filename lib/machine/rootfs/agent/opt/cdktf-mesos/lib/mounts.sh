@@ -7,29 +7,29 @@
 
 # Call it in the sandbox, once the volumes are in place. OWNER is the task's user and group, as numbers.
 mount_for_task() ( # ROOT OWNER
-  local root=$1 user=$2 stage=.mounts kind name detail path target
+  local user=$2 stage=.mounts kind name detail path target
   export LC_ALL=C
   # Only this executor sees what is in it.
   mkdir "$stage"
   mount --types tmpfs --options mode=0700,nosuid,nodev files "$stage"
-  if [[ -n ${CDKTF_MESOS_FILES:-} ]]; then unpack_files "$root" "$stage"; fi
+  if [[ -n ${CDKTF_MESOS_FILES:-} ]]; then unpack_files "$1" "$stage"; fi
 
   while IFS=$'\t' read -r kind name detail path; do
     if [[ $kind != volume ]]; then continue; fi
     mkdir "$stage/$name"
-    open_in_root target "$root" "$path" folder
+    open_in_root target "$1" "$path" folder
     mount --no-canonicalize --rbind "$target" "$stage/$name"
   done <<<"$CDKTF_MESOS_MOUNTS"
 
   while IFS=$'\t' read -r kind name detail path; do
     case $kind in
       tmpfs)
-        open_in_root target "$root" "$path" folder
+        open_in_root target "$1" "$path" folder
         mount --no-canonicalize --types tmpfs --options "nosuid,nodev,$detail" tmpfs "$target"
         ;;
       file | folder | volume)
         if [[ $detail != - ]]; then chown --recursive --no-dereference "${detail/user/$user}" "$stage/$name"; fi
-        open_in_root target "$root" "$path" "${kind/volume/folder}"
+        open_in_root target "$1" "$path" "${kind/volume/folder}"
         [[ $target -ef $stage/$name ]] || mount --no-canonicalize --rbind "$stage/$name" "$target"
         ;;
     esac

@@ -2,16 +2,11 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import {
-  FILE_PREFIX,
-  FILES_VARIABLE,
-  MOUNTS_VARIABLE,
-  VOLUMES_VARIABLE,
-} from "../task-definitions/definition-format";
-import { type FilesArchive, packFiles } from "./files-archive";
-import type { TaskTmpfs } from "./mount-options";
-import type { TaskFile } from "./task-file";
-import type { CompleteTask } from "./task-rules";
+import { FILE_PREFIX, FILES_VARIABLE, MOUNTS_VARIABLE, VOLUMES_VARIABLE } from "./definition-format";
+import { type FilesArchive, packFiles } from "../task-properties/files-archive";
+import type { TaskTmpfs } from "../task-properties/mount-options";
+import type { TaskFile } from "../task-properties/task-file";
+import type { CompleteTask } from "../task-properties/task-rules";
 
 /** A line of `MOUNTS_VARIABLE`. */
 interface MountStep {

@@ -1,0 +1,12 @@
+import type { Stats } from "node:fs";
+
+/** As in git, a file is only executable or not: other rights differ from one computer to the next. */
+export type FileKind = "file" | "program" | "link" | "folder";
+
+/** Sockets, pipes and devices have none. */
+export function kindOf(stats: Stats): FileKind | undefined {
+  if (stats.isSymbolicLink()) return "link";
+  if (stats.isDirectory()) return "folder";
+  if (!stats.isFile()) return undefined;
+  return stats.mode & 0o100 ? "program" : "file";
+}
