@@ -1,3 +1,4 @@
+import { portStates, portTable } from "../../../tools/cluster-client/published-ports";
 import { routeRemarks, type RouteState, routeStates, routeTable } from "../../../tools/cluster-client/routes";
 
 const DAY_SEC = 86_400;
@@ -52,5 +53,15 @@ it("names a router that does not run, a missing certificate, and your own one tw
   expect(routeRemarks(REPORTS, 0)).toEqual([
     ...always,
     "your certificate for a.com ends on 1970-01-11; deploy a new one",
+  ]);
+});
+
+test("the table of published ports has each once, with its first networks", () => {
+  const cidrs = [1, 2, 3, 4].map((last) => `192.0.2.${last}/32`);
+  const ports = [{ port: 53, protocol: "udp", task: "dns", taskPort: 5353, copies: 2, cidrs }];
+
+  expect(portTable(portStates([{ ports }, {}, { ports }]))).toEqual([
+    expect.stringMatching(/^published port +task +replicas +open to$/),
+    expect.stringMatching(/^udp 53 +dns:5353 +2 +192.0.2.1\/32 \S+ \S+ and 1 more$/),
   ]);
 });

@@ -1,6 +1,8 @@
 /** Protocol of a published port. */
 export enum PortProtocol {
+  /** Connections, as of databases, SSH and MQTT. */
   TCP = 0,
+  /** Datagrams, as of DNS and games. */
   UDP = 1,
 }
 

@@ -10,7 +10,7 @@ import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
 import { MesosTask } from "../../../../lib/mesos/mesos-task";
 import type { MesosTaskProps } from "../../../../lib/mesos/task-properties/mesos-task-props";
 import { UpdateStrategy } from "../../../../lib/mesos/task-properties/update-strategy";
-import { importedCluster } from "../../../support/stacks";
+import { testCluster, importedCluster } from "../../../support/stacks";
 import { itemsOf, planOf, summaryOf, synthesized, textOf } from "./plans";
 
 type Props = Partial<MesosTaskProps>;
@@ -140,6 +140,18 @@ test("routes are added, changed and removed", () => {
   const plan = planOf(first, at("b.example.com"));
   expect(itemsOf(plan, "routes")).toEqual(["change web: b.example.com"]);
   expect(itemsOf(plan, "services")).toEqual(["check web: new routes; running tasks continue"]);
+});
+
+test("a published port shows its networks, and changing them restarts nothing", () => {
+  const openTo = (cidr: string) =>
+    synthesized((stack) => {
+      const cluster = testCluster(stack, { agentCount: 1, router: { cidrs: [] } });
+      const publishedPorts = [{ port: 1883, cidrs: [cidr] }];
+      new MesosTask(stack, "Mqtt", { cluster, taskName: "mqtt", image: "mqtt:1", publishedPorts });
+    });
+  const plan = planOf(openTo("192.0.2.0/24"), openTo("0.0.0.0/0"));
+  expect(itemsOf(plan, "routes")).toEqual(["change mqtt: tcp 1883 for 0.0.0.0/0"]);
+  expect(itemsOf(plan, "services")).toEqual(["check mqtt: new routes; running tasks continue"]);
 });
 
 test("a database without a volume loses its data in a restart, and its followers restart too", () => {

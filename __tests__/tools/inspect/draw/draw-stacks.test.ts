@@ -5,7 +5,14 @@ import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack } from "cdktf";
 
-import { HostCluster, LoadBalancer, MesosCluster, MesosTask } from "../../../../lib";
+import {
+  HostCluster,
+  LoadBalancer,
+  MesosCluster,
+  MesosTask,
+  NetworkLoadBalancer,
+  PortProtocol,
+} from "../../../../lib";
 import { drawStacks, mermaidChart, readStacks, type Stack } from "../../../../tools/inspect/draw";
 import { countCalls } from "../../../support/count-calls";
 import { testApp, testCluster, testStack } from "../../../support/stacks";
@@ -24,6 +31,29 @@ function stackIn(app: App, name: string): TerraformStack {
 const linesOf = (chart: string) => chart.split("\n").map((line) => line.trim());
 
 describe("drawStacks", () => {
+  it.each(["agents", "balancer", "hosts"])("draws a published port to its task, through the %s", (way) => {
+    const stack = testStack();
+    const router = { cidrs: [] };
+    const hosts = { masters: [{ host: "192.168.1.11" }], agents: [{ host: "192.168.1.12" }] };
+    const cluster =
+      way === "hosts"
+        ? new HostCluster(stack, "Cluster", {
+            clusterName: "home",
+            ...hosts,
+            ssh: { privateKeyFile: "/key" },
+            router,
+          })
+        : testCluster(stack, { agentCount: 1, router });
+    if (way === "balancer") new NetworkLoadBalancer(stack, "Balancer", { cluster: cluster as MesosCluster });
+    const publishedPorts = [{ port: 27015, protocol: PortProtocol.UDP, cidrs: ["192.0.2.0/24"] }];
+    new MesosTask(stack, "Game", { cluster, taskName: "game", image: "game:1", publishedPorts });
+    const chart = chartOf(stack);
+    const idOf = (label: string) => new RegExp(`(n\\d+)\\W+${label}`).exec(chart)?.[1];
+
+    expect(chart).toContain(`${idOf("192.0.2.0/24")} -->|"udp 27015"|`);
+    expect(chart).toContain(`-->|"udp 27015"| ${idOf("game")}\n`);
+  });
+
   it("puts tasks into the groups of agents that run them", () => {
     const stack = testStack();
     const cluster = testCluster(stack);

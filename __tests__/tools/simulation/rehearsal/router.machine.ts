@@ -1,8 +1,11 @@
 import { createHash } from "node:crypto";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 
 import type { MachineCommand } from "../../../../tools/simulation/rehearsal/machine-command";
+import { PublishedPorts } from "../../../../tools/simulation/rehearsal/router/published-ports";
 import { eventually } from "../../../../tools/simulation/aws/account/eventually";
 import { NodeCluster } from "./node-cluster";
 
@@ -112,6 +115,37 @@ describe("the simulated router", () => {
       { route: "notes.test", copies: 2, responses: { "2xx": 2 } },
       { route: "*.notes.test", responses: { "3xx": 1 } },
     ]);
+  });
+
+  it("carries published ports of TCP and UDP from this computer", async () => {
+    const { machine, cluster } = nodes.instance(agent);
+    const echo = `const socket = require("node:dgram").createSocket("udp4", (text, from) => socket.send("got " + text, from.port, from.address));
+      socket.bind(5353, "10.32.0.1", () => console.log("listens"))`;
+    await once(machine.start(["node", "-e", echo]).child.stdout, "data");
+    const listed = [
+      { protocol: "tcp", port: 8080, task: "web", targets: ["10.32.0.1:3000"] },
+      { protocol: "udp", port: 53, task: "dns", targets: ["10.32.0.1:5353"] },
+    ];
+    nodes.write(agent, `${RUN}/private/ports`, JSON.stringify(listed));
+    const ports = new PublishedPorts({
+      routers: () => [machine.name],
+      machine: () => machine,
+      dial: (name, port, address = "", protocol) => cluster.network?.dial(name, address, port, protocol),
+    });
+    const client = createSocket("udp4");
+    try {
+      const lines = await ports.follow();
+      const [tcp, udp] = lines.map((line) => Number(line.split(":").at(-1)));
+      client.send("hello", udp, "127.0.0.1");
+
+      expect(lines[1]).toBe(`Published port udp 53 of dns: 127.0.0.1:${udp}`);
+      expect(String((await once(client, "message"))[0])).toBe("got hello");
+      expect(await (await fetch(`http://127.0.0.1:${tcp}/a`)).text()).toBe("10.32.0.1 /a");
+      expect(await ports.follow()).toEqual([]);
+    } finally {
+      client.close();
+      ports.close();
+    }
   });
 
   it("reloads on USR2, fails checks while it closes, and ends on USR1", async () => {

@@ -355,6 +355,16 @@ describe("a load balancer", () => {
     });
   });
 
+  it("is refused a listener whose targets have another protocol", async () => {
+    const targets = await aws.create("aws_lb_target_group", { vpc_id: vpc.id, port: 514, protocol: "UDP" });
+    const default_action = [{ type: "forward", target_group_arn: targets.id }];
+    const listen = (protocol: string) =>
+      aws.create("aws_lb_listener", { load_balancer_arn: ARN, port: 514, protocol, default_action });
+
+    await expect(listen("TCP_UDP")).rejects.toThrow("IncompatibleProtocols");
+    expect(await listen("UDP")).toMatchObject({ protocol: "UDP" });
+  });
+
   it("keeps the targets its listeners lead to", async () => {
     const targets = await aws.create("aws_lb_target_group", { vpc_id: vpc.id, port: 80, protocol: "HTTP" });
     const listener = await aws.create("aws_lb_listener", {
