@@ -12,7 +12,7 @@ import {
   SecurityGuard,
 } from "../../lib";
 import { definitionsOf } from "../support/connecting";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, type Block } from "../support/template";
 
 const { UDP } = PortProtocol;
@@ -167,6 +167,7 @@ describe("published ports on AWS", () => {
       "tcp-5432FromCidrs": expect.objectContaining({ ip_protocol: "tcp", from_port: 5432, for_each }),
       "udp-27015FromCidrs": expect.objectContaining({ ip_protocol: "udp", to_port: 27015, for_each }),
     });
+    expect(warningsOf(stack)).toContainEqual(expect.stringContaining("without a NetworkLoadBalancer, clients reach"));
   });
 
   it("pass a network load balancer that is declared before or after them, and are closed on the agents", () => {

@@ -1,4 +1,4 @@
-import { Fn, Lazy } from "cdktf";
+import { Annotations, Aspects, Fn, Lazy } from "cdktf";
 import type { Construct } from "constructs";
 import type { Firewall } from "../cluster/firewall";
 import { countForEach } from "../cluster/inbound-rules";
@@ -18,6 +18,15 @@ export function openPublishedPorts(cluster: Construct, routers: Routers, firewal
     const rule = firewall.allowFromCidrs("agents", id, port, cidrs, why, protocol);
     rule?.addOverride("for_each", Lazy.anyValue({ produce: () => Fn.toset(networks()) }));
     if (rule !== undefined) countForEach(rule, networks);
+  });
+  Aspects.of(cluster).add({
+    visit: (node) => {
+      if (node !== cluster || routers.published.all.length === 0 || routers.hasNetworkBalancer) return;
+      Annotations.of(cluster).addWarning(
+        "without a NetworkLoadBalancer, clients reach 'publishedPorts' only at the addresses of the agents, which change when they " +
+          "are replaced or stopped",
+      );
+    },
   });
   cluster.node.addValidation({
     validate: () => {

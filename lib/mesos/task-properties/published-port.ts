@@ -9,8 +9,10 @@ export enum PortProtocol {
 /**
  * A port of the cluster that forwards to a port of a task, wherever it runs.
  *
- * Every agent with a router accepts it, and passes new connections to the healthy replicas in turn. The task sees the agent's address, not
- * the client's. A TCP connection lasts as long as its replica and that agent, and may be idle for 5 days, or for 6000 seconds behind a
+ * Every agent with a router accepts it, and passes new connections to the healthy replicas in turn, or to all if the checks of all fail.
+ * While none runs, clients get no answer. The task sees the agent's address, not the client's. Other tasks use its `hostName` instead.
+ *
+ * A TCP connection lasts as long as its replica and that agent. It may be idle for 5 days, or for 6000 seconds behind a
  * `NetworkLoadBalancer` (350 if UDP has the same port). A UDP client keeps its replica while that serves and packets come at least every
  * 30 seconds.
  */
