@@ -167,7 +167,9 @@ describe("published ports on AWS", () => {
       "tcp-5432FromCidrs": expect.objectContaining({ ip_protocol: "tcp", from_port: 5432, for_each }),
       "udp-27015FromCidrs": expect.objectContaining({ ip_protocol: "udp", to_port: 27015, for_each }),
     });
-    expect(warningsOf(stack)).toContainEqual(expect.stringContaining("without a NetworkLoadBalancer, clients reach"));
+    expect(warningsOf(stack)).toContainEqual(
+      expect.stringContaining("without a NetworkLoadBalancer, clients reach"),
+    );
   });
 
   it("pass a network load balancer that is declared before or after them, and are closed on the agents", () => {
