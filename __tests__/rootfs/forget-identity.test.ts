@@ -82,7 +82,7 @@ describe("forget-identity", () => {
     expect(sandbox.calls("systemctl")).toEqual([
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
       ["disable", "--quiet", "--now", "mesos-launcher.service"],
-      ["stop", ...units, "*@mesos-tasks.*"],
+      ["stop", ...units, "*@mesos-tasks.*", "mesos-aliases*"],
       ["disable", "--quiet", ...units],
     ]);
   });

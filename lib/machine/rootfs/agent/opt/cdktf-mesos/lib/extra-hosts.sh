@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2154 # launch-info.sh sets them
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # launch-info.sh sets them
 # Adds the lines in CDKTF_MESOS_EXTRA_HOSTS, which commas separate, to the container's /etc/hosts. Sourced by mesos-containerizer.
 
 # Mounts a longer copy from the sandbox, because the file of a task on the agent's network is the agent's own.
