@@ -315,6 +315,11 @@ export const TEXTS: Places<string> = {
     put: (stack, command) => checked(stack, HealthCheck.command(command)),
     named: "healthCheck.command",
   },
+  "HealthCheck.exec.words": {
+    like: ["a word of a check"],
+    put: (stack, word) => checked(stack, HealthCheck.exec(["/check", word])),
+    named: "healthCheck.words",
+  },
   "HealthCheck.http.path": {
     like: ["/is-it-well"],
     put: (stack, path) => checked(stack, HealthCheck.http(80, path)),
@@ -709,6 +714,14 @@ export const TEXTS: Places<string> = {
     put: (stack, name) => task(stack, { ulimits: { [name]: { soft: 7 } } }),
   },
   "ContainerOptions.user": { like: ["app:web"], put: (stack, user) => task(stack, { user }) },
+  "ProcessOptions.stopSignal": {
+    like: ["SIGWINCH"],
+    put: (stack, stopSignal) => task(stack, { stopSignal }),
+  },
+  "ProcessOptions.workingDirectory": {
+    like: ["/srv/app7"],
+    put: (stack, workingDirectory) => task(stack, { workingDirectory }),
+  },
   "MesosTaskProps.taskName": { like: ["a-task"], put: (stack, taskName) => task(stack, { taskName }) },
   "MailOptions.sender": {
     like: ["shop@example.com"],

@@ -60,6 +60,25 @@ describe("prepare-agent", () => {
     expect(await limitWith(machineMiB)).toBe(`${machineMiB + 256}M\n`);
   });
 
+  it("adds the settings to images that an earlier release has pulled, once", async () => {
+    const files = ["sha256:a.configuration", "b/json"].map(
+      (name) => `var/lib/mesos/store/docker/layers/${name}`,
+    );
+    const config = {
+      ...{ Entrypoint: ["/start"], StopSignal: "SIGQUIT", Healthcheck: { Test: ["CMD", "/check", "a b"] } },
+      Env: ["A=b", "CDKTF_MESOS_STOP_SIGNAL=KILL", "CDKTF_MESOS_IMAGE_USER=app"],
+    };
+    for (const file of files) sandbox.write(file, JSON.stringify({ config }));
+    await prepare();
+
+    const settings = ["USER=app", "ENTRYPOINT=1", "STOP_SIGNAL=SIGQUIT", 'CHECK=["/check","a b"]'];
+    const Env = ["A=b", ...settings.map((setting) => `CDKTF_MESOS_IMAGE_${setting}`)];
+    for (const file of files) expect(JSON.parse(sandbox.read(file))).toEqual({ config: { ...config, Env } });
+    for (const file of files) sandbox.write(file, "{}");
+    await prepare();
+    expect(files.map((file) => sandbox.read(file))).toEqual(["{}", "{}"]);
+  });
+
   it("puts the programs of Mesos beside those that start images", async () => {
     const [first, second] = [await prepare(), await prepare()];
 

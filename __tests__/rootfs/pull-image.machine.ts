@@ -87,10 +87,16 @@ describe("the curl of an agent", () => {
     expect(await second).toMatchObject({ code: 0, stdout: expect.stringContaining(layer) });
   });
 
-  /** What Mesos gets of each image for these machines: its user is a variable, which Mesos would drop. */
+  /** What Mesos gets of each image for these machines: its user and other settings are variables, as Mesos would drop them. */
   const EXPECTED = {
     mediaType: `${DOCKER}.v2+json`,
-    settings: { User: "app", Cmd: ["/app"], Env: ["CDKTF_MESOS_IMAGE_USER=app"] },
+    settings: {
+      User: "app",
+      Cmd: ["/app"],
+      Env: ["USER=app", "ENTRYPOINT=0", "STOP_SIGNAL=", "CHECK=[]"].map(
+        (setting) => `CDKTF_MESOS_IMAGE_${setting}`,
+      ),
+    },
     contents: ["files for amd64"],
   };
 

@@ -15,6 +15,11 @@ function content(path: string): string {
   return readFileSync(join(REPOSITORY, path), "utf8");
 }
 
+/** A few must make system calls. */
+function isPerl(path: string): boolean {
+  return content(path).startsWith("#!/usr/bin/perl\n");
+}
+
 function run(command: string, ...args: string[]) {
   const { status, stdout, stderr } = spawnSync(command, args, { cwd: REPOSITORY, encoding: "utf8" });
   return { status, output: `${stdout}${stderr}` };
@@ -38,10 +43,10 @@ describe("scripts", () => {
     ]);
   });
 
-  it("are all text that bash can read", () => {
-    expect(scripts.map((path) => run("bash", "-n", path))).toEqual(
-      scripts.map(() => ({ status: 0, output: "" })),
-    );
+  it("are all text that bash or Perl can read", () => {
+    expect(
+      scripts.map((path) => (isPerl(path) ? run("perl", "-wc", path) : run("bash", "-n", path))),
+    ).toEqual(scripts.map((path) => ({ status: 0, output: isPerl(path) ? `${path} syntax OK\n` : "" })));
   });
 
   it("are executable in git where they are commands, and only there", () => {
@@ -63,9 +68,11 @@ describe("scripts", () => {
 
     // Mesos starts this one with the variables of a task, also with PATH.
     const isOfTasks = path.endsWith("/images/bin/mesos-containerizer");
-    expect(shebang).toBe(isOfTasks ? "#!/bin/bash -p" : "#!/usr/bin/env bash");
+    expect(shebang).toBe(
+      isPerl(path) ? "#!/usr/bin/perl" : isOfTasks ? "#!/bin/bash -p" : "#!/usr/bin/env bash",
+    );
     expect(purpose).toMatch(/^# [A-Z].*\.$/);
-    expect(rest).toContain("set -euo pipefail");
+    expect(rest).toContain(isPerl(path) ? "use strict;" : "set -euo pipefail");
   });
 
   test.each(libraries)("%s names its shell and leaves options to those who source it", (path) => {

@@ -120,11 +120,36 @@ describe("the mesos-containerizer of an agent", () => {
     await started("", "", { command: { shell: false, value: "/init" } });
     await started("");
 
-    const namespaces = ["--mount", "--cgroup", "--ipc"];
-    expect(sandbox.calls("unshare").map((call) => call.slice(0, -2))).toEqual([
-      [...namespaces, "--pid", "--fork"],
-      namespaces,
+    expect(sandbox.calls("unshare").map((call) => call.slice(4, 6))).toEqual([
+      ["0", "first"],
+      ["0", "any"],
     ]);
+  });
+
+  test.each([
+    ["", "15", ""],
+    ["SIGRTMIN+3", "37", ""],
+    ["quit", "3", ""],
+    ["28", "28", ""],
+    ["-l", "15", "the image's STOPSIGNAL is no signal, so the task will get SIGTERM; set 'stopSignal'\n"],
+  ])(
+    "stops a task of V7 whose image has the STOPSIGNAL '%s' with signal %s",
+    async (signal, number, stderr) => {
+      const settings = Object.entries({ USER: "", DEFAULTS_VERSION: "7", IMAGE_STOP_SIGNAL: signal });
+      const variables = settings.map(([name, value]) => variable(`CDKTF_MESOS_${name}`, value));
+
+      expect(await start("", "", { environment: { variables } })).toMatchObject({ code: 0, stderr });
+      expect(sandbox.calls("unshare").map((call) => call[4])).toEqual([number]);
+    },
+  );
+
+  it("lets no link in an image lead the working directory out of it", async () => {
+    symlinkSync("/proc/1/root", sandbox.path("root/app"));
+
+    expect(await start("", "", { working_directory: "/app" })).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("the working directory must not be in /proc, got '/app'"),
+    });
   });
 
   it("leaves tasks of earlier releases, and all that is no task, to Mesos", async () => {

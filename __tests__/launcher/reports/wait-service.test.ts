@@ -120,8 +120,10 @@ describe("wait-service", () => {
     expect(stderr).toMatch(/\nwait-service: web: no value for A\n$/);
   });
 
-  it("fails long before its time limit when the image does not know the user", async () => {
-    const reason = "the image has no 'web' in /etc/passwd";
+  test.each([
+    ["the image has no 'web' in /etc/passwd", "; correct 'user', or give its number"],
+    ["the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage", ""],
+  ])("fails long before its time limit when %s", async (reason, fix) => {
     record(host, TASK, { failures: 1 });
     host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_FAILED" }])] });
     host.clock.after(1, () => serveFiles(host, { "F1/stderr": `${reason}\n` }));
@@ -129,7 +131,7 @@ describe("wait-service", () => {
     const { code, stderr } = await wait(600);
 
     expect([code, host.clock.elapsed()]).toEqual([1, host.periods.TICK_SEC]);
-    expect(stderr).toContain(logged(`web: ${reason}; correct 'user', or give its number`));
+    expect(stderr).toContain(logged(`web: ${reason}${fix}`));
   });
 
   it("tells of every replica that is not as it should be, and shows the first one", async () => {
@@ -208,6 +210,18 @@ describe("the report of wait-service", () => {
         "to see more, on the master at 10.0.0.1: sudo journalctl -u mesos-launcher\n" +
         logged("web: web-1 is not running after 0s, wanted TASK_RUNNING and healthy for 5s"),
     );
+  });
+
+  it("has the exit code of a health check, which Mesos takes for a signal", async () => {
+    const log = (source: string, text: string) =>
+      `W1123 01:57:48.870725  1401 ${source}.cpp:283] COMMAND health check ${text}\n`;
+    host.mesos.tasks = async () => ({ completed_tasks: [attempt("F1", [{ state: "TASK_KILLED" }])] });
+    const stderr =
+      log("checker_process", "returned: 1") +
+      log("health_checker", "failed: Command terminated with signal Hangup");
+    serveFiles(host, { "F1/stderr": stderr });
+
+    expect(await report()).toContain("  COMMAND health check failed: Command exited with status 1\n");
   });
 
   it("has what an earlier attempt wrote if the last one has written nothing, its failed check, and an old agent", async () => {

@@ -421,12 +421,21 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         `${OPT}/images/bin/curl`,
         `${OPT}/lib/registry.sh`,
         `${OPT}/lib/layers.sh`,
+        `${OPT}/lib/image-settings.jq`,
         `${SECRETS}/docker.json`,
       ].map((file) => [file, "is only needed to pull an image, and those of this drill are simulated"]),
     ),
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
     ...Object.fromEntries(
-      ["lib/launch-info.sh", "lib/task-limits.sh", "lib/task-user.sh", "lib/volume-mounts.sh"].map((file) => [
+      [
+        "lib/launch-info.sh",
+        "lib/task-limits.sh",
+        "lib/task-process.sh",
+        "images/bin/supervise-task",
+        "images/bin/check-task",
+        "lib/task-user.sh",
+        "lib/volume-mounts.sh",
+      ].map((file) => [
         `${OPT}/${file}`,
         "is only needed by tasks that the launcher starts, and this drill starts its own",
       ]),

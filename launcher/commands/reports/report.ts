@@ -35,12 +35,13 @@ export async function reportOn(host: Host, view: View, { id, replica, hash }: Wa
   return `${lines.join("\n")}\n`;
 }
 
-/** Why the last failed run of a definition has not found its user, if it has not. The agent's mesos-containerizer writes that. */
-export async function unknownUser(host: Host, view: View, hash: string): Promise<string | undefined> {
+/** Why the last failed run of a definition does not fit its image, if that is why it failed. The agent's mesos-containerizer writes that. */
+export async function refusalOfImage(host: Host, view: View, hash: string): Promise<string | undefined> {
   const failed = (await lastAttempts(host, hash)).filter((one) => stateOf(one) === "TASK_FAILED").pop();
   const lines = failed === undefined ? [] : await lastLines(fileOf(host, view, failed, "stderr"));
   const cause = lines.find((line) => /^the image has no '.*' in \/etc\/(passwd|group)$/.test(line));
-  return cause && `${cause}; correct 'user', or give its number`;
+  if (cause !== undefined) return `${cause}; correct 'user', or give its number`;
+  return lines.find((line) => /^the image has no (ENTRYPOINT|HEALTHCHECK); /.test(line));
 }
 
 /** The last three runs of a definition, the newest last. */

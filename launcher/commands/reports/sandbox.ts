@@ -97,7 +97,13 @@ export class SandboxFile {
   /** Why the last health check failed, if the last part before an offset shows it. */
   public async failedCheck(size: number): Promise<string | undefined> {
     const lines = (await this.linesBefore(size, PART_BYTES)) ?? [];
-    return lines.flatMap((line) => / health_checker\.cpp:\d+\] (.* failed: .*)/.exec(line)?.[1] ?? []).pop();
+    const last = (pattern: RegExp) => lines.flatMap((line) => pattern.exec(line)?.[1] ?? []).pop();
+    const failure = last(/ health_checker\.cpp:\d+\] (.* failed: .*)/);
+    // Mesos takes the exit code of a command for a signal: 1 becomes "Hangup".
+    const code = last(/ checker_process\.cpp:\d+\] COMMAND .* returned: ([1-9]\d*)$/);
+    return code
+      ? failure?.replace(/(failed: Command) (?!timed out).*/, `$1 exited with status ${code}`)
+      : failure;
   }
 
   /** Leaves out the partial line at the beginning of the span. */

@@ -6,7 +6,7 @@ import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
-import { reportOn, unknownUser } from "./report";
+import { refusalOfImage, reportOn } from "./report";
 
 const QUEUED = "waits for its turn";
 
@@ -114,7 +114,7 @@ class Wait {
     if (frameworks.length > 0) await endFrameworks(this.context, this.name, frameworks);
   }
 
-  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image a user. */
+  /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image lacks a user, an entrypoint or a check. */
   private async failIfRefused(view: View, lacking: readonly Wanted[]): Promise<void> {
     const { context } = this;
     for (const want of lacking) {
@@ -122,7 +122,7 @@ class Wait {
       if (refusal !== undefined) return this.fail(view, want, refusal);
       if (failures === 0 || context.clock.elapsed() < this.searchAt) continue;
       this.searchAt = context.clock.elapsed() + context.periods.TICK_SEC;
-      const why = await unknownUser(context, view, want.hash);
+      const why = await refusalOfImage(context, view, want.hash);
       if (why !== undefined) return this.fail(view, want, why);
     }
   }

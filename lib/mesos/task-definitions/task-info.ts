@@ -16,6 +16,7 @@ import { publishedTaskPorts } from "../task-properties/published-port";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { UpdateStrategy } from "../task-properties/update-strategy";
 import { hostVariables, nameLabels, networkInfo } from "./name-info";
+import { processVariables } from "./process-info";
 import { isRouted, routeLabel } from "./route-upload";
 import { definitionHash, definitionText } from "./task-definition";
 import { concurrentLabel, volumeInfo, volumeResourcesOf } from "./volume-info";
@@ -87,7 +88,7 @@ function infoAnywhere(spec: TaskSpec): TaskInfo {
       network_infos: onHost ? undefined : [networkInfo(spec)],
       volumes: spec.volumes.length > 0 ? spec.volumes.map(volumeInfo) : undefined,
     },
-    health_check: spec.healthCheck?._info(),
+    health_check: spec.healthCheck?._info(spec.followsDocker),
     kill_policy: killPolicy(spec.killGraceSec),
     labels: { labels },
     discovery: {
@@ -122,7 +123,7 @@ function scalar(name: string, value: number): Scalar {
 function commandInfo(spec: TaskSpec): CommandInfo {
   const { shellCommand, command, args, user, environment, secrets } = spec;
   const given = user === undefined ? environment : { ...environment, [USER_VARIABLE]: user };
-  const settings = { ...limitVariables(spec), ...hostVariables(spec) };
+  const settings = { ...limitVariables(spec), ...hostVariables(spec), ...processVariables(spec) };
   const plain = Object.entries({ ...given, ...settings }).map(([name, value]) => ({ name, value }));
   // The launchers fill in the values.
   const secret = Object.entries(secrets).map(([name, { _stored }]) => ({

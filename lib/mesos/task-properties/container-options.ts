@@ -33,6 +33,9 @@ export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOpt
   /**
    * Arguments for the image's entrypoint, instead of the image's command.
    *
+   * Since `DefaultsVersion.V7`, they are the whole command if the image has no entrypoint, and `[]` runs the entrypoint without arguments.
+   * Before, such an image keeps the first word of its command, and `[]` is the same as none.
+   *
    * They cannot be combined with `shellCommand` or `command`.
    *
    * @default - the image's command
@@ -107,7 +110,7 @@ export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOpt
    */
   readonly links?: TaskLink[];
   /**
-   * Time between SIGTERM and SIGKILL when the task is stopped, in seconds, from 0 to 3600.
+   * Time between the signal that stops the task (see `stopSignal`) and SIGKILL, in seconds, from 0 to 3600.
    *
    * @default - 3, Mesos' own default; 10 since `DefaultsVersion.V2`
    */

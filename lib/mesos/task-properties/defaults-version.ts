@@ -19,7 +19,10 @@ export enum DefaultsVersion {
   V5 = 5,
   /** As `V5`, a `MesosCluster` refuses to be the second of its name (see `allowSameName`), and the monitoring page names machines. */
   V6 = 6,
-  /** As `V6`, and tasks follow Docker: `args` replace the image's whole command, and only the main process gets the image's `STOPSIGNAL`. */
+  /**
+   * As `V6`, and tasks follow Docker: `args` replace the image's whole command, only the main process gets the image's `STOPSIGNAL`, and
+   * `HealthCheck.command` runs with the task's user and variables. Agents of earlier releases must be renewed first.
+   */
   V7 = 7,
 }
 
@@ -28,6 +31,8 @@ export interface TaskDefaults {
   readonly memoryMiB: number;
   /** `undefined` for the 3 seconds of Mesos: the definition of a task then has no kill policy. */
   readonly killGraceSec?: number;
+  /** Whether `args`, the signal that stops a task, and health checks with a command work as in Docker. */
+  readonly followsDocker?: boolean;
 }
 
 /**
@@ -43,11 +48,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
-  [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V6;
+export const NEWEST_DEFAULTS = DefaultsVersion.V7;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

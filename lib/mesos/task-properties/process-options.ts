@@ -1,13 +1,16 @@
 /** Where a task's program starts, and how it is stopped. */
 export interface ProcessOptions {
   /**
-   * Folder in which the program starts, an absolute path. It is created if the image lacks it.
+   * Folder in which the program starts, an absolute path. If the image lacks it, it is created and belongs to root, as in Docker.
    *
-   * @default - that of the image, or `/`
+   * @default - the image's `WORKDIR`, or `/`
    */
   readonly workingDirectory?: string;
   /**
-   * Signal that stops the task, like `SIGQUIT`. Only the main process gets it.
+   * Signal that stops the task: a name like `SIGQUIT`, `QUIT` or `SIGRTMIN+3`, or a number from 1 to 64.
+   *
+   * Only the main process gets it. When that exits, or after `killGraceSec`, all processes of the task are killed. A shell does not pass
+   * signals on, so end a `shellCommand` with `exec PROGRAM`.
    *
    * @default - SIGTERM to every process; since `DefaultsVersion.V7` the image's `STOPSIGNAL`, or else SIGTERM, to the main process
    */

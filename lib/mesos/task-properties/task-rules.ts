@@ -13,6 +13,7 @@ import { validateFiles, validateMemorySize, validateTmpfs } from "./mount-checks
 import type { MesosTaskProps } from "./mesos-task-props";
 import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
 import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
+import { validateStopSignal, validateWorkingDirectory } from "./process-checks";
 import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
 import { validateLinkedPorts } from "./task-link";
@@ -76,8 +77,8 @@ export const TASK_RULES = {
   command: { kind: "texts", check: validateProgram },
   args: { kind: "texts", check: validateTexts },
   user: { kind: "text", check: validateUser },
-  workingDirectory: { kind: "text" },
-  stopSignal: { kind: "text" },
+  workingDirectory: { kind: "text", check: validateWorkingDirectory },
+  stopSignal: { kind: "text", check: validateStopSignal },
   environment: { kind: "object", check: validateVariables, default: () => ({}) },
   secrets: { kind: "object", check: validateSecrets, default: () => ({}) },
   secretsVersion: { kind: "text", check: (scope, name, text) => validateTexts(scope, name, [text]) },
@@ -135,7 +136,7 @@ export const TASK_RULES = {
 } satisfies TaskRules;
 
 /** The defaults in the version of a task or its cluster. A version that does not exist is refused later, by its own rule. */
-function versionedDefaults({ cluster, defaultsVersion }: MesosTaskProps): TaskDefaults {
+export function versionedDefaults({ cluster, defaultsVersion }: MesosTaskProps): TaskDefaults {
   const version = defaultsVersion ?? cluster._launcher.defaultsVersion;
   return TASK_DEFAULTS[version in TASK_DEFAULTS ? version : DefaultsVersion.V1];
 }
@@ -153,7 +154,8 @@ type Defaulted = {
 
 /** The props of a task with defaults applied, and the content of its `files`. */
 export type CompleteTask = MesosTaskProps &
-  Required<Pick<MesosTaskProps, Defaulted>> & { readonly archive?: FilesArchive };
+  Required<Pick<MesosTaskProps, Defaulted>> &
+  Pick<TaskDefaults, "followsDocker"> & { readonly archive?: FilesArchive };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
 export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;

@@ -9,7 +9,7 @@ import { validateNameUse } from "./name-checks";
 import { validateCpus } from "./number-checks";
 import { withPublishedPorts } from "./published-port-checks";
 import { withRoutes } from "./route-checks";
-import { type CompleteTask, TASK_RULES, type TaskRule } from "./task-rules";
+import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
 
@@ -39,7 +39,8 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
 /** All properties of a task, given or by default. */
 export function withDefaults(props: MesosTaskProps): CompleteTask {
   const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
-  return Object.fromEntries(values) as CompleteTask;
+  const { followsDocker } = versionedDefaults(props);
+  return { ...Object.fromEntries(values), followsDocker } as CompleteTask;
 }
 
 /** Refuses lists that are tokens: the task would get the text of the token instead of the list. */

@@ -13,12 +13,17 @@ export interface Ended {
 /**
  * Runs a program to its end.
  *
- * @param timeoutMs when it is killed
- * @default - never
+ * @param timeoutMs when it is killed; by default never
+ * @param env its variables; by default those of this process
  */
-export function runProgram(program: string, args: readonly string[], timeoutMs?: number): Promise<Ended> {
+export function runProgram(
+  program: string,
+  args: readonly string[],
+  timeoutMs?: number,
+  env?: NodeJS.ProcessEnv,
+): Promise<Ended> {
   return new Promise((resolve) => {
-    execFile(program, args, { timeout: timeoutMs }, (error, stdout, stderr) => {
+    execFile(program, args, { timeout: timeoutMs, env }, (error, stdout, stderr) => {
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : undefined;
       resolve({ code, stdout, stderr, message: error?.message });
     });

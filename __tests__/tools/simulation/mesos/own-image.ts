@@ -25,9 +25,10 @@ CapEff:	0000000000000400
  * Makes an image with busybox and a user of its own, whose second layer removes a file of the first.
  *
  * @param directory folder for its files
+ * @param settings replace those of its configuration
  * @returns its OCI layout
  */
-export async function ownImage(directory: string): Promise<string> {
+export async function ownImage(directory: string, settings: object = {}): Promise<string> {
   const busybox = await debianFiles("busybox-static", path.join(cacheDirectory(process.env), "files"));
   const [lower, upper, layout] = ["lower", "upper", "layout"].map((name) => path.join(directory, name)) as [
     string,
@@ -36,7 +37,7 @@ export async function ownImage(directory: string): Promise<string> {
   ];
   for (const folder of ["bin", "etc", "data"]) fs.mkdirSync(path.join(lower, folder), { recursive: true });
   fs.copyFileSync(path.join(busybox, "bin/busybox"), path.join(lower, "bin/busybox"));
-  for (const name of ["sh", "id", "grep", "stat", "ls", "httpd"])
+  for (const name of ["sh", "id", "grep", "stat", "ls", "httpd", "usleep"])
     fs.symlinkSync("busybox", path.join(lower, "bin", name));
   fs.writeFileSync(
     path.join(lower, "etc/passwd"),
@@ -54,6 +55,7 @@ export async function ownImage(directory: string): Promise<string> {
     Env: ["COLOR=blue", "PATH=/bin"],
     WorkingDir: "/data",
     User: "app",
+    ...settings,
   };
   writeLayout(layout, { config, layers: [lower, upper].map(packFiles), annotations: {} });
   return layout;

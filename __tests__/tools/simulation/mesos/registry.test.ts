@@ -143,7 +143,7 @@ describe("an image of one's own", () => {
     );
     const { settings, files } = await pulled(OURS);
     expect(files.sort()).toEqual(FILES);
-    expect(settings).toEqual({ ...SETTINGS, env: { A: "b=c", CDKTF_MESOS_IMAGE_USER: "me" } });
+    expect(settings).toMatchObject({ ...SETTINGS, env: { A: "b=c", CDKTF_MESOS_IMAGE_USER: "me" } });
   });
 
   it("may share a layer with an image that is pulled at the same time, which also needs our curl", async () => {

@@ -62,10 +62,22 @@ export function containerProgram(
     MESOS_FRAMEWORK_ID: framework,
     MESOS_EXECUTOR_ID: task.task_id.value,
     ...taskEnvironment(task, image?.manifest),
+    ...(image && !image.isWhole && imageSettings(task, image)),
   };
   const home = image === undefined ? sandbox : image.isWhole ? SANDBOX : "/";
   const workdir = image?.manifest.workdir ?? home;
   return { argv: taskArgv(command, image?.manifest), env, workdir };
+}
+
+/** The variables that an agent's curl adds to a real image, as far as the task needs them. A simulated image's check always passes. */
+function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImage): Record<string, string> {
+  const { CDKTF_MESOS_ARGS: args, CDKTF_MESOS_HEALTH_CHECK: check } = taskEnvironment(task);
+  const entrypoint = `${manifest.entrypoint?.length ?? 0}`;
+  return {
+    // a placeholder does not get the task's arguments
+    ...(args !== undefined && !isPlaceholder && { CDKTF_MESOS_IMAGE_ENTRYPOINT: entrypoint }),
+    ...(check !== undefined && { CDKTF_MESOS_IMAGE_CHECK: '["true"]' }),
+  };
 }
 
 /** In place of an unknown image, a service only answers on its ports. A task that is meant to end succeeds, and says that nothing was run. */

@@ -1,12 +1,31 @@
 #!/usr/bin/env bash
-# The first process of a container: runs its command, and ends with its exit code. SIGTERM goes to everything in the container, as from
-# Mesos' executor.
+# The first process of a container: runs its command as Mesos' executor does, and ends with its exit code.
 set -uo pipefail
 
+# Sends SIGTERM to the command, and to all that can be reached from there by children and sessions, which include process groups.
+# https://github.com/apache/mesos/blob/1.11.0/3rdparty/stout/include/stout/os/posix/killtree.hpp
+signal_tree() {
+  local -A reached=([$task]=yes) sessions=()
+  local file line pid parent session count=0
+  while ((${#reached[@]} + ${#sessions[@]} > count)); do
+    count=$((${#reached[@]} + ${#sessions[@]}))
+    for file in /proc/[0-9]*/stat; do
+      read -r line <"$file" || continue
+      pid=${line%% *}
+      read -r _ parent _ session _ <<<"${line##*) }"
+      [[ -n ${reached[$pid]:-}${reached[$parent]:-}${sessions[$session]:-} ]] || continue
+      reached[$pid]=yes
+      # that of this process began outside the container
+      if ((session > 0)); then sessions[$session]=yes; fi
+    done
+  done
+  kill -TERM "${!reached[@]}"
+}
+
 mount -t proc proc /proc
-"$@" &
+setsid "$@" &
 task=$!
-trap 'kill -TERM -1 2>/dev/null' TERM
+trap 'signal_tree 2>/dev/null' TERM
 wait "$task"
 code=$?
 while kill -0 "$task" 2>/dev/null; do

@@ -7,6 +7,8 @@ export interface CheckResult {
   readonly returned?: number;
   /** Why it is a failure, where that does not follow from `returned`. */
   readonly error?: string;
+  /** What the command has printed. */
+  readonly output?: string;
 }
 
 /** A finished health check. */
@@ -24,7 +26,9 @@ export interface LoggedCheck extends CheckResult {
 /** Reason why a check failed; undefined if it passed. */
 export function checkFailure({ type, returned, error }: Pick<LoggedCheck, "type" | "returned" | "error">) {
   if (error !== undefined || returned === undefined) return error;
-  if (type !== "HTTP") return returned === 0 ? undefined : `Command exited with status ${returned}`;
+  // Mesos takes the exit code for a signal. This only knows the name that it gives to the usual one.
+  const ending = returned === 1 ? "terminated with signal Hangup" : `exited with status ${returned}`;
+  if (type !== "HTTP") return returned === 0 ? undefined : `Command ${ending}`;
   const isOk = returned >= 200 && returned < 400;
   return isOk ? undefined : `Unexpected HTTP response code: ${returned} ${STATUS_CODES[returned] ?? ""}`;
 }
@@ -37,7 +41,7 @@ export function checkFailure({ type, returned, error }: Pick<LoggedCheck, "type"
  * @see https://github.com/apache/mesos/blob/master/src/checks/health_checker.cpp
  */
 export function healthLog(check: LoggedCheck, at = new Date()): string {
-  const { type, task, pid, returned, failures } = check;
+  const { type, task, pid, returned, failures, output = "" } = check;
   const name = `${type} health check for task '${task}'`;
   const failure = checkFailure(check);
   const lines = [
@@ -65,5 +69,5 @@ export function healthLog(check: LoggedCheck, at = new Date()): string {
               ),
         ]),
   ];
-  return lines.map((line) => `${line}\n`).join("");
+  return output + lines.map((line) => `${line}\n`).join("");
 }

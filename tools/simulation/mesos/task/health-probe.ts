@@ -1,5 +1,5 @@
 import { type Ended, runProgram } from "../run-program";
-import type { HealthCheck } from "../task-info";
+import type { HealthCheck, TaskInfo } from "../task-info";
 import type { CheckResult } from "./health-log";
 
 const LOOPBACK = "127.0.0.1";
@@ -13,7 +13,11 @@ export interface Entrances {
 }
 
 /** Makes one health check, from the network of the task's container. */
-export async function probeHealth(check: HealthCheck, enter: Entrances): Promise<CheckResult> {
+export async function probeHealth(
+  check: HealthCheck,
+  task: TaskInfo,
+  enter: Entrances,
+): Promise<CheckResult> {
   const timeoutMs = Number(check.timeout_seconds ?? 20) * 1000;
   if (check.tcp) {
     const connect = `exec 3<>/dev/tcp/${LOOPBACK}/${Number(check.tcp.port)}`;
@@ -32,8 +36,17 @@ export async function probeHealth(check: HealthCheck, enter: Entrances): Promise
   }
   const { shell = true, value = "", arguments: rest = [] } = check.command ?? {};
   const argv: Argv = shell ? ["/bin/sh", "-c", value] : [value, ...rest.slice(1)];
-  const { code } = await run(enter.container(argv), timeoutMs);
-  return code === undefined ? { error: "Command timed out" } : { returned: code };
+  // it kills what the check has started too
+  const limited = ["--signal=KILL", `${timeoutMs / 1000}`, ...enter.container(argv)];
+  const { code, stdout, stderr } = await runProgram("timeout", limited, undefined, executorVariables(task));
+  const output = stdout + stderr || undefined;
+  return code === undefined ? { error: "Command timed out", output } : { returned: code, output };
+}
+
+/** A check gets the plain variables of the definition, but none of the image. Here they must not steer the programs that enter it. */
+function executorVariables({ command }: TaskInfo): NodeJS.ProcessEnv {
+  const given = (command?.environment?.variables ?? []).filter(({ name }) => !name.startsWith("LD_"));
+  return { ...Object.fromEntries(given.map(({ name, value }) => [name, value])), PATH: process.env.PATH };
 }
 
 /** Exit code and output of a program; without an exit code, it took too long. */

@@ -68,9 +68,9 @@ def limit_rights(task):
 
 
 def find(program, folder):
-    """A program in the working directory comes before those in PATH."""
+    """A program in the working directory comes before those in PATH, and so does a folder."""
     here = os.path.join(folder, program)
-    return here if os.path.isfile(here) and os.access(here, os.X_OK) else program
+    return here if os.access(here, os.X_OK) else program
 
 
 def has_one_user():

@@ -4,14 +4,17 @@ import { checkHealth, typeOf } from "./health-check";
 import { type CheckResult, healthLog } from "./health-log";
 import { killGraceSec } from "./task-command";
 
+/** The most failures in a row that a task may ask for, unless it is never to be killed for them. */
+const MOST_FAILURES = 86_400;
+
 /** The command of a task, with everything it has started. */
 export interface TaskProcess {
   /** Settles when the command has ended. */
   readonly ended: Promise<Outcome>;
-  /** Ends all its processes: by SIGTERM, and by SIGKILL after the grace period. Settles when the command has ended. */
+  /** Sends SIGTERM to its tree of processes, and kills all after the grace period. Settles when the command has ended. */
   stop(graceSec: number): Promise<unknown>;
   /** Makes one health check. */
-  probe(check: HealthCheck): Promise<CheckResult>;
+  probe(check: HealthCheck, task: TaskInfo): Promise<CheckResult>;
 }
 
 /** Options for running a task. */
@@ -65,9 +68,10 @@ export class TaskRun {
     return (this.killed ??= this.end(health));
   }
 
-  /** Reports as many failed health checks as are allowed, and kills the task. */
+  /** Reports as many failed health checks as are allowed, and kills the task. If nearly any number is, it reports one. */
   public async makeUnhealthy(): Promise<void> {
     const allowed = Number(this.options.task.health_check?.consecutive_failures ?? 3);
+    if (allowed > MOST_FAILURES) return this.tell(healthUpdate(false));
     for (let check = 0; check < allowed; check++) this.tell(healthUpdate(false));
     await this.kill({ healthy: false });
   }
@@ -101,7 +105,7 @@ export class TaskRun {
     const { task, pid, log } = this.options;
     const common = { type: typeOf(check), task: task.task_id.value, pid };
     await checkHealth(check, {
-      probe: (one) => this.process.probe(one),
+      probe: (one) => this.process.probe(one, task),
       ended: this.over.signal,
       checked: (result, failures) => log(healthLog({ ...common, failures, ...result })),
       found: (healthy) => this.tell(healthUpdate(healthy)),

@@ -1,17 +1,19 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { eventually } from "../../aws/account/eventually";
 import type { NamespaceMode } from "../../aws/account/namespace";
-import { childrenOf, firstProcessBelow, orIfGone } from "../../aws/account/process-family";
+import { childrenOf, firstProcessBelow, signalProcess } from "../../aws/account/process-family";
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, type RunnableImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
 import { isFolderImage, parseImageName } from "../../mesos/registry/image-name";
+import { checkEntrance } from "../../mesos/task/check-entrance";
 import { standInFor } from "../../mesos/task/container";
 import { probeHealth } from "../../mesos/task/health-probe";
 import { outcomeOf } from "../../mesos/task/launch-info";
 import { createStandInRoot } from "../../mesos/task/stand-in-root";
 import type { TaskProcess } from "../../mesos/task/task-run";
-import type { TaskInfo, VolumeInfo } from "../../mesos/task-info";
+import type { HealthCheck, TaskInfo, VolumeInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
 import { AgentImages } from "./agent-images";
@@ -156,33 +158,21 @@ export class OwnTask implements TaskProcess {
     this.ended = command.drained.then(({ code = null, signal = null }) => outcomeOf(code, signal));
   }
 
-  public stop(graceSec: number): Promise<void> {
-    return this.command.end(graceSec * 1000);
+  /** The container's first process passes SIGTERM on as the executor does. */
+  public async stop(graceSec: number): Promise<void> {
+    const first = firstProcessBelow(this.command.child.pid ?? 0);
+    if (first !== undefined && childrenOf(first).length > 0 && signalProcess(first, "SIGTERM"))
+      await eventually(() => this.command.gone, graceSec * 1000);
+    await this.command.end(0);
   }
 
-  public probe(check: Parameters<TaskProcess["probe"]>[0]): ReturnType<TaskProcess["probe"]> {
+  public probe(check: HealthCheck, task: TaskInfo): ReturnType<TaskProcess["probe"]> {
     const first = firstProcessBelow(this.command.child.pid ?? 0);
     if (first === undefined) return Promise.resolve({ error: "the container has not started yet" });
     const asRoot = ["nsenter", "--target", String(first), ...this.mode.network, "--"] as const;
-    const inImage = ["nsenter", "--target", String(insideImage(first)), "--mount", "--root", "--wd"];
-    return probeHealth(check, {
+    return probeHealth(check, task, {
       network: (argv) => [...asRoot, ...argv],
-      container: (argv) => [...asRoot, ...inImage, ...argv],
+      container: (argv) => [...asRoot, ...checkEntrance(first), ...argv],
     });
   }
-}
-
-/** The first process below another one that has another root: the image. */
-function insideImage(first: number): number {
-  let generation = childrenOf(first);
-  while (generation.length > 0) {
-    const inside = generation.find((pid) => rootOf(pid) !== rootOf(first));
-    if (inside !== undefined) return inside;
-    generation = generation.flatMap(childrenOf);
-  }
-  return first;
-}
-
-function rootOf(pid: number): string | undefined {
-  return orIfGone(() => fs.readlinkSync(`/proc/${pid}/root`), undefined);
 }

@@ -2,12 +2,13 @@ import { ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Outcome } from "../../../../mesos/status-update";
+import { checkEntrance } from "../../../../mesos/task/check-entrance";
 import { containerCommand } from "../../../../mesos/task/container-command";
 import type { CheckResult } from "../../../../mesos/task/health-log";
 import { probeHealth } from "../../../../mesos/task/health-probe";
 import { outcomeOf } from "../../../../mesos/task/launch-info";
 import type { TaskProcess } from "../../../../mesos/task/task-run";
-import type { HealthCheck } from "../../../../mesos/task-info";
+import type { HealthCheck, TaskInfo } from "../../../../mesos/task-info";
 import type { ExecutorSettings } from "./settings";
 
 /** The processes of a task, in namespaces of their own. */
@@ -15,11 +16,9 @@ export class ContainerProcess implements TaskProcess {
   public readonly ended: Promise<Outcome>;
   private readonly child: ChildProcess;
   private readonly hasOwnPids: boolean;
-  private readonly root: string;
 
   constructor(settings: ExecutorSettings, files: string) {
-    const { root = "/", sandbox, cgroup, isolators, launcherDir } = settings;
-    this.root = root;
+    const { sandbox, cgroup, isolators, launcherDir } = settings;
     this.hasOwnPids = isolators.includes("namespaces/pid");
     const { argv, env } = containerCommand(settings, { programs: __dirname, files, launcherDir });
     const join = cgroup === undefined ? "" : `echo $$ >${cgroup}; `;
@@ -46,12 +45,11 @@ export class ContainerProcess implements TaskProcess {
   }
 
   /** Makes a health check, one with a command inside the container. */
-  public probe(check: HealthCheck): Promise<CheckResult> {
-    const target = ["--target", String(this.task), "--mount"];
-    return probeHealth(check, {
+  public probe(check: HealthCheck, task: TaskInfo): Promise<CheckResult> {
+    return probeHealth(check, task, {
       // this process is in the task's network
       network: (argv) => argv,
-      container: (argv) => ["nsenter", ...target, "chroot", this.root, ...argv],
+      container: (argv) => [...checkEntrance(this.first ?? 0, this.hasOwnPids), ...argv],
     });
   }
 
@@ -69,12 +67,6 @@ export class ContainerProcess implements TaskProcess {
   private get first(): number | undefined {
     const { pid } = this.child;
     return pid === undefined || !this.hasOwnPids ? pid : childOf(pid);
-  }
-
-  /** Process id of the command itself. */
-  private get task(): number | undefined {
-    const { first } = this;
-    return first === undefined || !this.hasOwnPids ? first : childOf(first);
   }
 }
 

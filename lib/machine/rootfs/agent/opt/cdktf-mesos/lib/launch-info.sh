@@ -5,15 +5,19 @@
 
 # The task's variables CDKTF_MESOS_NAME, by NAME.
 declare -A settings=()
-root='' memory='' program=''
+root='' memory='' program='' is_shell='' directory='' search_path=''
 info_filter=. info_options=()
 
-# Sets `settings`, `root` (the folder with the container's files), `memory` (its control group, if it sees one) and `program`.
+# Sets `settings`, `root` (the folder with the container's files), `memory` (its control group, if it sees one), `program` or
+# `is_shell`, `directory` (the image's working directory; Mesos takes the sandbox for none) and `search_path`.
 read_launch_info() {
   local assignments
   assignments=$(jq --raw-output '
+    def variable($name): [.environment.variables[]? | select(.name == $name).value][-1];
     (.environment.variables[]? | select(.name | test("\\ACDKTF_MESOS_[A-Z0-9_]+\\z")) | @sh "settings[\(.name[12:])]=\(.value // "")"),
-    @sh "root=\(.rootfs) program=\(.command.value)",
+    @sh "root=\(.rootfs) program=\(.command.value) is_shell=\(.command.shell != false)",
+    @sh "directory=\(if .working_directory == variable("MESOS_SANDBOX") then "/" else .working_directory end)",
+    @sh "search_path=\(variable("PATH") // "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin")",
     @sh "memory=\([.mounts[]? | select(.target | endswith("sys/fs/cgroup")).source][-1] // "")"' <<<"$info")
   eval "$assignments"
 }

@@ -35,8 +35,6 @@ prepare_user() {
   }
   change_launch_info '.environment.variables |= if any(.name == "HOME") then . else . + [{name: "HOME", type: "VALUE", value: $home}] end' \
     --arg home "${home:-/}"
-  change_launch_info '(.environment.variables | map(select(.name == "MESOS_SANDBOX").value)[0]) as $sandbox
-    | if .working_directory == $sandbox then .working_directory = "/" else . end'
   rights=()
   ((uid > 0)) || return 0
 

@@ -1,0 +1,100 @@
+import { DefaultsVersion, HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
+import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
+import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
+import { importedCluster, testStack } from "../support/stacks";
+
+const { V6, V7 } = DefaultsVersion;
+const CHECK_TASK = ["/run/cdktf-mesos-programs/mesos-containerizer", "check-task"];
+
+function specOf(props: Partial<MesosTaskProps>, defaultsVersion = V6) {
+  const stack = testStack();
+  const cluster = importedCluster(stack, { defaultsVersion });
+  return taskSpec(stack, { cluster, taskName: "web", image: "nginx", ...props });
+}
+
+const infoOf = (...args: Parameters<typeof specOf>) => taskInfo(specOf(...args), "web");
+
+function settingsOf(...args: Parameters<typeof specOf>) {
+  const variables = infoOf(...args).command.environment?.variables ?? [];
+  return Object.fromEntries(variables.map(({ name, value }) => [name.replace("CDKTF_MESOS_", ""), value]));
+}
+
+describe("the process of a task", () => {
+  it("keeps its definition before V7", () => {
+    const props = { args: ["-x"], healthCheck: HealthCheck.command("true") };
+
+    expect(settingsOf(props)).toEqual({});
+    expect(settingsOf({ ...props, defaultsVersion: V6 }, V7)).toEqual({});
+    expect(infoOf(props).health_check).toMatchObject({ command: { shell: true, value: "true" } });
+  });
+
+  it("follows Docker with V7 of the cluster or the task", () => {
+    expect(settingsOf({}, V7)).toEqual({ DEFAULTS_VERSION: "7" });
+    expect(settingsOf({ args: ["a", "b"], defaultsVersion: V7 })).toEqual({
+      DEFAULTS_VERSION: "7",
+      ARGS: "2",
+    });
+    expect(settingsOf({ args: [] }, V7)).toMatchObject({ ARGS: "0" });
+  });
+
+  it("names the properties for which an agent must be renewed", () => {
+    const spec = specOf(
+      { workingDirectory: "/a b", stopSignal: "QUIT", healthCheck: HealthCheck.fromImage() },
+      V7,
+    );
+
+    expect(agentNeeds(spec, taskInfo(spec, "web")).map(({ property }) => property)).toEqual([
+      ...["defaultsVersion", "workingDirectory", "stopSignal", "healthCheck"],
+    ]);
+  });
+
+  test.each(["SIGQUIT", "int", "SIGRTMIN+3", "RTMAX-14", "1", "64"])("takes the signal %s", (stopSignal) => {
+    expect(settingsOf({ stopSignal })).toEqual({ STOP_SIGNAL: stopSignal });
+  });
+
+  test.each<[Partial<MesosTaskProps>, string]>([
+    ...["", "0", "65", "SIG3", "SIGRTMIN+16", "EXIT"].map((stopSignal): [object, string] => [
+      { stopSignal },
+      `'stopSignal' must be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64, got "${stopSignal}"`,
+    ]),
+    [{ workingDirectory: "app" }, `'workingDirectory' must be an absolute path like "/app"`],
+    [{ workingDirectory: "/a\nb" }, "without control characters"],
+    [{ healthCheck: HealthCheck.exec([]) }, "'healthCheck.words' must begin with a program, got []"],
+    [{ healthCheck: HealthCheck.exec(["a", "\0"]) }, "'healthCheck.words' must not contain NUL"],
+  ])("refuses %j", (props, message) => {
+    const stack = testStack();
+    const given = { cluster: importedCluster(stack), taskName: "web", image: "nginx", ...props };
+
+    expect(() => new MesosTask(stack, "Web", given)).toThrow(message);
+  });
+
+  it("is checked for a job too", () => {
+    const stack = testStack();
+    const props = { cluster: importedCluster(stack), jobName: "job", image: "nginx", stopSignal: "SOON" };
+
+    expect(() => new MesosJob(stack, "Job", props)).toThrow("'stopSignal' must be a signal");
+  });
+});
+
+describe("a health check that runs as its task does", () => {
+  test.each([
+    [HealthCheck.fromImage(), V6, [], "image"],
+    [HealthCheck.exec(["/check", "$a b"]), V6, ["/check", "$a b"], "definition"],
+    [HealthCheck.command("test -e a"), V7, ["/bin/sh", "-c", "test -e a"], "definition"],
+  ])("is a command of the agent: %j", (healthCheck, version, words, source) => {
+    expect(infoOf({ healthCheck }, version).health_check).toMatchObject({
+      type: "COMMAND",
+      command: { shell: false, value: CHECK_TASK[0], arguments: [...CHECK_TASK, ...words] },
+      consecutive_failures: 3,
+    });
+    expect(settingsOf({ healthCheck }, version)).toMatchObject({ HEALTH_CHECK: source });
+  });
+
+  it("never kills the task without restartWhenUnhealthy, which any agent can do", () => {
+    const healthCheck = HealthCheck.tcp(80, { restartWhenUnhealthy: false, consecutiveFailures: 2 });
+
+    expect(infoOf({ healthCheck }).health_check).toMatchObject({ consecutive_failures: 2 ** 32 - 1 });
+    expect(settingsOf({ healthCheck })).toEqual({});
+  });
+});

@@ -1,0 +1,163 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { DefaultsVersion, HealthCheck, type MesosTaskProps } from "../../../../../lib";
+import { runsAs } from "../../../../../launcher/model/docker-rules";
+import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
+import { taskInfo } from "../../../../../lib/mesos/task-definitions/task-info";
+import { taskSpec } from "../../../../../lib/mesos/task-properties/task-spec";
+import { within } from "../../../../../tools/simulation/lab/within";
+import { addImageArchive } from "../../../../../tools/simulation/mesos/registry/image-archive";
+import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
+import { importedCluster, testStack } from "../../../../support/stacks";
+import { ownImage } from "../../mesos/own-image";
+import { NodeCluster } from "../node-cluster";
+import { temporaryDirectory } from "../support";
+
+/** Other users of the image need user ids that a user namespace does not have. */
+const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
+
+const ARCHIVE = "/opt/cdktf-mesos/received.tar.gz";
+const { V6, V7 } = DefaultsVersion;
+
+/** Settings of the images, by their names. Each has the user `app`, and the folder `/data`. */
+const IMAGES = {
+  server: {
+    ...{ Entrypoint: null, Cmd: ["id", "-un"], StopSignal: "SIGUSR1" },
+    Healthcheck: { Test: ["CMD-SHELL", 'test "$(id -un) $PWD $COLOR $OWN" = "app /data blue own"'] },
+    Env: ["COLOR=blue", "PATH=/bin", "CDKTF_MESOS_WORKING_DIRECTORY=/etc"],
+  },
+  entry: { Entrypoint: ["busybox", "echo", "entry"], Cmd: ["command"] },
+  bare: { Entrypoint: null },
+};
+
+/** A main process and its child, which both report signals. The main one then waits for the child, which ends by itself. */
+const FAMILY = `report() { for s in TERM USR1 USR2; do trap "echo $1 got $s; : >/dev/shm/stop" $s; done; }
+(report child; : >/dev/shm/ready; until [ -e /dev/shm/stop ]; do usleep 50000; done; usleep 300000) &
+report main; until wait; do :; done; exit 7`;
+
+describeAsRoot("the process of a task, started by the programs of an agent", () => {
+  const { directory, remove } = temporaryDirectory();
+  let cluster: NodeCluster;
+  let [master, agent, count] = ["", "", 0];
+
+  beforeAll(async () => {
+    const registries = path.join(directory, "registries");
+    fs.mkdirSync(registries);
+    for (const [name, settings] of Object.entries(IMAGES))
+      await addImageArchive(
+        await ownImage(path.join(directory, name), settings),
+        registries,
+        `example.org/${name}:1`,
+      );
+    cluster = new NodeCluster({
+      masters: 1,
+      agents: 1,
+      resources: "cpus:1;mem:1024;level-1:1000",
+      images: new OwnImages(registries),
+    });
+    await cluster.boot();
+    master = cluster.masters[0] ?? "";
+    agent = cluster.running.find((address) => address !== master) ?? "";
+    cluster.write(agent, ARCHIVE, "");
+    fs.writeFileSync(cluster.onHost(agent, ARCHIVE), Buffer.from(nodeArchive("agent"), "base64"));
+  });
+  afterAll(async () => {
+    await cluster.close();
+    remove();
+  });
+
+  /** Runs a task to its end, or ends it after a text of mesos-execute. Returns what that has printed, and the task's output. */
+  async function run(image: keyof typeof IMAGES, props: Partial<MesosTaskProps>, until = "TASK_F") {
+    const [stack, id] = [testStack(), `web-${++count}`];
+    const given = {
+      taskName: "web",
+      image: `example.org/${image}:1`,
+      memoryMiB: 32,
+      defaultsVersion: V7,
+      ...props,
+    };
+    const task = runsAs(taskInfo(taskSpec(stack, { cluster: importedCluster(stack), ...given }), id), "");
+    cluster.write(master, "/task.json", JSON.stringify(task));
+    const execute = `exec mesos-execute --master=${master}:5050 --task=file:///task.json >/${id} 2>&1`;
+    const command = cluster.instance(master).machine.start(["bash", "-c", execute]);
+    const said = () => cluster.mustRun(master, `cat /${id} || true`);
+    try {
+      await within(30, until, async () => expect(await said()).toMatch(new RegExp(until, "s")));
+    } finally {
+      await command.end(0);
+    }
+    const mesos = "/var/lib/mesos/agent";
+    const containers = () => cluster.mustRun(agent, `ls ${mesos}/provisioner/containers`);
+    await within(30, "the end of the container", async () => expect(await containers()).toBe(""));
+    const read = (name: string) =>
+      cluster.mustRun(agent, `cat ${mesos}/frameworks/*/executors/${id}/runs/latest/${name}`);
+    return {
+      said: await said(),
+      stdout: await read("stdout"),
+      stderr: await read("stderr"),
+    };
+  }
+
+  test.each<[keyof typeof IMAGES, Partial<MesosTaskProps>, string]>([
+    ["server", { args: ["ls"] }, "file\n"],
+    ["server", { args: ["-u"], defaultsVersion: V6 }, "82\n"],
+    ["entry", { args: ["a"] }, "entry a\n"],
+    ["entry", { args: [] }, "entry\n"],
+    ["bare", { args: ["sh", "-c", "pwd"], workingDirectory: "/new/a $b" }, "/new/a $b\n"],
+    // the working directory has a folder of the program's name
+    [
+      "bare",
+      { command: ["id", "-u"], workingDirectory: "/", tmpfs: [{ path: "/id" }], defaultsVersion: V6 },
+      "82\n",
+    ],
+  ])("runs the image %s with %j", async (image, props, stdout) => {
+    expect(await run(image, props)).toMatchObject({ stdout });
+  });
+
+  test.each<[Partial<MesosTaskProps>, string]>([
+    [{ args: [] }, "the image has no ENTRYPOINT; name a program in 'args'"],
+    [
+      { args: ["id"], healthCheck: HealthCheck.fromImage() },
+      "the image has no HEALTHCHECK; use another 'healthCheck'",
+    ],
+  ])("says why it cannot run with %j", async (props, reason) => {
+    expect((await run("bare", props, "TASK_FAILED")).stderr).toContain(reason);
+  });
+
+  it("keeps all output that is written by name, and the exit code", async () => {
+    const shellCommand =
+      "echo 1; echo 2 >/dev/stdout; echo 3 >&2; echo 4 >/proc/self/fd/2; printf 5 >/dev/stdout; exit 3";
+    const { said, ...output } = await run("bare", { shellCommand, defaultsVersion: V6 });
+
+    expect(output).toEqual({ stdout: "1\n2\n5", stderr: "3\n4\n" });
+    expect(said).toContain("Command exited with status 3");
+  });
+
+  test.each<[Partial<MesosTaskProps>, string[]]>([
+    [{}, ["main got USR1"]],
+    [{ stopSignal: "usr2", defaultsVersion: V6 }, ["main got USR2"]],
+    [{ defaultsVersion: V6 }, ["child got TERM", "main got TERM"]],
+  ])("is stopped with %j", async (props, lines) => {
+    const healthCheck = HealthCheck.command("ls /dev/shm/ready /data", { intervalSec: 1 });
+    const { stdout } = await run("server", { shellCommand: FAMILY, healthCheck, ...props }, "healthy.: 1");
+
+    expect(stdout.trimEnd().split("\n").sort()).toEqual(lines);
+  });
+
+  it("passes the check of its image, with its user, folder and variables", async () => {
+    const healthCheck = HealthCheck.fromImage({ intervalSec: 1 });
+    const props = { args: ["busybox", "sleep", "99"], environment: { OWN: "own" }, healthCheck };
+
+    expect((await run("server", props, "healthy.: 1")).said).not.toContain("TASK_KILL");
+  });
+
+  it("stays when it is unhealthy, if it may, and shows the output of the check", async () => {
+    const options = { intervalSec: 1, graceSec: 0, consecutiveFailures: 1, restartWhenUnhealthy: false };
+    const healthCheck = HealthCheck.exec(["grep", "CapEff", "/proc/self/status", "/none"], options);
+    const props = { args: ["busybox", "sleep", "99"], user: "root", capabilities: ["CHOWN"], healthCheck };
+    const { said, stderr } = await run("bare", props, "(healthy.: 0.*){4}");
+
+    expect(said).not.toContain("TASK_KILL");
+    expect(stderr).toContain("health check: /proc/self/status:CapEff:\t0000000000000001\n");
+  });
+});

@@ -1,0 +1,104 @@
+# shellcheck shell=bash disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
+# Decides which program a task runs and where, and how it is stopped and checked. Sourced by mesos-containerizer; holds functions.
+#
+# The settings come from lib/mesos/task-definitions/process-info.ts, and those named IMAGE_… from image-settings.jq.
+
+# A file system in memory that only this task's executor sees. check-task reads it.
+readonly TASK_STATE=/run/cdktf-mesos-task
+
+refuse() {
+  echo "$1" >&2
+  exit 1
+}
+
+# Mesos has put the arguments after the entrypoint, or after the first word of the image's command. Without any, it has kept the command.
+replace_command() {
+  local given=${settings[ARGS]:-} entrypoint=${settings[IMAGE_ENTRYPOINT]:-}
+  [[ $given:$entrypoint =~ ^[0-9]+:[0-9]+$ ]] || return 0
+  [[ $given:$entrypoint != 0:0 ]] || refuse "the image has no ENTRYPOINT; name a program in 'args', or leave 'args' out"
+  if [[ $entrypoint == 0 ]]; then program=$(jq --raw-output '.command.arguments[1]' <<<"$info"); fi
+  change_launch_info '.command |= (.arguments |= .[:$entrypoint] + .[length - $given:] | .value = .arguments[0])' \
+    --argjson entrypoint "$entrypoint" --argjson given "$given"
+}
+
+# Mesos enters the folder with all the rights of root, so a link to /proc/1/root would lead out of the container.
+choose_directory() {
+  local wanted=${settings[WORKING_DIRECTORY]:-$directory}
+  directory=$(path_in_root "$root" "/$wanted")
+  directory=${directory#"$root"}
+  if [[ $directory/ == /proc/?* || $directory/ == /dev/fd/* ]]; then
+    refuse "the working directory must not be in /proc, got '$wanted'; correct 'workingDirectory'"
+  fi
+  change_launch_info '.working_directory = $directory' --arg directory "${directory:=/}"
+}
+
+# Mesos looks for the program in the working directory first, and takes a folder too. Docker only looks in PATH.
+find_program() {
+  local name=$program here folders folder found
+  if [[ $is_shell == true ]]; then name='sh'; fi
+  [[ $name != */* ]] || return 0
+  here=$(path_in_root "$root" "$directory/$name" 2>/dev/null) || return 0
+  [[ -d $here || (-e $here && -n ${settings[DEFAULTS_VERSION]:-}) ]] || return 0
+  IFS=: read -ra folders <<<"$search_path"
+  for folder in "${folders[@]}"; do
+    if [[ $folder != /* ]]; then folder=$directory/$folder; fi
+    found=$(path_in_root "$root" "$folder/$name" 2>/dev/null) || continue
+    [[ -f $found && -x $found ]] || continue
+    change_launch_info '.command |= (if .shell then .arguments = ["sh", "-c", .value] else . end | .shell = false | .value = $program)' \
+      --arg program "$folder/$name"
+    return
+  done
+}
+
+prepare_command() {
+  replace_command
+  choose_directory
+  find_program
+}
+
+# Prints the number of the signal for the main process, or 0 if Mesos is to send SIGTERM to all processes.
+stop_signal() {
+  local signal=${settings[STOP_SIGNAL]:-${settings[IMAGE_STOP_SIGNAL]:-TERM}} number
+  if [[ -z ${settings[STOP_SIGNAL]:-}${settings[DEFAULTS_VERSION]:-} ]]; then
+    echo 0
+    return
+  fi
+  if [[ $signal =~ ^[0-9]+$ ]]; then number=$signal; else number=$(kill -l -- "${signal^^}" 2>/dev/null) || true; fi
+  if [[ ! $number =~ ^([1-9]|[1-5][0-9]|6[0-4])$ ]]; then
+    echo "the image's STOPSIGNAL is no signal, so the task will get SIGTERM; set 'stopSignal'" >&2
+    number=15
+  fi
+  echo "$number"
+}
+
+# Writes for check-task how the task runs, as texts that each end with NUL. Those of the image come last, as they may hold NUL.
+prepare_check() {
+  local words=${settings[IMAGE_CHECK]:-[]} groups=''
+  if [[ ${settings[HEALTH_CHECK]} == image && $words == '[]' ]]; then
+    refuse "the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage"
+  fi
+  if ((uid > 0)); then groups=$(id --groups -- "$user_name"); fi
+  mkdir -p "$TASK_STATE"
+  mount --types tmpfs --options mode=700 tmpfs "$TASK_STATE"
+  {
+    printf '%s\0' "$root" "$uid" "$gid" "$groups"
+    jq --join-output --arg all "$(setpriv --list-caps)" --argjson words "$words" '($all | ascii_upcase | split("\n")) as $all
+      | (.bounding_capabilities.capabilities // $all | map(. as $name | $all | index($name) | values | tostring) | join(" ")),
+        .working_directory, ($words | length), $words[], (.environment.variables[] | "\(.name)=\(.value)")
+      | "\(.)\u0000"' <<<"$MESOS_CONTAINERIZER_LAUNCH_INFO"
+  } >"$TASK_STATE/settings"
+}
+
+# Becomes the supervisor of the task: start_task COMMAND…
+#
+# For a check with a command, Mesos enters the mounts of this process. Its own kind of check must find the container there. Ours must find
+# the agent, and enters the container by itself.
+start_task() {
+  local supervise=("$OWN/supervise-task" "$(stop_signal)") unshare=(unshare --mount --cgroup --ipc)
+  # The init of s6-overlay must have the process id 1. It keeps the /proc that is there, with other numbers: health checks with a command
+  # enter the task's mounts, but not its process ids.
+  if [[ $program == /init ]]; then supervise+=(first); else supervise+=(any); fi
+  [[ -n ${settings[HEALTH_CHECK]:-} ]] || exec "${unshare[@]}" "${supervise[@]}" '' "$@"
+  prepare_check
+  exec "${supervise[@]}" "$TASK_STATE/pid" "${unshare[@]}" "$@"
+}

@@ -1,0 +1,17 @@
+/** How a task's program is started, stopped and checked: the settings for `task-process.sh` on the agents. */
+import type { TaskSpec } from "../task-properties/task-rules";
+
+/** The variables of a task that tell its agent about its process. */
+export function processVariables(spec: TaskSpec): Record<string, string> {
+  const { followsDocker, args, workingDirectory, stopSignal, healthCheck } = spec;
+  const source = healthCheck?._source(followsDocker);
+  return {
+    // The first version with these rules: a later one that keeps them must not restart tasks.
+    ...(followsDocker && { CDKTF_MESOS_DEFAULTS_VERSION: "7" }),
+    // Mesos puts them after the entrypoint, or else after the first word of the image's command.
+    ...(followsDocker && args !== undefined && { CDKTF_MESOS_ARGS: `${args.length}` }),
+    ...(workingDirectory !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workingDirectory }),
+    ...(stopSignal !== undefined && { CDKTF_MESOS_STOP_SIGNAL: stopSignal }),
+    ...(source !== undefined && { CDKTF_MESOS_HEALTH_CHECK: source }),
+  };
+}
