@@ -7,6 +7,11 @@ import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 
 const SCRIPT = readFileSync(join(__dirname, "../../tools/commands/exec/bin/enter-task"), "utf8");
 
+const SUPERVISOR = join(
+  __dirname,
+  "../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task",
+);
+
 /** Like Mesos' executor, it stays in the sandbox. The task gets a root with this host's programs, and fewer rights. */
 const EXECUTOR = `
 mount -t tmpfs -o mode=755 tmpfs root
@@ -16,7 +21,7 @@ touch root/dev/null && mount --bind /dev/null root/dev/null
 mount -t proc proc root/proc
 ln -s usr/bin usr/lib usr/lib64 root/
 echo app:x:1234:99::/home/app: >root/etc/passwd
-env -i PATH=/usr/bin MESOS_EXECUTOR_ID=web GREETING='a b' unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
+\${SUPERVISE:+"$SUPERVISE" 15 any ''} env -i PATH=/usr/bin MESOS_EXECUTOR_ID=web GREETING='a b' unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
   --groups 7,8 --bounding-set -all,+chown,+net_bind_service --inh-caps +net_bind_service --ambient-caps +net_bind_service \\
   --no-new-privs perl -e "$TASK" &
 wait`;
@@ -29,7 +34,7 @@ afterAll(async () => {
 });
 
 /** Starts a task that runs some Perl and then waits. Returns its framework. */
-async function start(code: string, ...flags: string[]): Promise<string> {
+async function start(code: string, flags: string[] = [], SUPERVISE = ""): Promise<string> {
   const framework = `test-${process.pid}-${executors.length}`;
   const cwd = join(directory, "frameworks", framework, "executors/web/runs/1");
   mkdirSync(join(cwd, "root"), { recursive: true });
@@ -46,7 +51,12 @@ async function start(code: string, ...flags: string[]): Promise<string> {
   ];
   const child = spawn("unshare", unshare, {
     cwd,
-    env: { PATH: process.env.PATH, DECLARED: "own", TASK: `${code}; syswrite STDOUT, 1; sleep 100` },
+    env: {
+      PATH: process.env.PATH,
+      SUPERVISE,
+      DECLARED: "own",
+      TASK: `${code}; syswrite STDOUT, 1; sleep 100`,
+    },
     stdio: ["ignore", "pipe", "inherit"],
   });
   executors.push(child);
@@ -107,9 +117,15 @@ describe("enter-task", () => {
       { name: "DECLARED", value: "of the image" },
       { name: "SECRET", type: "VALUE", value: 'ä"\n\\' },
     ];
-    const framework = await start('$0 = "x" x 999', `--task_environment=${JSON.stringify({ variables })}`);
+    const framework = await start('$0 = "x" x 999', [`--task_environment=${JSON.stringify({ variables })}`]);
 
     expect(enter(framework, "printenv", "DECLARED", "SECRET").stdout).toBe('own\nä"\n\\\n');
+  });
+
+  itAsRoot("finds a task below the supervisor of an agent", async () => {
+    const framework = await start("", [], SUPERVISOR);
+
+    expect(enter(framework, "sh", "-c", "id -u; pwd; echo $GREETING").stdout).toBe("1234\n/work\na b\n");
   });
 
   itAsRoot("ends the command when nobody reads its output any more", async () => {

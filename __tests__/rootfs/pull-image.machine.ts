@@ -72,6 +72,18 @@ describe("the curl of an agent", () => {
     return { mediaType, settings: JSON.parse(settings).config, contents };
   }
 
+  it("adds the settings to an image of the oldest format, which has them in its manifest", async () => {
+    await open();
+    const config = { Cmd: ["/app"], StopSignal: "SIGINT", Env: ["CDKTF_MESOS_ARGS=1"] };
+    const history = [{ v1Compatibility: JSON.stringify({ id: "a", config }) }];
+    registry.store({ schemaVersion: 1, history }, `${DOCKER}.v1+prettyjws`, "old");
+    const { stdout } = await pull("manifests", ...FOR_MANIFESTS, "old");
+
+    const [{ v1Compatibility }] = JSON.parse(stdout.split("\r\n\r\n")[1] ?? "").history;
+    const Env = ["ENTRYPOINT=0", "STOP_SIGNAL=SIGINT", "CHECK=[]"].map((one) => `CDKTF_MESOS_IMAGE_${one}`);
+    expect(JSON.parse(v1Compatibility)).toEqual({ id: "a", config: { ...config, Env } });
+  });
+
   it("holds an image back while another pull brings one of its layers", async () => {
     await open();
     const { layer } = image("amd64", "oci", "1");

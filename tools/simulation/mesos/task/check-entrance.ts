@@ -15,7 +15,7 @@ export function checkEntrance(executor: number, hasOwnPids = true): Argv {
   // The real Mesos moves all processes with the task's mounts to its root. The simulated one only moves the task.
   const moved = descendantsOf([executor]).find(
     (pid) =>
-      linkOf(pid, "ns/mnt") === linkOf(child, "ns/mnt") && linkOf(pid, "root") !== linkOf(child, "root"),
+      linkOf(pid, "ns/mnt") === linkOf(child, "ns/mnt") && linkOf(pid, "root") !== linkOf(executor, "root"),
   );
   const target = `/proc/${moved ?? child}`;
   const files = [`--mount=${target}/ns/mnt`, `--root=${target}/root`, `--wd=${target}/root`];

@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2016,SC2034,SC2154 # jq expands its own variables; those of bash are for the other steps
+# shellcheck shell=bash
+# shellcheck disable=SC2016,SC2034,SC2154 # jq expands its own variables; those of bash are for the other steps
 # Reads and changes `info`, the JSON with which Mesos starts a task. Sourced by mesos-containerizer; holds functions.
 #
 # https://github.com/apache/mesos/blob/1.11.0/include/mesos/slave/containerizer.proto (ContainerLaunchInfo)

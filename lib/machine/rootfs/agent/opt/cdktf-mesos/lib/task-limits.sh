@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
+# shellcheck shell=bash
+# shellcheck disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
 # Gives a task its memory limit, ulimits and capabilities. Sourced by mesos-containerizer; holds functions.
 
 # Shows a task its memory limit, by which Java and Node size themselves. With control groups version 2, Mesos sets the limit and the

@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
+# shellcheck shell=bash
+# shellcheck disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
 # Decides which program a task runs and where, and how it is stopped and checked. Sourced by mesos-containerizer; holds functions.
 #
 # The settings come from lib/mesos/task-definitions/process-info.ts, and those named IMAGE_… from image-settings.jq.

@@ -1,4 +1,5 @@
-# shellcheck shell=bash disable=SC2016,SC2034,SC2154 # jq expands its own variables; those of bash are shared with the other steps
+# shellcheck shell=bash
+# shellcheck disable=SC2016,SC2034,SC2154 # jq expands its own variables; those of bash are shared with the other steps
 # Finds the user of a task in its image, and has Mesos start the task as that user. Sourced by mesos-containerizer; holds functions.
 
 # Prints the path of the image's file passwd or group. Images built by Nix have links there.
@@ -8,7 +9,8 @@ file_of() {
 
 # Prints the line of the image for a user or group, by name or number: entry passwd|group KEY. Numbers need none.
 entry() {
-  awk -F : -v key="$2" '$1 == key || $3 == key { print; found = 1; exit } END { exit !found }' "$(file_of "$1")" 2>/dev/null </dev/null && return
+  awk -F : -v key="$2" '$1 == key || $3 == key { print; found = 1; exit } END { exit !found }' "$(file_of "$1")" \
+    2>/dev/null </dev/null && return
   if [[ $2 =~ ^[0-9]+$ ]]; then
     echo "user-$2:x:$2:0::/:"
   else
