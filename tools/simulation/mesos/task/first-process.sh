@@ -4,6 +4,7 @@ set -uo pipefail
 
 # Sends SIGTERM to the command, and to all that can be reached from there by children and sessions, which include process groups.
 # https://github.com/apache/mesos/blob/1.11.0/3rdparty/stout/include/stout/os/posix/killtree.hpp
+# shellcheck disable=SC2317,SC2329 # the trap calls it
 signal_tree() {
   local -A reached=([$task]=yes) sessions=()
   local file line pid parent session count=0

@@ -7,7 +7,6 @@ import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, type RunnableImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
 import { isFolderImage, parseImageName } from "../../mesos/registry/image-name";
-import { checkEntrance } from "../../mesos/task/check-entrance";
 import { standInFor } from "../../mesos/task/container";
 import { probeHealth } from "../../mesos/task/health-probe";
 import { outcomeOf } from "../../mesos/task/launch-info";
@@ -18,6 +17,7 @@ import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
 import { AgentImages } from "./agent-images";
 import { isOurAgent } from "./agent-programs";
+import { checkEntrance } from "./check-entrance";
 
 /** The simulated `mesos-containerizer` needs it, and machines see only the host's `/usr`. */
 const PYTHON = "/usr/bin/python3";

@@ -2,13 +2,13 @@ import { ChildProcess, spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Outcome } from "../../../../mesos/status-update";
-import { checkEntrance } from "../../../../mesos/task/check-entrance";
 import { containerCommand } from "../../../../mesos/task/container-command";
 import type { CheckResult } from "../../../../mesos/task/health-log";
 import { probeHealth } from "../../../../mesos/task/health-probe";
 import { outcomeOf } from "../../../../mesos/task/launch-info";
 import type { TaskProcess } from "../../../../mesos/task/task-run";
 import type { HealthCheck, TaskInfo } from "../../../../mesos/task-info";
+import { checkEntrance } from "../../../../rehearsal/mesos/check-entrance";
 import type { ExecutorSettings } from "./settings";
 
 /** The processes of a task, in namespaces of their own. */

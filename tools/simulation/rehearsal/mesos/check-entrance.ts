@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { childrenOf, descendantsOf, orIfGone } from "../../aws/account/process-family";
-import type { Argv } from "./task-command";
+import type { Argv } from "../../mesos/task/task-command";
 
 /**
  * The command that enters the place where Mesos' executor runs a health check: the mounts of its child, as root with all capabilities. If
