@@ -36,6 +36,7 @@ const LAYERS = {
     "mesos",
     "guard",
     "monitoring",
+    "compose",
     "sock-shop",
     "app",
     "legacy",
@@ -44,6 +45,7 @@ const LAYERS = {
     ...["node", "ssh", "volumes", "placement", "task-properties", "task-definitions", "images"],
     ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
   ],
+  "lib/compose": ["reading", "planning", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
     "system",

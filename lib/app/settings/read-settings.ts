@@ -1,4 +1,4 @@
-import { misspeltName } from "./misspelt-key";
+import { misspeltName } from "../../private/misspelt-key";
 import {
   type ContextName,
   type ContextValues,

@@ -1,6 +1,6 @@
 import { Annotations, type TerraformStack } from "cdktf";
 import { commaText, commandWord, LIST_FORMS, networkList } from "./context-text";
-import { plainName } from "./misspelt-key";
+import { plainName } from "../../private/misspelt-key";
 
 /** Text that shows what to write instead of a key, with the key's own value. */
 type Way = (value: unknown) => string;

@@ -5,6 +5,7 @@ import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { sha256 } from "../../private/hash";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
+import { decodeText } from "../../private/text-file";
 import { validateTaskName } from "../task-properties/text-checks";
 import {
   type ContextEntry,
@@ -180,9 +181,6 @@ function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: read
   );
 }
 
-/** Reads a file that Windows may have saved with a byte order mark, or in UTF-16. */
 function readText(file: string): string {
-  const bytes = fs.readFileSync(file);
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
-  return new TextDecoder(encoding).decode(bytes);
+  return decodeText(fs.readFileSync(file));
 }

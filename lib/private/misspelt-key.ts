@@ -8,14 +8,15 @@ const MOST_EDITS = 2;
  * Finds the name that a key misspells: one that differs in case, underscores or hyphens, has the prefix of an environment
  * variable, or is up to two edits away.
  *
+ * @param longName shorter names are not compared by their edits
  * @returns undefined if the key is one of the names, or is close to none and so belongs to something else
  */
-export function misspeltName<T extends string>(key: string, names: readonly T[]): T | undefined {
+export function misspeltName<T extends string>(key: string, names: readonly T[], longName = LONG_NAME): T | undefined {
   if (names.some((name) => name === key)) return undefined;
   const written = plainName(key);
   return (
     names.find((name) => plainName(name) === written) ??
-    names.find((name) => name.length >= LONG_NAME && editDistance(plainName(name), written) <= MOST_EDITS)
+    names.find((name) => name.length >= longName && editDistance(plainName(name), written) <= MOST_EDITS)
   );
 }
 

@@ -1,0 +1,62 @@
+import * as fs from "node:fs";
+import { decodeText } from "../../private/text-file";
+import { Fatal, Unreadable } from "./findings";
+import type { Place } from "./tree";
+
+/** Largest Compose file or file of variables, in KiB. */
+export const LARGEST_FILE_KIB = 256;
+
+/** Most services of an application, and of each of its files. */
+export const MOST_SERVICES = 200;
+
+/** For all files of an application, with aliases, variables and ranges written out. */
+const MOST = { files: 300, values: 200_000, characters: 8_000_000 };
+
+/** Counts the work for one application, so that aliases, variables and includes that multiply end it early. */
+export class Budget {
+  private readonly used = { files: 0, values: 0, characters: 0 };
+
+  /** @throws Fatal if that is more than is left */
+  public spend(at: Place, kind: keyof typeof MOST, amount: number): void {
+    this.used[kind] += amount;
+    if (this.used[kind] <= MOST[kind]) return;
+    throw new Fatal(
+      `an application must have at most ${MOST[kind]} ${kind}, with its aliases, variables, ranges and includes written out, ` +
+        "got more; look for some that multiply",
+      at,
+    );
+  }
+
+  /**
+   * Reads a Compose file or a file of variables, with LF for each line break.
+   *
+   * @throws Unreadable if it is missing, too large or no text
+   */
+  public read(file: string): string {
+    const [name, at] = [JSON.stringify(file), { file, line: 0 }];
+    this.spend(at, "files", 1);
+    const stats = statsOf(file);
+    if (stats === undefined) throw new Unreadable(`there is no file ${name}; create it, or correct the path`);
+    if (!stats.isFile()) throw new Unreadable(`${name} must be a file, got a folder or a device`);
+    if (stats.size > LARGEST_FILE_KIB * 1024)
+      throw new Unreadable(`${name} must have at most ${LARGEST_FILE_KIB} KiB, got ${stats.size} bytes`);
+    this.spend(at, "characters", stats.size);
+    const text = decodeText(readBytes(file));
+    if (/[\0\ufffd]/.test(text)) throw new Unreadable(`${name} is no text in UTF-8; save it in UTF-8`);
+    return text.replace(/\r\n?/g, "\n");
+  }
+}
+
+/** What is at a path, behind any link; `undefined` if nothing can be found there. */
+export function statsOf(path: string): fs.Stats | undefined {
+  return fs.existsSync(path) ? fs.statSync(path) : undefined;
+}
+
+/** @throws Unreadable with the system's reason */
+export function readBytes(file: string): Buffer {
+  try {
+    return fs.readFileSync(file);
+  } catch (error) {
+    throw new Unreadable(`${JSON.stringify(file)} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
+  }
+}

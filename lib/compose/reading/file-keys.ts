@@ -1,0 +1,49 @@
+/** Every key at the top of a Compose file, with its shape and what becomes of it. */
+import { carried, idle, missed, refused } from "./key-fates";
+import { SERVICE } from "./service-keys";
+import { listOf, mappingOf, object, oneOrMore, orText, path, type Shape, text } from "./shapes";
+
+const LABELS = idle("labels", "no tool reads them");
+
+const volume = object({
+  name: carried(text, "the name of its folder"),
+  driver: carried(text, "only `local`"),
+  ...missed("external", "the volume starts empty; restore a backup into it"),
+  ...refused("driver_opts", "a volume is a folder on an agent; remove it, and copy the data into the volume"),
+  ...LABELS,
+});
+
+const network = object({
+  ...idle("name driver driver_opts ipam enable_ipv4 enable_ipv6 attachable", "all tasks are on the cluster's network"),
+  ...missed("external internal", "all tasks are on the cluster's network"),
+  ...LABELS,
+});
+
+/** A secret or a config. */
+const SOURCES = {
+  file: carried(path, "its content"),
+  environment: carried(text, "its content"),
+  ...refused("external driver driver_opts template_driver", "Docker does not keep it here; write file or environment"),
+  ...idle("name", "its key names it"),
+  ...LABELS,
+};
+
+const paths = oneOrMore(listOf(path));
+
+const include = orText(
+  object({ path: carried(paths), env_file: carried(paths), project_directory: carried(path) }),
+  (file) => ({ path: file }),
+);
+
+export const FILE: Shape = object({
+  services: carried(mappingOf(SERVICE), "tasks and jobs"),
+  volumes: carried(mappingOf(volume), "[folders of a volume](compose.md#data-and-files)"),
+  networks: carried(mappingOf(network), "all services reach each other"),
+  secrets: carried(mappingOf(object(SOURCES)), "secret `files`"),
+  configs: carried(mappingOf(object({ ...SOURCES, content: carried(text, "its content") })), "`files`"),
+  include: carried(listOf(include), "read as by Compose, from local files"),
+  name: carried(text, "`COMPOSE_PROJECT_NAME`; tasks are named by `applicationName`"),
+  ...idle("version", "Compose ignores it too"),
+  ...refused("models", "it needs a plugin of Docker; run the program as a service with an image"),
+});
+

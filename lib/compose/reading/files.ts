@@ -1,0 +1,132 @@
+/** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides. */
+import { dirname, join } from "node:path";
+import { MOST_SERVICES, statsOf } from "./budget";
+import { readEnvFile } from "./env-file";
+import { FILE } from "./file-keys";
+import { Fatal, Unreadable } from "./findings";
+import { merged } from "./merge";
+import { SERVICE } from "./service-keys";
+import { derived, entriesOf, find, isMapping, membersOf, plain, type Tree, withMember } from "./tree";
+import { interpolated, type Reading } from "./variables";
+import { readYaml } from "./yaml-file";
+
+/**
+ * Reads files, and lays each over those before it.
+ *
+ * @param including the files that include these
+ * @throws Unreadable if one cannot be read
+ */
+export function readFiles(files: readonly string[], reading: Reading, including: readonly string[] = []): Tree {
+  let whole: Tree = { at: { file: files[0] ?? reading.folder, line: 0 }, value: new Map() };
+  for (const file of files) {
+    if (including.includes(file)) throw new Unreadable(`${JSON.stringify(file)} includes itself; remove the circle`);
+    for (const document of readDocuments(file, reading)) {
+      const included = withIncluded(document, reading, [...including, file]);
+      whole = merged(FILE, whole, withExtended(included, reading)) ?? whole;
+    }
+  }
+  return whole;
+}
+
+/** A reading that also knows the variables of these files, unless they are set already. Later files win. */
+export function withEnvFiles(reading: Reading, files: readonly string[] | undefined): Reading {
+  const values = new Map<string, string>();
+  const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
+  const standard = [join(reading.folder, ".env")].filter((file) => statsOf(file)?.isFile());
+  for (const file of files ?? standard) {
+    const found = reading.findings.attempt({ file, line: 0 }, [], () => readEnvFile(file, { ...reading, lookup }));
+    for (const [name, { value }] of found ?? []) values.set(name, value as string);
+  }
+  return { ...reading, lookup };
+}
+
+/** The documents of one file, in their long form. */
+function readDocuments(file: string, reading: Reading): Tree[] {
+  const documents = readYaml(file, reading.budget.read(file), reading.budget).filter(({ value }) => value !== null);
+  return documents.map((document) => {
+    const { at, value } = document;
+    if (!isMapping(value)) throw new Fatal("a Compose file must be a mapping with services:, got something else", at);
+    if (!value.has("services") && [...value.values()].some((one) => find(one, "image") ?? find(one, "build")))
+      throw new Fatal("this is the format of version 1, which Compose no longer reads; put the services under services:", at);
+    const count = membersOf(value.get("services")).size;
+    if (count > MOST_SERVICES) throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
+    const used = { at, value: new Map([...value].filter(([key]) => !key.startsWith("x-"))) };
+    const named = withProjectName(used, reading);
+    return FILE.read(interpolated(used, [], named) as Tree, [], named);
+  });
+}
+
+/** `name` sets a variable. */
+function withProjectName(document: Tree, reading: Reading): Reading {
+  const name = find(document, "name")?.value;
+  if (typeof name !== "string" || name.includes("$")) return reading;
+  return { ...reading, lookup: (one) => (one === "COMPOSE_PROJECT_NAME" ? name : reading.lookup(one)) };
+}
+
+function withIncluded(document: Tree, reading: Reading, including: readonly string[]): Tree {
+  let whole: Tree | undefined;
+  entriesOf(find(document, "include")).forEach((entry, index) => {
+    const { path = [], env_file, project_directory } = plain(entry) as Include;
+    const folder = project_directory ?? dirname(path[0] ?? "");
+    const files = env_file?.filter((file) => file !== "/dev/null");
+    const part = reading.findings.attempt(entry.at, ["include", index], () =>
+      readFiles(path, withEnvFiles({ ...reading, folder }, files), including),
+    );
+    if (part !== undefined) whole = merged(FILE, whole, withMember(withContexts(part, folder), "name", undefined));
+  });
+  const own = withMember(document, "include", undefined);
+  return whole === undefined ? own : { ...(merged(FILE, whole, own) as Tree), at: document.at };
+}
+
+interface Include {
+  readonly path?: readonly string[];
+  readonly env_file?: readonly string[];
+  readonly project_directory?: string;
+}
+
+/** Gives each `build` without a context this folder. */
+export function withContexts(document: Tree, folder: string): Tree {
+  return mapServices(document, (service) => {
+    const build = find(service, "build");
+    if (build === undefined || find(build, "context") !== undefined) return service;
+    return withMember(service, "build", withMember(build, "context", derived(build, folder)));
+  });
+}
+
+/** Changes each service of a document, and removes those for which the function gives nothing. */
+export function mapServices(document: Tree, change: (service: Tree, name: string) => Tree | undefined): Tree {
+  const services = find(document, "services");
+  if (services === undefined || !isMapping(services.value)) return document;
+  const changed = [...services.value].flatMap(([name, service]) => {
+    const result = change(service, name);
+    return result === undefined ? [] : [[name, result] as const];
+  });
+  return withMember(document, "services", { ...services, value: new Map(changed) });
+}
+
+function withExtended(document: Tree, reading: Reading): Tree {
+  const others = new Map<string, Tree>([[document.at.file, document]]);
+  const documentOf = (file: string): Tree => {
+    const [first] = others.has(file) ? [others.get(file)] : readDocuments(file, { ...reading, folder: dirname(file) });
+    others.set(file, first ?? { at: { file, line: 0 }, value: null });
+    return others.get(file) as Tree;
+  };
+  const extended = (service: Tree, file: string, chain: readonly Tree[]): Tree => {
+    const reference = find(service, "extends");
+    if (reference === undefined || reference.tag === "!reset") return service;
+    const { service: name, file: baseFile = file } = plain(reference) as { service: string; file?: string };
+    const base = find(documentOf(baseFile), "services", name);
+    if (base === undefined) throw new Unreadable(`there is no service ${JSON.stringify(name)} to extend`, reference.at);
+    if (chain.includes(base)) throw new Unreadable("services extend each other in a circle; remove one", reference.at);
+    const whole = extended(base, baseFile, [...chain, base]);
+    reading.budget.spend(reference.at, "values", sizeOf(whole));
+    return { ...(merged(SERVICE, whole, withMember(service, "extends", undefined)) as Tree), at: service.at, tag: service.tag };
+  };
+  return mapServices(document, (service, name) =>
+    reading.findings.attempt(service.at, ["services", name, "extends"], () => extended(service, document.at.file, [service])),
+  );
+}
+
+function sizeOf(tree: Tree): number {
+  return [...membersOf(tree).values(), ...entriesOf(tree)].reduce((sum, part) => sum + sizeOf(part), 1);
+}

@@ -1,0 +1,93 @@
+import { isAbsolute, relative } from "node:path";
+import type { Path, Place } from "./tree";
+
+/**
+ * - `refused`: the file cannot run like this.
+ * - `warning`: it runs, but perhaps not as its author expects.
+ * - `decided`: the file leaves a choice, which a property can change.
+ * - `no effect`: a key that does nothing here.
+ */
+export type Level = "refused" | "warning" | "decided" | "no effect";
+
+/** Something that a user must know about a part of a Compose file. */
+export interface Finding {
+  readonly level: Level;
+  readonly at: Place;
+  readonly path: Path;
+  /** The reason, and after a semicolon what to write instead. */
+  readonly text: string;
+}
+
+/** A value that Compose would refuse too. The reading goes on with the next one. */
+export class Unreadable extends Error {
+  constructor(
+    message: string,
+    public readonly at?: Place,
+  ) {
+    super(message);
+  }
+}
+
+/** Input beyond a limit, or a file that cannot be read at all. It ends the reading. */
+export class Fatal extends Error {
+  constructor(
+    message: string,
+    public readonly at: Place,
+  ) {
+    super(message);
+  }
+}
+
+/** Collects the findings, so that a user sees them all at once. */
+export class Findings {
+  public readonly all: Finding[] = [];
+
+  public add(level: Level, at: Place, path: Path, text: string): void {
+    this.all.push({ level, at, path, text });
+  }
+
+  /** Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`. */
+  public attempt<Result>(at: Place, path: Path, step: () => Result): Result | undefined {
+    try {
+      return step();
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error;
+      this.add("refused", error.at ?? at, path, error.message);
+      return undefined;
+    }
+  }
+}
+
+/**
+ * A line for each finding, in the order of the files: `compose.yaml:12: web.privileged: …`. If several services have the same, one line
+ * names them all, except for refusals.
+ *
+ * @param folder from which files are named
+ */
+export function findingLines(findings: readonly Finding[], folder: string): string[] {
+  const sorted = [...findings].sort((a, b) => a.at.file.localeCompare(b.at.file) || a.at.line - b.at.line);
+  const lines = new Map<string, { place: string; services: Set<string>; key: string; text: string }>();
+  for (const { level, at, path, text } of sorted) {
+    const isOfService = path[0] === "services" && path.length > 1;
+    const key = (isOfService ? path.slice(2) : path).filter((step) => typeof step === "string").join(".");
+    const place = `${pathFrom(folder, at.file)}${at.line > 0 ? `:${at.line}` : ""}`;
+    const same = JSON.stringify([level === "refused" && place, key, text]);
+    const line = lines.get(same) ?? { place, services: new Set(), key, text };
+    if (isOfService) line.services.add(String(path[1]));
+    lines.set(same, line);
+  }
+  return [...lines.values()].map(({ place, services, key, text }) =>
+    printable([place, [...services].join(", "), key, text].filter((part) => part !== "").join(": ")),
+  );
+}
+
+/** A short way to name a file. */
+export function pathFrom(folder: string, file: string): string {
+  const path = isAbsolute(file) ? relative(folder, file) : file;
+  return path.startsWith("../../..") ? file : path || ".";
+}
+
+/** Text from a file must not steer a terminal. */
+export function printable(text: string): string {
+  return text.replace(/[\p{Cc}\p{Cf}]/gu, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}

@@ -1,0 +1,109 @@
+/** The short forms of ports, mounts and hosts. Source: https://docs.docker.com/reference/compose-file/services/ */
+import { Unreadable } from "./findings";
+import { anything, listOf, mappingOf, oneOrMore, refuse, type Shape, text, withShortForm } from "./shapes";
+import { derived, isList, isMapping, type Tree } from "./tree";
+import type { Reading } from "./variables";
+import { splitWords } from "./words";
+
+const PORTS = /^(?:(?:\[?([\d.]*|[\da-f:.]*:[\da-f:.]*?)\]?:)??(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/i;
+
+/** The long form of each port in a text like `127.0.0.1:8080-8081:80-81/udp`. */
+export function parsePorts(value: string, tree: Tree, { budget }: Reading): object[] {
+  const [, address, outer = "", inner, protocol = "tcp"] = PORTS.exec(value.slice(0, 100)) ?? [];
+  const [targets, published] = [portRange(inner ?? ""), portRange(outer)];
+  if (targets.length === 0 || (outer !== "" && outer !== "0" && published.length === 0))
+    refuse(tree, 'a port like "8080:80"');
+  if (targets.length > 1 && outer !== "" && published.length !== targets.length)
+    refuse(tree, "two ranges of the same length");
+  budget.spend(tree.at, "values", targets.length * 5);
+  return targets.map((target, index) => ({
+    mode: "ingress",
+    host_ip: address || undefined,
+    target,
+    published: (targets.length === 1 ? outer : published[index]?.toString()) || undefined,
+    protocol: protocol.toLowerCase(),
+  }));
+}
+
+/** The ports in a text like `80` or `80-82`; none if it is something else. */
+export function portRange(value: string): number[] {
+  const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(value) ?? [];
+  const [first, last] = [Number(from), Number(to)];
+  return first >= 1 && last <= 65535 ? Array.from({ length: last - first + 1 }, (_, index) => first + index) : [];
+}
+
+/** The long form of a mount like `./data:/data:ro`. Options for SELinux and for propagation mean nothing here. */
+export function parseMount(value: string, tree: Tree): object {
+  const [drive = ""] = /^[a-z]:(?=[\\/].*:)/i.exec(value) ?? [];
+  const parts = value.slice(drive.length).split(":");
+  if (parts.length > 3 || parts.includes("")) refuse(tree, 'a mount like "data:/var/lib/data" or "./app.conf:/etc/app.conf:ro"');
+  const [first = "", target, options = ""] = parts;
+  if (target === undefined) return { type: "volume", target: first };
+  const source = drive + first;
+  const type = drive !== "" || /^(?:[./~]|\\\\)/.test(source) ? "bind" : "volume";
+  const has = (option: string) => options.split(",").includes(option) || undefined;
+  return { type, source, target, read_only: has("ro"), volume: has("nocopy") && { nocopy: true } };
+}
+
+/** `NAME=value`, or a name alone. */
+export function splitVariable(value: string): [string, string | null] {
+  const sign = value.indexOf("=");
+  if (sign === 0 || value === "") throw new Unreadable("must be NAME=value, got no name");
+  return sign < 0 ? [value, null] : [value.slice(0, sign), value.slice(sign + 1)];
+}
+
+/** A command: a list of words, or a text that is split into them. */
+export const command: Shape = {
+  replaces: true,
+  read(tree, at, { findings }) {
+    const { value } = tree;
+    if (isMapping(value)) refuse(tree, "a text or a list");
+    if (isList(value)) {
+      const word = (one: Tree): Tree =>
+        typeof one.value === "object" ? refuse(one, "a list of texts") : derived(one, String(one.value));
+      return { ...tree, value: value.map(word) };
+    }
+    if (value === null) return tree;
+    const { words, operator } = splitWords(String(value));
+    if (operator !== undefined) {
+      const text = `as under Compose, no shell runs it, and it ends before "${operator}"; write ["sh", "-c", "…"]`;
+      findings.add("warning", tree.at, at, text);
+    }
+    const literal = literalWords(tree.template);
+    return { ...tree, value: words.map((word) => derived(literal.has(word) ? { at: tree.at, value } : tree, word)) };
+  },
+};
+
+/** The words that a command has before its variables are put in. These are no secrets. */
+function literalWords(template = ""): ReadonlySet<string> {
+  try {
+    return new Set(splitWords(template).words);
+  } catch {
+    return new Set();
+  }
+}
+
+/** The test of a health check, in which a text is a command for the shell. */
+export const healthTest: Shape = withShortForm(command, (tree) =>
+  typeof tree.value === "object"
+    ? undefined
+    : { ...tree, value: [{ at: tree.at, value: "CMD-SHELL" }, { ...tree, tag: undefined }] },
+);
+
+const hostLine: Shape = {
+  ...anything,
+  read(tree) {
+    const [, name, address] = /^([^=:]+)[=:]\[?(.+?)\]?$/.exec(String(tree.value).slice(0, 400)) ?? [];
+    return name === undefined ? refuse(tree, 'a host like "name=192.0.2.1"') : derived(tree, `${name}=${address}`);
+  },
+};
+
+/** `extra_hosts`, as a list of `NAME=ADDRESS`. */
+export const hosts: Shape = withShortForm(listOf(hostLine), (tree, at, reading) => {
+  if (!isMapping(tree.value)) return undefined;
+  const members = mappingOf(oneOrMore(listOf(text))).read(tree, at, reading).value as ReadonlyMap<string, Tree>;
+  const lines = [...members].flatMap(([name, { value }]) =>
+    (isList(value) ? value : []).map((one) => derived(one, `${name}=${one.value as string}`)),
+  );
+  return { ...tree, value: lines };
+});

@@ -1,0 +1,87 @@
+/** A line of a file. */
+export interface Place {
+  readonly file: string;
+  /** From 1; 0 for the whole file. */
+  readonly line: number;
+}
+
+/** A value of YAML that is neither a list nor a mapping. */
+export type Scalar = string | number | boolean | null;
+
+/** A value of a Compose file, and where it comes from. */
+export interface Tree {
+  readonly at: Place;
+  readonly value: Scalar | readonly Tree[] | ReadonlyMap<string, Tree>;
+  /** Names of the variables whose values are in this text. They come from `.env`, an `env_file` or the shell. */
+  readonly variables?: readonly string[];
+  /** The text before those values were put in. */
+  readonly template?: string;
+  /** How it treats the value of an earlier file. */
+  readonly tag?: "!reset" | "!override";
+}
+
+/** Keys and list positions that lead to a value, like `["services", "web", "ports", 0]`. */
+export type Path = readonly (string | number)[];
+
+export function isList(value: Tree["value"] | undefined): value is readonly Tree[] {
+  return Array.isArray(value);
+}
+
+export function isMapping(value: Tree["value"] | undefined): value is ReadonlyMap<string, Tree> {
+  return value instanceof Map;
+}
+
+/** The members of a mapping; none for anything else. */
+export function membersOf(tree: Tree | undefined): ReadonlyMap<string, Tree> {
+  return isMapping(tree?.value) ? tree.value : new Map();
+}
+
+/** The entries of a list; none for anything else. */
+export function entriesOf(tree: Tree | undefined): readonly Tree[] {
+  return isList(tree?.value) ? tree.value : [];
+}
+
+/** The value at a path, if there is one. */
+export function find(tree: Tree | undefined, ...path: Path): Tree | undefined {
+  return path.reduce(
+    (found, step) => (typeof step === "number" ? entriesOf(found)[step] : membersOf(found).get(step)),
+    tree,
+  );
+}
+
+/** A mapping with one member set, or removed. */
+export function withMember(tree: Tree, key: string, member: Tree | undefined): Tree {
+  const members = new Map(membersOf(tree));
+  if (member === undefined) members.delete(key);
+  else members.set(key, member);
+  return { ...tree, value: members };
+}
+
+/** Data that was computed from a value, such as the long form of a short one. All its parts have that value's origin. */
+export function derived(origin: Tree, data: unknown): Tree {
+  const { at, variables, template } = origin;
+  const part = (one: unknown): Tree => ({ at, variables, template, value: valueOf(one) });
+  const valueOf = (one: unknown): Tree["value"] => {
+    if (Array.isArray(one)) return one.map(part);
+    if (typeof one !== "object" || one === null) return one as Scalar;
+    const members = Object.entries(one).filter(([, member]) => member !== undefined);
+    return new Map(members.map(([key, member]) => [key, part(member)]));
+  };
+  return { ...origin, value: valueOf(data) };
+}
+
+/** The data alone, as from JSON. */
+export function plain(tree: Tree | undefined): unknown {
+  const value = tree?.value;
+  if (isList(value)) return value.map(plain);
+  return isMapping(value) ? Object.fromEntries([...value].map(([key, one]) => [key, plain(one)])) : value;
+}
+
+/** A value for a message. It leaves out what may be a secret. */
+export function shown({ value, variables = [] }: Tree): string {
+  if (isList(value)) return "a list";
+  if (isMapping(value)) return "a mapping";
+  if (variables.length > 0) return `a value from ${variables.join(" and ")}`;
+  if (value === null) return "nothing";
+  return typeof value === "string" && /[=@]/.test(value) ? "a text" : JSON.stringify(value).slice(0, 80);
+}

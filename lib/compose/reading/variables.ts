@@ -1,0 +1,110 @@
+import type { Budget } from "./budget";
+import { type Findings, Unreadable } from "./findings";
+import { isList, isMapping, type Path, type Place, type Tree } from "./tree";
+
+/** Gives the value of a variable, if it is set. */
+export type Lookup = (name: string) => string | undefined;
+
+/** What the steps of a reading share. */
+export interface Reading {
+  readonly findings: Findings;
+  readonly budget: Budget;
+  readonly lookup: Lookup;
+  /** Folder from which relative paths lead. */
+  readonly folder: string;
+}
+
+const DEEPEST = 40;
+
+/** Puts the variables into all texts of a tree. One that cannot be completed is refused, and left out. */
+export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | undefined {
+  const { at, value } = tree;
+  if (isList(value))
+    return { ...tree, value: value.flatMap((one, index) => interpolated(one, [...path, index], reading) ?? []) };
+  if (isMapping(value)) {
+    const members = [...value].flatMap(([key, one]) => {
+      const member = interpolated(one, [...path, key], reading);
+      return member === undefined ? [] : [[key, member] as const];
+    });
+    return { ...tree, value: new Map(members) };
+  }
+  if (typeof value !== "string" || !value.includes("$")) return tree;
+  return reading.findings.attempt(at, path, () => {
+    const { text, variables } = new Template(value, at, reading).whole();
+    return { ...tree, value: text, variables, template: value };
+  });
+}
+
+/**
+ * A text with variables: `$NAME`, `${NAME}`, and `${NAME:-default}` with each of the operators `-`, `+` and `?`. `$$` is a `$`.
+ *
+ * @see https://docs.docker.com/reference/compose-file/interpolation/
+ */
+export class Template {
+  private position = 0;
+  private readonly variables = new Set<string>();
+
+  constructor(
+    private readonly source: string,
+    private readonly at: Place,
+    private readonly reading: Omit<Reading, "folder">,
+  ) {}
+
+  /**
+   * The completed text, and the names of the variables whose values are in it.
+   *
+   * @throws Unreadable if the syntax is wrong, or a required variable has no value
+   */
+  public whole(): { text: string; variables: string[] } {
+    return { text: this.text(0, true), variables: [...this.variables] };
+  }
+
+  /** Reads to the end, or within braces to the closing one. A part that is not used is only skipped. */
+  private text(depth: number, isUsed: boolean): string {
+    let [text, braces] = ["", 0];
+    while (this.position < this.source.length) {
+      const part = this.take(/[^${}]+|\$\$|\$[A-Za-z_]\w*|\$\{|[^]/y) as string;
+      if (part === "}" && depth > 0 && braces === 0) return text;
+      if (part === "{" || part === "}") braces += part === "{" ? 1 : -1;
+      if (part === "${") text += this.braced(depth + 1, isUsed);
+      else if (/^\$\w/.test(part)) text += isUsed ? this.valueOf(part.slice(1)) : "";
+      else text += part === "$$" ? "$" : part;
+    }
+    if (depth > 0) throw new Unreadable("a ${ has no }; for a plain $, write $$", this.at);
+    return text;
+  }
+
+  private braced(depth: number, isUsed: boolean): string {
+    const [name, operator] = [this.take(/[A-Za-z_]\w*/y), this.take(/:?[-+?]|\}/y)];
+    if (name === undefined || operator === undefined || depth > DEEPEST)
+      throw new Unreadable("a variable must look like ${NAME} or ${NAME:-default}; for a plain $, write $$", this.at);
+    if (operator === "}") return isUsed ? this.valueOf(name) : "";
+    const value = this.reading.lookup(name);
+    const isSet = operator.startsWith(":") ? Boolean(value) : value !== undefined;
+    const takesArgument = operator.endsWith("+") === isSet;
+    const start = this.position;
+    const argument = this.text(depth, isUsed && takesArgument);
+    if (!isUsed) return "";
+    if (!takesArgument) return isSet ? this.valueOf(name) : "";
+    if (!operator.endsWith("?")) return argument;
+    const reason = this.source.slice(start, this.position - 1);
+    throw new Unreadable(`the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`, this.at);
+  }
+
+  private valueOf(name: string): string {
+    const { lookup, findings, budget } = this.reading;
+    const value = lookup(name);
+    if (value === undefined)
+      findings.add("warning", this.at, [], `the variable ${name} is not set, so it is empty; set it in .env`);
+    if (value) this.variables.add(name);
+    budget.spend(this.at, "characters", value?.length ?? 0);
+    return value ?? "";
+  }
+
+  private take(pattern: RegExp): string | undefined {
+    pattern.lastIndex = this.position;
+    const [part] = pattern.exec(this.source) ?? [];
+    this.position += part?.length ?? 0;
+    return part;
+  }
+}
