@@ -80,6 +80,8 @@ export interface Mount {
   readonly type: string;
   /** The name of a volume, or an absolute path. */
   readonly source?: string;
+  /** Whether the file gives that path from its own folder. */
+  readonly isRelative?: boolean;
   readonly target: string;
   readonly read_only?: boolean;
   readonly volume?: { readonly subpath?: string };

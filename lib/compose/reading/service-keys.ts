@@ -87,7 +87,9 @@ const mount = orText(
     read(tree, at, reading) {
       const read = longMount.read(tree, at, reading);
       const source = memberText(read, "type") === "bind" ? find(read, "source") : undefined;
-      return source === undefined ? read : withMember(read, "source", path.read(source, at, reading));
+      if (source === undefined) return read;
+      const isRelative = derived(source, !/^(?:[/~\\]|[a-z]:)/i.test(String(source.value)));
+      return withMember(withMember(read, "source", path.read(source, at, reading)), "isRelative", isRelative);
     },
   })),
   parseMount,

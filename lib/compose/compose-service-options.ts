@@ -1,0 +1,202 @@
+import type { HealthCheck } from "../mesos/task-properties/health-check";
+import type { LimitOptions } from "../mesos/task-properties/limit-options";
+import type { MountOptions } from "../mesos/task-properties/mount-options";
+import type { ProcessOptions } from "../mesos/task-properties/process-options";
+import type { PublishedPort } from "../mesos/task-properties/published-port";
+import type { TaskLink } from "../mesos/task-properties/task-link";
+import type { TaskRoute } from "../mesos/task-properties/task-route";
+import type { TaskSecret } from "../mesos/task-properties/task-secret";
+import type { TaskVolume } from "../mesos/task-properties/task-volume";
+import type { UpdateStrategy } from "../mesos/task-properties/update-strategy";
+
+/** What becomes of a mount of a Compose file. */
+export enum ComposeMount {
+  /** A folder in the application's volume. It starts with the image's files, not with those on your computer. */
+  VOLUME = "volume",
+  /** A read-only copy of the file or folder on your computer. */
+  FILES = "files",
+  /** Nothing is mounted. */
+  NONE = "none",
+}
+
+/**
+ * Additions to a service of a Compose file. Properties that `MesosTask` or `MesosJob` has mean the same here, and replace what the file
+ * says. `environment`, `secrets`, `files` and `ulimits` replace only the entries that they name.
+ */
+export interface ComposeServiceOptions extends ProcessOptions, MountOptions, LimitOptions {
+  /**
+   * Whether the service is left out. Others no longer wait for it.
+   *
+   * @default false
+   */
+  readonly skip?: boolean;
+  /**
+   * Keys of the service that are left out, like `privileged` or `deploy.placement`. They are then neither refused nor reported.
+   *
+   * @default - none
+   */
+  readonly ignoreKeys?: string[];
+  /**
+   * Whether it runs to its end in a deploy, instead of all the time.
+   *
+   * @default - true if it has a `schedule`, if another service waits for its end, or if it is named like `migrate` or `db-init`
+   */
+  readonly job?: boolean;
+  /**
+   * What becomes of its mounts, by their paths in the container.
+   *
+   * @default - decided by their names and by what is there; `cdktf-mesos compose` prints the result
+   */
+  readonly mounts?: Record<string, ComposeMount>;
+  /**
+   * Names of variables that are no secrets, although they come from `.env` or look like passwords: those in `environment`, or those that
+   * the file uses, like `TAG` in `${TAG}`.
+   *
+   * @default - none
+   */
+  readonly plainVariables?: string[];
+  /**
+   * Whether a task that fails the file's `healthcheck` is restarted.
+   *
+   * @default false
+   */
+  readonly restartWhenUnhealthy?: boolean;
+  /**
+   * Whether its replicas may write to the same volume at once.
+   *
+   * @default - true if the file itself asks for several replicas
+   */
+  readonly allowConcurrentWriters?: boolean;
+  /**
+   * Image, instead of `image` and `build`.
+   *
+   * @default - as in the file
+   */
+  readonly image?: string;
+  /**
+   * Program with its arguments, instead of `entrypoint` and `command`.
+   *
+   * @default - as in the file
+   */
+  readonly command?: string[];
+  /**
+   * Arguments, instead of the file's `command`.
+   *
+   * @default - as in the file
+   */
+  readonly args?: string[];
+  /**
+   * User of the task.
+   *
+   * @default - as in the file
+   */
+  readonly user?: string;
+  /**
+   * More variables, which are no secrets.
+   *
+   * @default - none
+   */
+  readonly environment?: Record<string, string>;
+  /**
+   * More secret variables.
+   *
+   * @default - none
+   */
+  readonly secrets?: Record<string, TaskSecret>;
+  /**
+   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets.
+   *
+   * @default - 20 bits of a slow hash of the secrets from the file, so that a new value updates the task
+   */
+  readonly secretsVersion?: string;
+  /**
+   * CPUs that are reserved for it. It may use more while they are idle.
+   *
+   * @default - as in the file, or 0.1
+   */
+  readonly cpus?: number;
+  /**
+   * Memory that is reserved for it, in MiB.
+   *
+   * @default - as in the file; else what a well-known image needs, or 128. The limit is then twice that, and at least 2048
+   */
+  readonly memoryMiB?: number;
+  /**
+   * Volumes of your own. One replaces the file's mount at its path.
+   *
+   * @default - none
+   */
+  readonly volumes?: TaskVolume[];
+  /**
+   * Links to tasks outside the application.
+   *
+   * @default - none
+   */
+  readonly links?: TaskLink[];
+  /**
+   * Group of agents that runs it.
+   *
+   * @default - any agent
+   */
+  readonly agentGroup?: string;
+  /**
+   * Time limit for its start, in seconds.
+   *
+   * @default - 600, or longer if its `healthcheck` allows that
+   */
+  readonly startTimeoutSec?: number;
+  /**
+   * Host names and paths at which the cluster serves it.
+   *
+   * @default - none
+   */
+  readonly routes?: TaskRoute[];
+  /**
+   * TCP and UDP ports of the cluster that lead to it.
+   *
+   * @default - none: `ports` in the file opens nothing
+   */
+  readonly publishedPorts?: PublishedPort[];
+  /**
+   * Check instead of the file's `healthcheck`.
+   *
+   * @default - as in the file
+   */
+  readonly healthCheck?: HealthCheck;
+  /**
+   * Number of replicas.
+   *
+   * @default - as in the file, or 1
+   */
+  readonly replicas?: number;
+  /**
+   * Whether the replicas run on different agents.
+   *
+   * @default false
+   */
+  readonly spread?: boolean;
+  /**
+   * Order in which an update starts the new version and stops the old one.
+   *
+   * @default - as in the file, or as for `MesosTask`
+   */
+  readonly updateStrategy?: UpdateStrategy;
+  /**
+   * When it runs, as for `MesosJob`. It makes the service a job.
+   *
+   * @default - none
+   */
+  readonly schedule?: string;
+  /**
+   * Time zone of the schedule.
+   *
+   * @default - none; a schedule needs one
+   */
+  readonly timeZone?: string;
+  /**
+   * Time limit for each run of a job, in seconds.
+   *
+   * @default 3600
+   */
+  readonly timeLimitSec?: number;
+}

@@ -1,0 +1,48 @@
+/** Chooses the services and keys that are to run, and reports the keys that are not carried out. */
+import type { ComposeServiceOptions } from "../compose-service-options";
+import { FILE } from "../reading/file-keys";
+import { mapServices } from "../reading/files";
+import type { Finding, Findings } from "../reading/findings";
+import { keyOf, type Shape } from "../reading/shapes";
+import { entriesOf, find, membersOf, type Path, type Tree, withMember } from "../reading/tree";
+import { own } from "./service";
+
+type Options = Readonly<Record<string, ComposeServiceOptions>>;
+
+/** The project without the services and keys that the user leaves out. */
+export function chosen(project: Tree, options: Options): Tree {
+  return mapServices(project, (service, name) =>
+    own(options, name)?.skip ? undefined : leftOut(own(options, name)).reduce(without, service),
+  );
+}
+
+/** Whether a finding is about something that the user leaves out. */
+export function isLeftOut({ path: [top, name, ...rest] }: Finding, options: Options): boolean {
+  const given = top === "services" ? own(options, String(name)) : undefined;
+  return given?.skip === true || leftOut(given).some((steps) => steps.every((step, index) => rest[index] === step));
+}
+
+function leftOut({ ignoreKeys = [], image }: ComposeServiceOptions = {}): string[][] {
+  return [...ignoreKeys, ...(image === undefined ? [] : ["image", "build"])].map((key) => key.split("."));
+}
+
+function without(tree: Tree, [key = "", ...rest]: readonly string[]): Tree {
+  const member = find(tree, key);
+  return member === undefined ? tree : withMember(tree, key, rest.length === 0 ? undefined : without(member, rest));
+}
+
+/** Reports each key that has no effect or is refused, unless it is switched off or empty. */
+export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE, path: Path = []): void {
+  const parts: [string | number, Tree][] = [...membersOf(tree), ...entriesOf(tree).entries()];
+  for (const [step, part] of parts) {
+    const key = keyOf(shape.keys, String(step));
+    const inner = key?.shape ?? shape.each;
+    if (key?.level === undefined) {
+      if (inner !== undefined) reportFates(part, findings, inner, [...path, step]);
+    } else if (!isOff(part)) findings.add(key.level, part.at, [...path, step], key.text);
+  }
+}
+
+function isOff(tree: Tree): boolean {
+  return !tree.value || (typeof tree.value === "object" && membersOf(tree).size + entriesOf(tree).length === 0);
+}

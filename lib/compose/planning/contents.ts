@@ -1,0 +1,60 @@
+/** The `secrets` and `configs` of a service, which become files. */
+import { posix } from "node:path";
+import type { TaskFileOptions } from "../../mesos/task-properties/task-file";
+import { LARGEST_FILE_KIB, readBytes, statsOf } from "../reading/budget";
+import { Unreadable } from "../reading/findings";
+import type { Content, Grant } from "../reading/model";
+import type { ReadProject } from "../reading/project";
+import { find, plain } from "../reading/tree";
+import type { ServiceSecrets } from "./secrets";
+import { type ComposeService, own } from "./service";
+
+/** The content of a file in a task: a secret, a plain text, or a path on this computer. */
+export type PlannedContent = { readonly secret: Buffer } | { readonly text: string } | { readonly source: string };
+
+export interface PlannedFile {
+  readonly path: string;
+  readonly content: PlannedContent;
+  readonly options: TaskFileOptions;
+}
+
+export function grantedFiles(service: ComposeService, secrets: ServiceSecrets, project: ReadProject): PlannedFile[] {
+  return (["secrets", "configs"] as const).flatMap((kind) =>
+    (service.keys[kind] ?? []).flatMap((grant, index) => {
+      const path = posix.resolve(kind === "secrets" ? "/run/secrets" : "/", grant.target || grant.source);
+      if (own(service.options.files, path) !== undefined) return [];
+      const content = service.attempt([kind, index], () => contentOf(kind, grant.source, secrets, project));
+      return content === undefined ? [] : [{ path, content, options: optionsOf(grant) }];
+    }),
+  );
+}
+
+function contentOf(kind: "secrets" | "configs", name: string, secrets: ServiceSecrets, project: ReadProject): PlannedContent | undefined {
+  const declared = find(project.tree, kind, name);
+  if (declared === undefined) throw new Unreadable(`the file does not declare ${JSON.stringify(name)}; add it under ${kind}: at the top`);
+  const { file, environment } = plain(declared) as Content;
+  const inline = find(declared, "content");
+  if (inline !== undefined)
+    return secrets.isSecret(inline) ? { secret: Buffer.from(String(inline.value)) } : { text: String(inline.value) };
+  if (environment !== undefined) {
+    const value = project.lookup(environment);
+    if (value === undefined) throw new Unreadable(`needs the variable ${environment}; set it in .env`, declared.at);
+    return { secret: Buffer.from(value) };
+  }
+  // An external one is refused where it is declared.
+  if (file === undefined && find(declared, "external")?.value) return undefined;
+  if (file === undefined) throw new Unreadable("has no content; give it file or environment", declared.at);
+  const stats = statsOf(file);
+  if (stats === undefined) throw new Unreadable(`there is no file ${JSON.stringify(file)}; create it`, declared.at);
+  if (kind === "configs") return { source: file };
+  if (!stats.isFile() || stats.size > LARGEST_FILE_KIB * 1024)
+    throw new Unreadable(`${JSON.stringify(file)} must be a file of at most ${LARGEST_FILE_KIB} KiB`, declared.at);
+  return { secret: readBytes(file) };
+}
+
+function optionsOf({ uid, gid, mode }: Grant): TaskFileOptions {
+  return {
+    owner: uid === undefined && gid === undefined ? undefined : `${uid ?? 0}:${gid ?? 0}`,
+    mode: mode?.toString(8).padStart(4, "0"),
+  };
+}

@@ -1,0 +1,67 @@
+/** The names and ports of services. */
+import { isIP } from "node:net";
+import type { Project } from "../reading/model";
+import { portRange } from "../reading/short-forms";
+import { type ComposeService, own, type Properties } from "./service";
+
+/** A task lists at most these ports. Others can reach the rest too. */
+const MOST_PORTS = 32;
+
+/** Variables that name a mail server. */
+const MAIL_SERVER = /smtp.{0,20}(?:host|server|url|uri|addr)|mail.{0,10}(?:host|server|dsn|url)/i;
+
+export function namesOf(service: ComposeService, all: readonly ComposeService[]): Properties {
+  const { container_name, hostname, networks = {} } = service.keys;
+  const links = all.flatMap(({ keys }) => keys.links ?? []).map((link) => link.split(":"));
+  const aliases = [
+    ...[service.name, container_name, hostname],
+    ...Object.values(networks).flatMap((network) => network.aliases ?? []),
+    ...links.map(([name, alias]) => (name === service.name ? alias : undefined)),
+  ];
+  return {
+    aliases: [...new Set(aliases.flatMap((alias) => (alias ? alias.toLowerCase() : [])))],
+    localHostName: hostname || undefined,
+    extraHosts: extraHostsOf(service),
+  };
+}
+
+function extraHostsOf(service: ComposeService): Record<string, string> | undefined {
+  const hosts = (service.keys.extra_hosts ?? []).flatMap((line, index) => {
+    const [name = "", address = ""] = line.split("=");
+    if (isIP(address) > 0) return [[name, address] as const];
+    if (address === "host-gateway")
+      service.report("warning", ["extra_hosts", index], `${name} is left out: a task has no Docker host; use the name of a service, or an address`);
+    else service.report("refused", ["extra_hosts", index], `must give ${name} an IP address`);
+    return [];
+  });
+  return hosts.length > 0 ? Object.fromEntries(hosts) : undefined;
+}
+
+/** The TCP ports at which a service says that it listens. */
+export function listeningPorts({ keys: { ports = [], expose = [] } }: ComposeService): number[] {
+  const exposed = expose.slice(0, MOST_PORTS).flatMap((port) => portRange(port.replace(/\/tcp$/, "")).slice(0, MOST_PORTS));
+  const published = ports.filter(({ protocol }) => protocol === "tcp").map(({ target }) => target);
+  return [...new Set([...published, ...exposed])].slice(0, MOST_PORTS);
+}
+
+/** Reports what a service cannot have of Docker's networks. */
+export function reportNetwork(service: ComposeService, project: Project): void {
+  const { network_mode: mode, networks = {}, environment = {} } = service.keys;
+  if (mode === "host") service.report("refused", ["network_mode"], "a task has a network of its own; remove it, and open its ports with the property routes or publishedPorts");
+  else if (mode && mode !== "bridge" && mode !== "default")
+    service.report("refused", ["network_mode"], "a task has a network of its own; remove it, and reach other services by their names");
+  for (const name of Object.keys(networks)) {
+    if (name !== "default" && own(project.networks, name) === undefined)
+      service.report("refused", ["networks", name], "the file does not declare this network; add it under networks: at the top");
+  }
+  const isOutside = (value: string | null) => value?.includes(".") === true;
+  const mail = Object.keys(environment).find((name) => MAIL_SERVER.test(name) && isOutside(own(environment, name) ?? null));
+  if (mail !== undefined)
+    service.report("warning", ["environment", mail], "on AWS, tasks reach only the ports 80 and 443 outside; to send mail, add its port to the cluster's property outbound");
+}
+
+/** Whether the file keeps some of its services apart, by networks that they do not share. */
+export function separates(services: readonly ComposeService[]): boolean {
+  const networks = services.map(({ keys }) => Object.keys(keys.networks ?? { default: {} }));
+  return networks.some((one) => networks.some((other) => !one.some((name) => other.includes(name))));
+}

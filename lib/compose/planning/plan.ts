@@ -1,0 +1,98 @@
+import { sha256 } from "../../private/hash";
+import type { ComposeServiceOptions } from "../compose-service-options";
+import type { Findings } from "../reading/findings";
+import type { Project } from "../reading/model";
+import type { ReadProject } from "../reading/project";
+import { find, membersOf, plain } from "../reading/tree";
+import { chosen, reportFates } from "./choice";
+import { grantedFiles, type PlannedFile } from "./contents";
+import { ServiceImages } from "./images";
+import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
+import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
+import { restartsOf, ServiceOrder } from "./order";
+import { healthOf, processOf } from "./process";
+import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
+import { ServiceSecrets } from "./secrets";
+import { ComposeService, defined, own, type Properties } from "./service";
+
+/** A service as a task or a job, apart from what needs a stack. */
+export interface PlannedService {
+  readonly service: ComposeService;
+  readonly isJob: boolean;
+  /** What follows from the file. */
+  readonly properties: Properties;
+  /** The values of its secret variables. */
+  readonly secrets: ReadonlyMap<string, string>;
+  readonly mounts: readonly PlannedMount[];
+  readonly files: readonly PlannedFile[];
+}
+
+/** What the user says beside the files. */
+export interface PlanOptions {
+  readonly applicationName: string;
+  readonly services: Readonly<Record<string, ComposeServiceOptions>>;
+  /** Folder of the cdktf project. */
+  readonly project: string;
+}
+
+/** Keys whose values Mesos or the deploy must read, so that they cannot be secrets. */
+const PLAIN_KEYS = ["image", "user", "working_dir", "hostname", "container_name", "extra_hosts", "volumes", "tmpfs", "networks"];
+
+/** Plans the services of a project that are to run, and reports all that a user must know about them. */
+export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
+  const tree = chosen(read.tree, options.services);
+  const project = plain(tree) as Project;
+  reportFates(tree, findings);
+  const services = servicesOf({ ...read, tree }, options, findings);
+  const running = services.map(({ name }) => name);
+  const skipped = [...membersOf(find(read.tree, "services")).keys()].filter((name) => !running.includes(name));
+  const order = new ServiceOrder(services, skipped, read.inactive);
+  const images = new ServiceImages(services, options.project);
+  const mounts = new ServiceMounts(services, project, read.folder, (one) => images.builderOf(one)?.keys.build?.context);
+  if (separates(services))
+    findings.add("warning", find(tree, "networks")?.at ?? tree.at, ["networks"], "they keep no services apart: every task of the cluster reaches every other one");
+  return services.map((service) => {
+    const [secrets, isJob] = [new ServiceSecrets(service), order.isJob(service)];
+    secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
+    reportNetwork(service, project);
+    const properties = defined({
+      image: images.imageOf(service),
+      environment: Object.fromEntries(secrets.environment),
+      tmpfs: tmpfsOf(service),
+      ...processOf(service, secrets),
+      ...sizeOf(service),
+      ...rightsOf(service),
+      ...namesOf(service, services),
+      ...order.waitsOf(service),
+      ...restartsOf(service, isJob),
+      ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
+      ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"))),
+    });
+    const files = grantedFiles(service, secrets, read);
+    return { service, isJob, properties, secrets: secrets.values, mounts: mounts.of(service), files };
+  });
+}
+
+function servicesOf({ tree, inactive }: ReadProject, options: PlanOptions, findings: Findings): ComposeService[] {
+  const taken = new Map<string, string>();
+  const services = [...membersOf(find(tree, "services"))].flatMap(([name, keys]) => {
+    const taskName = taskNameOf(options.applicationName, name);
+    const service = new ComposeService(name, taskName, keys, own(options.services, name) ?? {}, findings);
+    if (!/^[\w.-]+$/.test(name)) service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
+    else if (taken.has(taskName)) service.report("refused", [], `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`);
+    else if ((service.options.replicas ?? replicasOf(service)) === 0) service.report("decided", [], "it has no replicas, so it is left out");
+    else return taken.set(taskName, name) && [service];
+    return [];
+  });
+  const at = find(tree, "services")?.at ?? tree.at;
+  const profiles = "name their profiles in COMPOSE_PROFILES, or in the property profiles";
+  if (inactive.length > 0) findings.add("decided", at, ["profiles"], `${inactive.join(", ")} left out; to run them, ${profiles}`);
+  if (services.length === 0) findings.add("refused", at, ["services"], `there is none to run; ${inactive.length > 0 ? profiles : "add one"}`);
+  return services;
+}
+
+/** `APP-SERVICE`, as a label for DNS. */
+function taskNameOf(application: string, service: string): string {
+  const name = [application, ...(service.toLowerCase().match(/[a-z0-9]+/g) ?? ["service"])].join("-");
+  return name.length <= 63 ? name : `${name.slice(0, 54)}-${sha256(name).slice(0, 8)}`;
+}

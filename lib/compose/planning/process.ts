@@ -1,0 +1,65 @@
+/** The program of a service, its user, and its health check. */
+import { HealthCheck } from "../../mesos/task-properties/health-check";
+import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
+import type { ServiceSecrets } from "./secrets";
+import type { ComposeService, Properties } from "./service";
+
+/** In seconds. Docker's are 30 apart, and a deploy waits for the first one that passes. */
+const LONGEST_INTERVAL_SEC = 10;
+
+/** Docker's defaults: https://docs.docker.com/reference/dockerfile/#healthcheck */
+const DOCKER = { interval: 30, timeout: 30, start_period: 0, retries: 3 };
+
+export function processOf(service: ComposeService, secrets: ServiceSecrets): Properties {
+  const { user, working_dir, stop_signal, stop_grace_period } = service.keys;
+  return {
+    ...programOf(service, secrets),
+    user: user || undefined,
+    workingDirectory: working_dir || undefined,
+    stopSignal: stop_signal || undefined,
+    killGraceSec: stop_grace_period === undefined ? undefined : Math.ceil(stop_grace_period),
+  };
+}
+
+/** As in Docker, an `entrypoint` also drops the image's command. */
+function programOf(service: ComposeService, secrets: ServiceSecrets): Properties {
+  const { keys, options } = service;
+  if (options.command !== undefined) return { command: options.command };
+  const args = options.args ?? secrets.words(["command"]);
+  if (!keys.entrypoint) return args.length === 0 ? {} : { args };
+  const command = [...secrets.words(["entrypoint"]), ...args];
+  if (command.length > 0) return { command };
+  service.report("refused", ["entrypoint"], "is empty, and there is no command; write the image's program as command");
+  return {};
+}
+
+/** @param isAwaited whether another service waits until this one is healthy */
+export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwaited: boolean): Properties {
+  const { keys, options } = service;
+  if (options.healthCheck !== undefined || options.routes?.some(({ healthPath }) => healthPath !== undefined)) return {};
+  const { test = [], disable, ...times } = keys.healthcheck ?? {};
+  const [kind] = test;
+  if (disable || kind === "NONE") {
+    if (isAwaited) service.report("refused", ["healthcheck"], "is off, but another service waits for service_healthy; change one of them");
+    return {};
+  }
+  if (kind === undefined && !isAwaited) return {};
+  const time = (name: keyof typeof DOCKER): number => Math.ceil(times[name] || DOCKER[name]);
+  const timing = {
+    intervalSec: Math.min(time("interval"), LONGEST_INTERVAL_SEC),
+    timeoutSec: time("timeout"),
+    graceSec: time("start_period"),
+    // The task stays healthy for as long as under Compose.
+    consecutiveFailures: Math.min(Math.ceil(time("retries") * Math.max(1, time("interval") / LONGEST_INTERVAL_SEC)), 86400),
+    restartWhenUnhealthy: options.restartWhenUnhealthy ?? false,
+  };
+  const patience = time("start_period") + time("retries") * time("interval");
+  const startTimeoutSec = Math.min(DEFAULT_START_TIMEOUT_SEC + (patience > 300 ? patience : 0), 86400);
+  if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
+  if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
+    service.report("refused", ["healthcheck", "test"], 'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command');
+    return {};
+  }
+  const words = secrets.words(["healthcheck", "test"]).slice(1);
+  return { healthCheck: HealthCheck.exec(kind === "CMD" ? words : ["/bin/sh", "-c", ...words], timing), startTimeoutSec };
+}

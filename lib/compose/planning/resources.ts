@@ -1,0 +1,67 @@
+/** The size of a service, and its rights. */
+import { neededMiB } from "../../mesos/task-properties/image-memory";
+import { DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-options";
+import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
+import type { ComposeService, Properties } from "./service";
+
+/** Hardly any service declares its size, so it gets little for certain, and may grow. */
+const RESERVED = { cpus: 0.1, memoryMiB: 128 };
+const LEAST_LIMIT_MIB = 2048;
+const LEAST_MIB = 32;
+
+/** Capabilities that tasks lack, but without which most programs go on. Docker gives the first four to every container. */
+const DISPENSABLE = ["NET_RAW", "MKNOD", "AUDIT_WRITE", "SETFCAP", "IPC_LOCK", "SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"];
+
+export function mebibytes(bytes: number | undefined): number | undefined {
+  return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
+}
+
+export function sizeOf({ keys, options }: ComposeService): Properties {
+  const { limits, reservations } = keys.deploy?.resources ?? {};
+  const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);
+  const limit = options.memoryLimitMiB ?? atLeast(mebibytes(limits?.memory ?? keys.mem_limit));
+  const usual = Math.max(RESERVED.memoryMiB, neededMiB(options.image ?? keys.image ?? ""));
+  const declared = atLeast(mebibytes(reservations?.memory ?? keys.mem_reservation));
+  const memoryMiB = options.memoryMiB ?? Math.min(declared ?? usual, limit ?? Infinity);
+  return {
+    cpus: reservations?.cpus ? Math.max(reservations.cpus, 0.01) : RESERVED.cpus,
+    memoryMiB,
+    memoryLimitMiB: Math.max(limit ?? Math.max(LEAST_LIMIT_MIB, 2 * memoryMiB), memoryMiB),
+    sharedMemoryMiB: mebibytes(keys.shm_size),
+    ulimits: (keys.ulimits ?? options.ulimits) && { ...keys.ulimits, ...options.ulimits },
+  };
+}
+
+/** The number of replicas that the file asks for. */
+export function replicasOf({ keys }: ComposeService): number {
+  return keys.deploy?.replicas ?? keys.scale ?? 1;
+}
+
+export function scalingOf(service: ComposeService): Properties {
+  const { mode, update_config } = service.keys.deploy ?? {};
+  if (mode === "global") service.report("decided", ["deploy", "mode"], "one replica runs, as under Compose; for more, set the properties replicas and spread");
+  const order = update_config?.order;
+  return {
+    replicas: replicasOf(service),
+    updateStrategy: order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),
+  };
+}
+
+export function rightsOf(service: ComposeService): Properties {
+  const { cap_add = [], cap_drop = [], security_opt = [], read_only, platform } = service.keys;
+  const names = (list: readonly string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+  const [added, dropped] = [names(cap_add), names(cap_drop)];
+  added.forEach((name, index) => {
+    if (DEFAULT_CAPABILITIES.includes(name)) return;
+    if (DISPENSABLE.includes(name)) service.report("warning", ["cap_add", index], `a task does not get ${name}; most programs run without it`);
+    else service.report("refused", ["cap_add", index], `a task cannot get ${name}; remove it, or run this service elsewhere`);
+  });
+  security_opt.forEach((option, index) => {
+    if (!/^no-new-privileges(?:[:=]true)?$/.test(option))
+      service.report("warning", ["security_opt", index], "has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
+  });
+  if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
+    service.report("refused", ["platform"], "agents are linux/amd64; remove it");
+  const kept = DEFAULT_CAPABILITIES.filter((name) => added.includes(name) || !(dropped.includes(name) || dropped.includes("ALL")));
+  return { readOnlyRoot: read_only || undefined, capabilities: kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined };
+}

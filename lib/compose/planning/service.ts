@@ -1,0 +1,46 @@
+import type { MesosJobProps } from "../../mesos/jobs/mesos-job-props";
+import type { MesosTaskProps } from "../../mesos/task-properties/mesos-task-props";
+import type { ComposeServiceOptions } from "../compose-service-options";
+import type { Findings, Level } from "../reading/findings";
+import type { Service } from "../reading/model";
+import { find, type Path, plain, type Tree } from "../reading/tree";
+
+/** Some properties of a task or a job. */
+export type Properties = Partial<MesosTaskProps & MesosJobProps>;
+
+/** A service that is to run: what the file says, and what the user adds. */
+export class ComposeService {
+  public readonly keys: Service;
+
+  constructor(
+    public readonly name: string,
+    public readonly taskName: string,
+    public readonly tree: Tree,
+    public readonly options: ComposeServiceOptions,
+    private readonly findings: Findings,
+  ) {
+    this.keys = plain(tree) as Service;
+  }
+
+  /** Reports something about one of its keys, at the nearest line. */
+  public report(level: Level, path: Path, text: string): void {
+    const parts = path.map((_, index) => find(this.tree, ...path.slice(0, index + 1)));
+    const { at } = parts.filter((part) => part !== undefined).pop() ?? this.tree;
+    this.findings.add(level, at, ["services", this.name, ...path], text);
+  }
+
+  /** Runs a step for one of its keys. If that finds something unreadable, the key is refused. */
+  public attempt<Result>(path: Path, step: () => Result): Result | undefined {
+    return this.findings.attempt((find(this.tree, ...path) ?? this.tree).at, ["services", this.name, ...path], step);
+  }
+}
+
+/** An object without its members that are `undefined`, so that spreading it replaces nothing by accident. */
+export function defined<Members extends object>(members: Members): Members {
+  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Members;
+}
+
+/** The member of an object whose names come from a file, and so may be `constructor`. */
+export function own<Value>(members: Readonly<Record<string, Value>> | undefined, name: string): Value | undefined {
+  return members !== undefined && Object.hasOwn(members, name) ? members[name] : undefined;
+}
