@@ -1,0 +1,112 @@
+import { resolve } from "node:path";
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import { originalProject } from "../mesos/images/image-plan";
+import { validateKnown, validateKnownList } from "../private/known-at-synth";
+import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../private/property-kinds";
+import type { ComposeApplicationProps } from "./compose-application-props";
+import { ComposeMount, type ComposeServiceOptions } from "./compose-service-options";
+import { isLeftOut } from "./planning/choice";
+import { type PlannedService, planServices } from "./planning/plan";
+import { type Finding, Findings } from "./reading/findings";
+import { type ReadProject, readProject } from "./reading/project";
+import { entriesOf, find, membersOf } from "./reading/tree";
+
+/** What follows from the files and the properties of an application. */
+export interface ApplicationPlan {
+  readonly applicationName: string;
+  /** Folder from which messages name files. */
+  readonly folder: string;
+  readonly services: readonly PlannedService[];
+  /** Those about what is not left out, including any that are reported later. */
+  findings(): Finding[];
+}
+
+const PROPS: PropertyKinds<ComposeApplicationProps> = {
+  ...{ files: "texts", applicationName: "text", services: "object" },
+  ...{ volume: "object", envFiles: "texts", profiles: "texts" },
+};
+
+const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
+  ...{ skip: "flag", ignoreKeys: "texts", job: "flag", mounts: "object", plainVariables: "texts" },
+  ...{ restartWhenUnhealthy: "flag", allowConcurrentWriters: "flag", image: "text", command: "texts", args: "texts" },
+  ...{ user: "text", workingDirectory: "text", stopSignal: "text", environment: "object", secrets: "object" },
+  ...{ secretsVersion: "text", cpus: "number", memoryMiB: "number", memoryLimitMiB: "number", ulimits: "object" },
+  ...{ capabilities: "texts", volumes: "objects", files: "object", tmpfs: "objects", sharedMemoryMiB: "number" },
+  ...{ readOnlyRoot: "flag", links: "objects", agentGroup: "text", startTimeoutSec: "number", routes: "objects" },
+  ...{ publishedPorts: "objects", healthCheck: "object", replicas: "number", spread: "flag", updateStrategy: "number" },
+  ...{ schedule: "text", timeZone: "text", timeLimitSec: "number" },
+};
+
+/** With `-data`, it must be the name of a volume. */
+const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
+
+/** The keys with which a deploy reaches AWS and Terraform's services. Some files pass on variables of these names. */
+const DEPLOYERS_OWN = /^(?:AWS_|TF_)/;
+
+/**
+ * Reads and plans an application. What is wrong with its files is among the findings.
+ *
+ * @throws ValidationError if a property is not valid, or names a service or a mount that the files lack
+ */
+export function applicationPlan(scope: Construct, props: ComposeApplicationProps): ApplicationPlan {
+  validateProps(scope, props);
+  const { files = ["."], envFiles, profiles, services: options = {} } = props;
+  const applicationName = props.applicationName ?? scope.node.id.replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-").toLowerCase();
+  if (!NAME.test(applicationName)) {
+    throw new ValidationError(
+      scope,
+      `'applicationName' must be at most 27 lower-case letters, digits and hyphens that begin with a letter, got ${JSON.stringify(applicationName)}; set another one`,
+    );
+  }
+  // The copy of a project that a rehearsal makes has no .env.
+  const folder = originalProject(scope) ?? resolve();
+  const absolute = (file: string) => resolve(folder, file);
+  const found = new Findings();
+  const read = readProject({ files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell }, found);
+  if (read !== undefined && !found.all.some(({ level }) => level === "refused")) validateNames(scope, options, read);
+  const services = read === undefined ? [] : planServices(read, { applicationName, services: options, project: folder }, found);
+  return { applicationName, folder, services, findings: () => found.all.filter((one) => !isLeftOut(one, options)) };
+}
+
+function shell(name: string): string | undefined {
+  // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
+  const { env } = process;
+  return Object.hasOwn(env, name) && !DEPLOYERS_OWN.test(name) ? env[name] : undefined;
+}
+
+function validateProps(scope: Construct, props: ComposeApplicationProps): void {
+  validateKinds(scope, props, { required: { cluster: "object" }, optional: PROPS });
+  refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(PROPS)]);
+  validateKnown(scope, "applicationName", props.applicationName);
+  for (const property of ["files", "envFiles", "profiles"] as const) {
+    validateKnownList(scope, property, props[property]);
+    for (const text of props[property] ?? []) validateKnown(scope, property, text);
+  }
+  if (props.files?.length === 0) throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
+  for (const [service, options] of Object.entries(props.services ?? {})) {
+    const name = `services.${service}`;
+    validateKind(scope, name, options, { kind: "object", isRequired: true });
+    refuseUnknown(scope, name, options, Object.keys(OPTIONS));
+    for (const [key, kind] of Object.entries(OPTIONS)) validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
+    const wrong = Object.values(options.mounts ?? {}).find((kind) => !Object.values(ComposeMount).includes(kind));
+    if (wrong === undefined) continue;
+    const got = Token.isUnresolved(wrong) ? "a token" : JSON.stringify(wrong);
+    throw new ValidationError(scope, `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`);
+  }
+}
+
+/** A misspelt name would leave a service without its additions. */
+function validateNames(scope: Construct, options: Record<string, ComposeServiceOptions>, { tree, inactive }: ReadProject): void {
+  const services = membersOf(find(tree, "services"));
+  const refuse = (property: string, what: string, got: string, known: readonly unknown[]) =>
+    new ValidationError(scope, `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${known.join(", ") || "none"}`);
+  for (const [name, { mounts = {} }] of Object.entries(options)) {
+    if (inactive.includes(name)) continue;
+    if (!services.has(name)) throw refuse("services", "services of the file", name, [...services.keys()]);
+    const paths = entriesOf(find(services.get(name), "volumes")).map((mount) => find(mount, "target")?.value);
+    const unknown = Object.keys(mounts).find((path) => !paths.includes(path));
+    if (unknown !== undefined) throw refuse(`services.${name}.mounts`, "paths that it mounts", unknown, paths);
+  }
+}

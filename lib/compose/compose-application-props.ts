@@ -1,0 +1,47 @@
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
+import type { IVolume } from "../mesos/volumes/volume";
+import type { ComposeServiceOptions } from "./compose-service-options";
+
+/** Properties for `ComposeApplication`. */
+export interface ComposeApplicationProps {
+  /** The cluster that runs it. */
+  readonly cluster: IMesosCluster;
+  /**
+   * Its Compose files, absolute or from the project's folder. Later ones override earlier ones. A folder stands for the `compose.yaml` in
+   * it, with its `compose.override.yaml`. Each file may have 256 KiB and 200 services.
+   *
+   * @default - the project's folder
+   */
+  readonly files?: string[];
+  /**
+   * Name of the application: at most 27 lower-case letters, digits and hyphens. Its tasks are named `APPLICATION-SERVICE`, and its volume
+   * `APPLICATION-data`.
+   *
+   * @default - the construct's id, in lower case
+   */
+  readonly applicationName?: string;
+  /**
+   * Additions to its services, by their names in the file.
+   *
+   * @default - none
+   */
+  readonly services?: Record<string, ComposeServiceOptions>;
+  /**
+   * The volume that keeps all its data, with a folder for each volume of the file.
+   *
+   * @default - `APPLICATION-data` on the first agent, if a service keeps data; on AWS a disk of 20 GiB
+   */
+  readonly volume?: IVolume;
+  /**
+   * Files with the variables for `${NAME}`. Later ones override earlier ones, and the shell overrides all.
+   *
+   * @default - `.env` beside the first Compose file, if there is one
+   */
+  readonly envFiles?: string[];
+  /**
+   * The active profiles.
+   *
+   * @default - those in the variable `COMPOSE_PROFILES`
+   */
+  readonly profiles?: string[];
+}

@@ -1,0 +1,79 @@
+import { Annotations } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import { MesosJob } from "../mesos/jobs/mesos-job";
+import { MesosTask } from "../mesos/mesos-task";
+import type { IVolume } from "../mesos/volumes/volume";
+import { counted } from "../private/counted";
+import { type ApplicationPlan, applicationPlan } from "./application-plan";
+import type { ComposeApplicationProps } from "./compose-application-props";
+import { type Declaration, declareApplication } from "./declaration";
+import { findingLines, type Level } from "./reading/findings";
+
+/**
+ * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
+ *
+ * Values from `.env`, `env_file` and the shell, and those that look like passwords, are secrets. `ports` opens nothing: give a service
+ * `routes` or `publishedPorts`.
+ */
+export class ComposeApplication extends Construct {
+  /** Name of the application, with which the names of its tasks begin. */
+  public readonly applicationName: string;
+  /** The volume with its data, for a `VolumeBackup`; none if no service keeps any. */
+  public readonly volume?: IVolume;
+  private readonly services: Declaration["services"];
+
+  /** @throws ValidationError with all that is refused in the files, each with its line, its reason and what to write instead */
+  constructor(scope: Construct, id: string, props: ComposeApplicationProps) {
+    super(scope, id);
+    const plan = applicationPlan(this, props);
+    const { volume, services } = declareApplication(this, props, plan);
+    report(this, plan);
+    this.applicationName = plan.applicationName;
+    this.volume = volume;
+    this.services = services;
+  }
+
+  /**
+   * The task of a service, for links from other tasks.
+   *
+   * @throws ValidationError if no task has that name in the file
+   */
+  public task(service: string): MesosTask {
+    return this.find(service, MesosTask, "task");
+  }
+
+  /**
+   * The job of a service that runs once.
+   *
+   * @throws ValidationError if no job has that name in the file
+   */
+  public job(service: string): MesosJob {
+    return this.find(service, MesosJob, "job");
+  }
+
+  private find<Kind>(service: string, kind: new (...args: never[]) => Kind, word: string): Kind {
+    const found = this.services.get(service);
+    if (found instanceof kind) return found;
+    const names = [...this.services].filter(([, one]) => one instanceof kind).map(([name]) => name);
+    throw new ValidationError(
+      this,
+      `'service' must name a ${word} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
+    );
+  }
+}
+
+function report(scope: Construct, plan: ApplicationPlan): void {
+  const lines = (...levels: Level[]) => findingLines(plan.findings().filter(({ level }) => levels.includes(level)), plan.folder);
+  const listed = (some: readonly string[]) => some.map((line) => `\n  ${line}`).join("");
+  const [refused, warnings, idle] = [lines("refused"), lines("warning"), lines("no effect")];
+  if (refused.length > 0) {
+    throw new ValidationError(
+      scope,
+      `the Compose file cannot run here, for ${counted(refused.length, "reason")}:${listed(refused)}\n` +
+        "Change the file, or give the service 'skip', 'ignoreKeys' or 'mounts' in 'services'",
+    );
+  }
+  for (const warning of warnings) Annotations.of(scope).addWarning(warning);
+  if (idle.length > 0) Annotations.of(scope).addInfo(`these keys have no effect here; 'ignoreKeys' hides them:${listed(idle)}`);
+}

@@ -1,0 +1,91 @@
+/** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
+import type { Construct } from "constructs";
+import { ValidationError } from "../errors";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
+import { MesosJob } from "../mesos/jobs/mesos-job";
+import type { MesosJobProps } from "../mesos/jobs/mesos-job-props";
+import { MesosCluster } from "../mesos/mesos-cluster";
+import { MesosTask } from "../mesos/mesos-task";
+import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
+import { TASK_RULES, type TaskRule } from "../mesos/task-properties/task-rules";
+import type { IVolume } from "../mesos/volumes/volume";
+import type { ApplicationPlan } from "./application-plan";
+import type { ComposeApplicationProps } from "./compose-application-props";
+import { ComposeMount } from "./compose-service-options";
+import type { ComposeService, Properties } from "./planning/service";
+import { find } from "./reading/tree";
+import { SecretFiles } from "./secret-files";
+import { serviceProps } from "./service-props";
+
+/** The constructs of an application. */
+export interface Declaration {
+  readonly volume?: IVolume;
+  /** By the names of their services. Those that are refused are missing. */
+  readonly services: ReadonlyMap<string, MesosTask | MesosJob>;
+}
+
+/** Size of the disk on AWS. */
+export const VOLUME_GIB = 20;
+
+/** The keys of a service from which a property may come. */
+const ORIGINS: Readonly<Record<string, readonly string[]>> = {
+  ...{ image: ["build", "image"], command: ["entrypoint"], args: ["command"], workingDirectory: ["working_dir"] },
+  ...{ stopSignal: ["stop_signal"], killGraceSec: ["stop_grace_period"], secrets: ["environment"] },
+  ...{ files: ["volumes", "configs", "secrets"], healthCheck: ["healthcheck"], extraHosts: ["extra_hosts"] },
+  ...{ aliases: ["container_name", "networks"], localHostName: ["hostname"], sharedMemoryMiB: ["shm_size"] },
+  ...{ replicas: ["deploy", "scale"], memoryMiB: ["mem_reservation", "deploy"], memoryLimitMiB: ["mem_limit", "deploy"] },
+};
+
+/** Stands in for an image that is refused, so that the rest of its service is still checked. */
+const NO_IMAGE = "refused";
+
+export function declareApplication(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): Declaration {
+  const { cluster } = props;
+  const keepsData = plan.services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME));
+  const volume = props.volume ?? (keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
+  const secretFiles = new SecretFiles(scope, "Secret files");
+  const services = plan.services.flatMap((planned) => {
+    const { service, isJob } = planned;
+    const common = { cluster, image: NO_IMAGE, application: plan.applicationName, ...serviceProps(planned, secretFiles, volume) };
+    const declared = passesRules(scope, service, common)
+      ? attempt(service, () =>
+          isJob
+            ? new MesosJob(scope, service.name, { ...common, jobName: service.taskName } as MesosJobProps)
+            : new MesosTask(scope, service.name, { ...common, taskName: service.taskName } as MesosTaskProps),
+        )
+      : undefined;
+    return declared === undefined ? [] : [[service.name, declared] as const];
+  });
+  return { volume, services: new Map(services) };
+}
+
+function addVolume(scope: Construct, cluster: IMesosCluster, name: string): IVolume {
+  if (cluster instanceof MesosCluster) return cluster.addVolume(name, { sizeGiB: VOLUME_GIB });
+  if ("addVolume" in cluster) return (cluster.addVolume as (name: string) => IVolume)(name);
+  throw new ValidationError(
+    scope,
+    `'volume' must be given for a cluster of another stack, got nothing; add the volume "${name}" there, and pass Volume.fromId(…)`,
+  );
+}
+
+/** A task stops at its first error, so this checks each property by itself. */
+function passesRules(scope: Construct, service: ComposeService, properties: Properties): boolean {
+  const passed = Object.entries<TaskRule<unknown>>(TASK_RULES).map(([name, { check }]) => {
+    const value = properties[name as keyof Properties];
+    return value === undefined || attempt(service, () => check?.(scope, name, value) ?? true);
+  });
+  return passed.every(Boolean);
+}
+
+function attempt<Result>(service: ComposeService, step: () => Result): Result | undefined {
+  try {
+    return step();
+  } catch (error) {
+    if (!(error instanceof ValidationError)) throw error;
+    const text = error.message.slice(error.message.indexOf(": ") + 2);
+    const [, property = ""] = /'(\w+)/.exec(text) ?? [];
+    const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
+    service.report("refused", key === undefined || property in service.options ? [] : [key], text);
+    return undefined;
+  }
+}

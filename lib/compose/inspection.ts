@@ -1,0 +1,79 @@
+/** Tells what would become of a Compose file, without a project. The commands `compose` and `new` use it. */
+import { App, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import { HostCluster } from "../mesos/hosts/host-cluster";
+import { applicationPlan } from "./application-plan";
+import type { ComposeApplicationProps } from "./compose-application-props";
+import { ComposeMount } from "./compose-service-options";
+import { declareApplication, VOLUME_GIB } from "./declaration";
+import type { PlannedService } from "./planning/plan";
+import { findingLines, type Level, pathFrom } from "./reading/findings";
+import { webPortOf } from "./web-port";
+
+/** What would become of a Compose file. It has no secret values. */
+export interface Inspection {
+  readonly applicationName: string;
+  readonly services: readonly InspectedService[];
+  /** The port that looks like that of the web page. */
+  readonly web?: { readonly service: string; readonly port: number };
+  /** Size of its volume on AWS, if it has one. */
+  readonly volumeGiB?: number;
+  /** Lines with file and line, by their level. */
+  readonly findings: Readonly<Record<Level, readonly string[]>>;
+}
+
+export interface InspectedService {
+  readonly name: string;
+  readonly taskName: string;
+  readonly isJob: boolean;
+  /** Its name, or the folder from which it is built. */
+  readonly image: string;
+  readonly replicas: number;
+  readonly cpus: number;
+  readonly memoryMiB: number;
+  readonly memoryLimitMiB: number;
+  /** Those that the file publishes. */
+  readonly ports: readonly { readonly port: number; readonly protocol: string }[];
+  /** Names of its secret variables, and paths of its secret files. */
+  readonly secrets: readonly string[];
+  /** Its folders in the volume. One is fragile if only the emptiness of its folder on this computer has made it one. */
+  readonly data: readonly { readonly path: string; readonly folder: string; readonly isFragile: boolean }[];
+}
+
+/**
+ * Declares the application on a cluster that is never synthesized, so that it meets the same checks as in a project.
+ *
+ * @param outdir an empty folder, which the caller removes
+ * @throws ValidationError if an option is not valid
+ */
+export function inspectCompose(options: Omit<ComposeApplicationProps, "cluster">, outdir: string): Inspection {
+  const stack = new TerraformStack(new App({ outdir }), "compose");
+  const hosts = { masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }], ssh: { privateKeyFile: "/key" } };
+  const props = { ...options, cluster: new HostCluster(stack, "Cluster", { clusterName: "compose", ...hosts }) };
+  const scope = new Construct(stack, "Application");
+  const plan = applicationPlan(scope, props);
+  const { volume } = declareApplication(scope, props, plan);
+  const lines = (level: Level) => findingLines(plan.findings().filter((one) => one.level === level), plan.folder);
+  return {
+    applicationName: plan.applicationName,
+    services: plan.services.map((planned) => inspected(planned, plan.folder)),
+    web: webPortOf(plan.services),
+    volumeGiB: volume && VOLUME_GIB,
+    findings: { refused: lines("refused"), warning: lines("warning"), decided: lines("decided"), "no effect": lines("no effect") },
+  };
+}
+
+function inspected({ service, isJob, properties, secrets, mounts, files }: PlannedService, folder: string): InspectedService {
+  const { name, taskName, keys } = service;
+  const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
+  const ports = new Map((isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [`${port}/${protocol}`, { port, protocol }]));
+  return {
+    ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
+    image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
+    ports: [...ports.values()],
+    secrets: [...secrets.keys(), ...files.filter(({ content }) => "secret" in content).map(({ path }) => path)],
+    data: mounts
+      .filter(({ kind }) => kind === ComposeMount.VOLUME)
+      .map(({ path, source, isFragile = false }) => ({ path, folder: source, isFragile })),
+  };
+}

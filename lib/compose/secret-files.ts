@@ -1,0 +1,55 @@
+import { scryptSync } from "node:crypto";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { App, Aspects, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import { TaskSecret } from "../mesos/task-properties/task-secret";
+import { sha256 } from "../private/hash";
+
+/**
+ * The secrets that a synth has read, as files in the stack's folder that only their owner can read. Terraform reads them when it uploads
+ * them, so that they are in neither the configuration, a plan nor the state.
+ */
+export class SecretFiles extends Construct {
+  private readonly values = new Map<string, Map<string, Buffer>>();
+  /** Relative to the stack's folder. */
+  private readonly path: string;
+
+  constructor(scope: Construct, id: string) {
+    super(scope, id);
+    const stack = TerraformStack.of(this);
+    this.path = `secrets/${stack.getLogicalId(this.node)}`;
+    Aspects.of(this).add({
+      visit: () => {
+        const { outdir, manifest } = App.of(this);
+        this.write(join(outdir, manifest.forStack(stack).workingDirectory, this.path));
+      },
+    });
+  }
+
+  /** @param name of a variable, or the path of a file */
+  public add(taskName: string, name: string, value: Buffer): TaskSecret {
+    const file = `${taskName}.${sha256(name).slice(0, 16)}`;
+    this.values.set(taskName, (this.values.get(taskName) ?? new Map<string, Buffer>()).set(file, value));
+    return TaskSecret._fromFile(`${this.path}/${file}`);
+  }
+
+  /**
+   * A text that changes with the secrets of a task, in all but one of a million cases. It becomes a part of the state, so it is too short to
+   * single out a good password, and slow to compute.
+   */
+  public versionOf(taskName: string): string | undefined {
+    const values = [...(this.values.get(taskName) ?? [])].map(([file, value]) => `${file} ${value.toString("base64")}`);
+    if (values.length === 0) return undefined;
+    return scryptSync(values.sort().join("\n"), `${this.node.path} ${taskName}`, 3, { N: 2 ** 12 }).toString("hex").slice(0, 5);
+  }
+
+  private write(folder: string): void {
+    fs.rmSync(folder, { recursive: true, force: true });
+    if (this.values.size === 0) return;
+    fs.mkdirSync(join(folder, ".."), { recursive: true });
+    fs.mkdirSync(folder, { mode: 0o700 });
+    for (const [file, value] of [...this.values.values()].flatMap((files) => [...files]))
+      fs.writeFileSync(join(folder, file), value, { mode: 0o600 });
+  }
+}

@@ -1,0 +1,55 @@
+import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
+import { TaskFile } from "../mesos/task-properties/task-file";
+import type { TaskVolume } from "../mesos/task-properties/task-volume";
+import type { IVolume } from "../mesos/volumes/volume";
+import { ComposeMount, type ComposeServiceOptions } from "./compose-service-options";
+import type { PlannedFile } from "./planning/contents";
+import type { PlannedService } from "./planning/plan";
+import { replicasOf } from "./planning/resources";
+import { defined, type Properties } from "./planning/service";
+import type { SecretFiles } from "./secret-files";
+
+/** Options that the plan has used, and that no task gets as they are. */
+const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
+  ...(["skip", "ignoreKeys", "job", "mounts", "plainVariables", "restartWhenUnhealthy"] as const),
+  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits"] as const),
+];
+
+/**
+ * The properties of a service's task or job, apart from its name and its cluster: those from the file, with the user's over them.
+ *
+ * @param volume that of the application, if it has one
+ */
+export function serviceProps(planned: PlannedService, secretFiles: SecretFiles, volume: IVolume | undefined): Properties {
+  const { service, properties, mounts } = planned;
+  const { taskName, options } = service;
+  const secrets = [...planned.secrets].map(([name, value]) => [name, secretFiles.add(taskName, name, Buffer.from(value))]);
+  const files = [
+    ...mounts.filter(({ kind }) => kind === ComposeMount.FILES).map(({ path, source }) => [path, TaskFile.fromPath(source)]),
+    ...planned.files.map((file) => [file.path, taskFile(file, taskName, secretFiles)]),
+  ];
+  const given = Object.entries(defined(options)).filter(([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions));
+  return defined({
+    // A newer version must not restart the services of a file that has not changed.
+    defaultsVersion: DefaultsVersion.V7,
+    secretsVersion: secretFiles.versionOf(taskName),
+    ...properties,
+    ...Object.fromEntries(given),
+    environment: { ...properties.environment, ...options.environment },
+    secrets: { ...Object.fromEntries(secrets), ...options.secrets },
+    files: { ...Object.fromEntries(files), ...options.files },
+    volumes: [...(volume === undefined ? [] : taskVolumes(planned, volume)), ...(options.volumes ?? [])],
+  });
+}
+
+function taskFile({ path, content, options }: PlannedFile, taskName: string, secretFiles: SecretFiles): TaskFile {
+  if ("secret" in content) return TaskFile.fromSecret(secretFiles.add(taskName, path, content.secret), options);
+  return "text" in content ? TaskFile.fromText(content.text, options) : TaskFile.fromPath(content.source, options);
+}
+
+function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): TaskVolume[] {
+  const { allowConcurrentWriters = replicasOf(service) > 1 || service.keys.deploy?.update_config?.order === "start-first" } = service.options;
+  return mounts
+    .filter(({ kind }) => kind === ComposeMount.VOLUME)
+    .map(({ path, source, isReadOnly }) => ({ volume, path, subPath: source, readOnly: isReadOnly, allowConcurrentWriters }));
+}
