@@ -80,6 +80,10 @@ function visibleMembers(declaration: Documented): (ts.Declaration & { readonly n
 describe("the public API", () => {
   it("is these names", () => {
     expect(publicNames).toEqual([
+      "ComposeApplication",
+      "ComposeApplicationProps",
+      "ComposeMount",
+      "ComposeServiceOptions",
       "CostReport",
       "CostReportProps",
       "SecurityCheck",

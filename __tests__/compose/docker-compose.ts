@@ -49,6 +49,7 @@ function withDefaults(service: Json): Json {
     build: build && { dockerfile: build.dockerfile_inline ? undefined : "Dockerfile", ...build },
     healthcheck: { ...healthcheck, ...Object.fromEntries(times) },
     stop_grace_period: seconds(service.stop_grace_period),
+    volumes: (service.volumes as Json[] | undefined)?.map((one) => ({ ...one, source: one.source && String(one.source).replace(/(?<=.)\/$/, "") })),
     secrets: granted("/run/secrets", secrets),
     configs: granted("/", configs),
     extra_hosts: extra_hosts && [...extra_hosts].sort(),

@@ -551,8 +551,8 @@ describe("MesosTask with secrets", () => {
   });
 
   it("fails for a name that is none, or that is taken", () => {
-    expect(refusal({ secrets: { "A-B": PASSWORD } })).toBe(
-      "test/Web: 'secrets' must have names of letters, digits and underscores, got \"A-B\"",
+    expect(refusal({ secrets: { "A B": PASSWORD } })).toBe(
+      "test/Web: 'secrets' must have names of letters, digits and _.-, got \"A B\"",
     );
     expect(refusal({ secrets: { PASSWORD }, environment: { PASSWORD: "1" } })).toBe(
       "test/Web: 'secrets' must have other names than 'environment', got \"PASSWORD\" in both",

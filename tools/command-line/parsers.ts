@@ -30,3 +30,8 @@ export const portNumber: Parser<number> = numberParser("a port, from 1 to 65535"
 
 /** Returns seconds since 1970. */
 export const pastTime: Parser<number> = parser("a time, like 90m, 2h, 1d or 2026-12-21T10:00", readPastTime);
+
+/** Gathers the values of an option that may be repeated. */
+export function collect(value: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, value];
+}

@@ -37,6 +37,7 @@ export const CLUSTER_COMMANDS: readonly string[] = [
 /** Commands that need no deployed cluster. The programs `cdktf-mesos` and `cdktf-mesos-tools` have them. */
 export const TOOL_COMMANDS: readonly string[] = [
   "new",
+  "compose",
   "deploy",
   "diff",
   "destroy",

@@ -2,15 +2,19 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
+import type { ComposeSource } from "./compose-program";
+import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
 import { findOrigin, vendorPackages } from "./packages";
-import { type ClusterKind, SECRETS_FILE, writeTemplate } from "./template-files";
+import { applicationName, type ClusterKind, SECRETS_FILE, writeTemplate } from "./template-files";
 
 /** Options for a new project. */
 export interface NewProjectOptions {
   /** Its folder, as the user wrote it. It must be empty or missing. */
   readonly folder: string;
   readonly kind: ClusterKind;
+  /** Compose files whose services it runs, instead of the example. */
+  readonly compose?: readonly string[];
   /** Prints a line for people to read. */
   readonly print: (line: string) => void;
   /** Ends the work early. */
@@ -24,18 +28,19 @@ const DEPLOY: Readonly<Record<ClusterKind, string>> = {
 };
 
 /**
- * Creates a project with a web application, its database and its cluster, and installs its packages.
+ * Creates a project with an application and its cluster, and installs its packages.
  *
- * @throws Error if the folder is in use, or if a step fails; the folder is then as it was before
+ * @throws Error if the folder is in use, if something in a Compose file is refused, or if a step fails; the folder is then as it was before
  */
-export async function newProject({ folder, kind, print, signal }: NewProjectOptions): Promise<void> {
+export async function newProject({ folder, kind, compose, print, signal }: NewProjectOptions): Promise<void> {
   const project = path.resolve(folder);
   const origin = findOrigin();
   const step = (text: string) => print(timedLine(process.uptime(), text));
+  const source = compose && composeSource(compose, project, print);
   const undo = claim(project, folder);
   try {
-    step(`writing main.ts, web/ and new passwords to ${project}`);
-    writeTemplate(project, kind);
+    step(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
+    writeTemplate(project, kind, source);
     step("packing cdktf-mesos and its tools into vendor/");
     const work = [copyInstalled(project, origin, signal), vendorPackages(project, origin, signal)] as const;
     // if one fails, the other must end before its files are removed
@@ -49,13 +54,26 @@ export async function newProject({ folder, kind, print, signal }: NewProjectOpti
     throw new Error(`${reason}\nno project was created, and its files are removed`, { cause: error });
   }
   step("done");
-  print(`\nThe passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere. Next:\n`);
+  const passwords = `The passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere.`;
+  print(`\n${source ? "The Compose file stays where it is, and each deploy reads it." : passwords} Next:\n`);
   const commands = [
     `cd ${shellWord(folder)}`,
     "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
     `npx cdktf-mesos deploy            # ${DEPLOY[kind]}`,
   ];
   for (const command of commands) print(`  ${command}`);
+}
+
+/** @throws Error with all that is refused in the files */
+function composeSource(files: readonly string[], project: string, print: NewProjectOptions["print"]): ComposeSource {
+  const inspection = inspectCompose({ files: [...files], applicationName: applicationName(project) });
+  const { refused, warning } = inspection.findings;
+  if (refused.length > 0) {
+    const advice = "no project was created; change the file, or override it with a second --compose";
+    throw new Error(["the Compose file cannot run here:", ...refused.map((line) => `  ${line}`), advice].join("\n"));
+  }
+  for (const line of warning) print(`warning: ${line}`);
+  return { inspection, files: files.map((file) => path.relative(project, file)) };
 }
 
 /** Creates the folder, or checks that it is empty. @returns a function that removes all that is put there afterwards */

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { type ComposeSource, composeProgram } from "./compose-program";
 
 /** The kinds of cluster for a new project. Each has a folder in the template. */
 export type ClusterKind = "aws" | "hosts";
@@ -35,17 +36,24 @@ export function projectName(folder: string): string {
   return name.slice(0, MAX_NAME_LENGTH).replace(/-$/, "") || "app";
 }
 
-/** Writes the files of a project into a folder, with new passwords. */
-export function writeTemplate(folder: string, kind: ClusterKind): void {
+/** The same for a Compose application, whose name must leave room for `-data`. */
+export function applicationName(folder: string): string {
+  return projectName(folder).slice(0, MAX_NAME_LENGTH - "-data".length).replace(/-$/, "");
+}
+
+/** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
+export function writeTemplate(folder: string, kind: ClusterKind, compose?: ComposeSource): void {
   const name = projectName(folder);
-  for (const part of ["common", kind].map((each) => path.join(TEMPLATE, each))) {
+  for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map((each) => path.join(TEMPLATE, each))) {
     for (const file of fs.readdirSync(part, { recursive: true, encoding: "utf8" })) {
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
       if (fs.statSync(from).isDirectory()) continue;
       fs.mkdirSync(path.dirname(to), { recursive: true });
-      fs.writeFileSync(to, fs.readFileSync(from, "utf8").replaceAll(PLACEHOLDER, name));
+      const text = fs.readFileSync(from, "utf8").replaceAll(PLACEHOLDER, name);
+      fs.writeFileSync(to, compose && file === "main.ts" ? composeProgram(text, compose) : text);
     }
   }
+  if (compose) return;
   const lines = PASSWORDS.map((variable) => `${variable} = "${randomBytes(24).toString("hex")}"\n`);
   fs.writeFileSync(path.join(folder, SECRETS_FILE), lines.join(""), { mode: 0o600 });
 }

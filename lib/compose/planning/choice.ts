@@ -3,7 +3,7 @@ import type { ComposeServiceOptions } from "../compose-service-options";
 import { FILE } from "../reading/file-keys";
 import { mapServices } from "../reading/files";
 import type { Finding, Findings } from "../reading/findings";
-import { keyOf, type Shape } from "../reading/shapes";
+import { anything, keyOf, type Shape } from "../reading/shapes";
 import { entriesOf, find, membersOf, type Path, type Tree, withMember } from "../reading/tree";
 import { own } from "./service";
 
@@ -36,9 +36,10 @@ export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE,
   const parts: [string | number, Tree][] = [...membersOf(tree), ...entriesOf(tree).entries()];
   for (const [step, part] of parts) {
     const key = keyOf(shape.keys, String(step));
-    const inner = key?.shape ?? shape.each;
+    if (`${step} ${typeof part.value === "string" ? part.value : ""}`.includes("TfToken["))
+      findings.add("refused", part.at, [...path, step], 'cdktf would take "TfToken[" for one of its own values; remove it');
     if (key?.level === undefined) {
-      if (inner !== undefined) reportFates(part, findings, inner, [...path, step]);
+      reportFates(part, findings, key?.shape ?? shape.each ?? anything, [...path, step]);
     } else if (!isOff(part)) findings.add(key.level, part.at, [...path, step], key.text);
   }
 }

@@ -1,6 +1,6 @@
 /** The size of a service, and its rights. */
 import { neededMiB } from "../../mesos/task-properties/image-memory";
-import { DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-options";
+import { DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
 import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
 import type { ComposeService, Properties } from "./service";
 

@@ -45,6 +45,8 @@ export class ServiceSecrets {
     const all = [...membersOf(find(service.tree, "environment"))];
     if (all.length > MOST_VARIABLES)
       service.report("refused", ["environment"], `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`);
+    for (const [name] of all.filter(([name]) => name.startsWith("CDKTF_MESOS_")))
+      service.report("refused", ["environment", name], "names like this tell agents how to start a task; rename it");
     const variables = all
       .slice(0, MOST_VARIABLES)
       .filter(([name, { value }]) => value !== null && (own(environment, name) ?? own(secrets, name)) === undefined)

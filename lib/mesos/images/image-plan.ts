@@ -34,7 +34,7 @@ export interface ImagePlan {
 }
 
 const OPTIONS: PropertyKinds<FolderImageOptions> = {
-  ...{ name: "text", dockerfile: "text", target: "text" },
+  ...{ name: "text", dockerfile: "text", dockerfileText: "text", exclude: "texts", target: "text" },
   ...{ buildArgs: "object", version: "text", store: "text" },
 };
 
@@ -59,11 +59,11 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const folder = findFolder(scope, source);
   const name = options.name ?? defaultName(source);
   validateTaskName(scope, name, "image.name");
-  const file = findDockerfile(scope, folder, source);
+  const file = options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
   try {
-    const dockerfile = readText(file);
-    const entries = listFiles(scope, folder, file);
+    const dockerfile = options.dockerfileText ?? readText(file);
+    const entries = listFiles(scope, folder, file, options.exclude ?? []);
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
@@ -82,9 +82,9 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
   validateKind(scope, "image.options", options, { kind: "object" });
   refuseUnknown(scope, "image.options", options, Object.keys(OPTIONS));
   validateKinds(scope, options, { required: {}, optional: OPTIONS });
-  const { buildArgs = {}, ...texts } = options;
+  const { buildArgs = {}, exclude = [], ...texts } = options;
   const named = Object.entries(buildArgs).map(([key, value]) => [`buildArgs.${key}`, value] as const);
-  for (const [property, text] of [...Object.entries({ folder, ...texts }), ...named]) {
+  for (const [property, text] of [...Object.entries({ folder, ...texts }), ...named, ...exclude.map((one) => ["exclude", one] as const)]) {
     if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
       continue;
     const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
@@ -107,9 +107,14 @@ function storeOf(scope: Construct, { store = ImageStore.MASTERS }: FolderImageOp
   );
 }
 
+/** The folder of the project that a rehearsal has copied; `undefined` outside a rehearsal. */
+export function originalProject(scope: Construct): string | undefined {
+  return scope.node.tryGetContext(ORIGINAL_PROJECT) as string | undefined;
+}
+
 function findFolder(scope: Construct, { project, folder }: ImageFolder): string {
   const isBelow = resolve(project, folder).startsWith(`${project}/`);
-  const original = isBelow ? undefined : (scope.node.tryGetContext(ORIGINAL_PROJECT) as string | undefined);
+  const original = isBelow ? undefined : originalProject(scope);
   const path = resolve(original ?? project, folder);
   if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
   throw new ValidationError(
@@ -152,7 +157,7 @@ function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions)
 }
 
 /** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
-function listFiles(scope: Construct, folder: string, dockerfile: string): ContextEntry[] {
+function listFiles(scope: Construct, folder: string, dockerfile: string, exclude: readonly string[]): ContextEntry[] {
   const names = [".dockerignore", ".containerignore"];
   const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
@@ -162,7 +167,7 @@ function listFiles(scope: Construct, folder: string, dockerfile: string): Contex
     const naming = lines.filter(
       (line) => /^\s*!/.test(line) && secret.ignores(line.trim().replace(/^!\s*(?:\.?\/)*/, "")),
     );
-    rules = [new DockerIgnore([...IGNORED, ...lines, ...names]), new DockerIgnore([...SECRET, ...naming])];
+    rules = [new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]), new DockerIgnore([...SECRET, ...naming])];
   } catch (error) {
     throw new ValidationError(
       scope,

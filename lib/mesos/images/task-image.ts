@@ -18,6 +18,18 @@ export interface FolderImageOptions {
    */
   readonly dockerfile?: string;
   /**
+   * Content of the Dockerfile, instead of a file.
+   *
+   * @default - that of `dockerfile`
+   */
+  readonly dockerfileText?: string;
+  /**
+   * More patterns of paths to leave out, as in `.dockerignore`.
+   *
+   * @default - none
+   */
+  readonly exclude?: string[];
+  /**
    * Stage to build, in a Dockerfile with several.
    *
    * @default - the last one

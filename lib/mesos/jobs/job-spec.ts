@@ -40,6 +40,7 @@ const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
     labels: true,
     links: true,
     startAfterJobs: true,
+    startAfterTasks: true,
     killGraceSec: true,
     defaultsVersion: true,
     agentGroup: true,

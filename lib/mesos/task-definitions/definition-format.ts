@@ -179,3 +179,11 @@ export const FILE_PREFIX = "file ";
 
 /** Variable with the mounts that `volume-mounts.sh` makes on the agent. The launcher adds it; see `needsWrapper`. */
 export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";
+
+/** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
+export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";
+
+/** The word that an agent replaces with the value of such a variable. */
+export function wordReference(variable: string): string {
+  return `$(${variable})`;
+}

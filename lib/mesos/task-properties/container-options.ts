@@ -133,4 +133,10 @@ export interface ContainerOptions extends ProcessOptions, MountOptions, LimitOpt
    * @default - none
    */
   readonly startAfterJobs?: string[];
+  /**
+   * Names of tasks that must run, and be healthy, before a deploy starts or updates this one. It needs no link to them.
+   *
+   * @default - none
+   */
+  readonly startAfterTasks?: string[];
 }

@@ -57,7 +57,7 @@ export function warnOfLittleMemory(scope: Construct, { image, memoryMiB, memoryL
 }
 
 /** The least memory that an image needs, as far as that is known; 0 for all others. Its registry does not matter. */
-function neededMiB(image: string): number {
+export function neededMiB(image: string): number {
   if (SMALL.test(image)) return 0;
   const name = image.replace(/@.*$/, "").replace(/:[^/:]*$/, "");
   const known = Object.entries(NEEDED_MIB).find(([key]) => name === key || name.endsWith(`/${key}`));

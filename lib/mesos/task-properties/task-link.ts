@@ -77,8 +77,9 @@ export function startsAfter({ startAfter, restartAfter }: TaskLink): boolean {
 export function awaitedBy({
   links,
   startAfterJobs = [],
-}: Pick<LinkedTask, "links" | "startAfterJobs">): string[] {
-  return [...links.filter(startsAfter).map(({ taskName }) => taskName), ...startAfterJobs];
+  startAfterTasks = [],
+}: Pick<LinkedTask, "links" | "startAfterJobs" | "startAfterTasks">): string[] {
+  return [...links.filter(startsAfter).map(({ taskName }) => taskName), ...startAfterJobs, ...startAfterTasks];
 }
 
 /** @throws ValidationError if a link has a number that is no port */
@@ -95,6 +96,7 @@ export interface LinkedTask {
   readonly listens: readonly number[];
   readonly links: readonly TaskLink[];
   readonly startAfterJobs?: readonly string[];
+  readonly startAfterTasks?: readonly string[];
   /** Whether it is a job that runs in a deploy. */
   readonly runsOnDeploy?: boolean;
 }
@@ -114,7 +116,17 @@ export function linkProblems(tasks: readonly LinkedTask[]): string[] {
           "declare that job, with 'runOnDeploy' if it has a schedule",
       ),
   );
-  return [...dead, ...noJobs, ...startCycles(tasks).map((cycle) => cycleMessage(cycle))];
+  const isTask = (name: string) => byName.has(name) && byName.get(name)?.runsOnDeploy === undefined;
+  const noTasks = tasks.flatMap(({ path, startAfterTasks = [] }) =>
+    startAfterTasks
+      .filter((name) => !isTask(name))
+      .map(
+        (name) =>
+          `${path}: 'startAfterTasks' must name tasks of the same cluster, got ${JSON.stringify(name)}; ` +
+          "declare that task, or name a job in 'startAfterJobs'",
+      ),
+  );
+  return [...dead, ...noJobs, ...noTasks, ...startCycles(tasks).map((cycle) => cycleMessage(cycle))];
 }
 
 function deadLink(task: LinkedTask, link: TaskLink, target: LinkedTask | undefined): string | undefined {
@@ -136,9 +148,10 @@ function cycleMessage(cycle: readonly LinkedTask[]): string {
   const [first] = cycle as [LinkedTask];
   const names = [...cycle, first].map(({ taskName }) => taskName).join(" → ");
   const orJobs = cycle.some(({ runsOnDeploy }) => runsOnDeploy) ? ", or a name from 'startAfterJobs'" : "";
+  const orTasks = cycle.some(({ startAfterTasks }) => startAfterTasks?.length) ? ", or one from 'startAfterTasks'" : "";
   return (
     `${first.path}: 'links' must not make tasks wait for each other, got ${names}; ` +
-    `remove 'startAfter' or 'restartAfter' from one of them${orJobs}`
+    `remove 'startAfter' or 'restartAfter' from one of them${orJobs}${orTasks}`
   );
 }
 

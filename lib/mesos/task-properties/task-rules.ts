@@ -112,6 +112,7 @@ export const TASK_RULES = {
   extraHosts: { kind: "object", check: validateExtraHosts },
   links: { kind: "objects", check: validateLinkedPorts, default: () => [] },
   startAfterJobs: { kind: "texts", check: validateTexts },
+  startAfterTasks: { kind: "texts", check: validateTexts },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
   killGraceSec: {
     kind: "number",

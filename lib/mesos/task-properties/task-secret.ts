@@ -1,8 +1,9 @@
+import { Fn } from "cdktf";
 import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
 import { validateSecret } from "../../private/secret-check";
 import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
-import { validateVariableNames } from "./text-checks";
 
 /** A secret value for an environment variable of a task. */
 export class TaskSecret {
@@ -58,6 +59,16 @@ export class TaskSecret {
     return new TaskSecret(undefined, { ...options, service: "secretsmanager", id: secretId });
   }
 
+  /**
+   * The bytes of a file, which Terraform reads when it uploads them.
+   *
+   * @param path from the stack's folder
+   * @internal
+   */
+  public static _fromFile(path: string): TaskSecret {
+    return new TaskSecret(Fn.filebase64(`\${path.module}/${path}`), undefined, true);
+  }
+
   private constructor(
     /**
      * The value that Terraform uploads to the masters.
@@ -71,6 +82,12 @@ export class TaskSecret {
      * @internal
      */
     public readonly _stored?: StoredSecret,
+    /**
+     * Whether `_value` is in base64 already.
+     *
+     * @internal
+     */
+    public readonly _isBase64?: boolean,
   ) {}
 }
 
@@ -84,9 +101,13 @@ export function validateSecrets(
   property: string,
   secrets: Record<string, TaskSecret>,
 ): void {
-  validateVariableNames(scope, property, secrets);
-  for (const [name, secret] of Object.entries(secrets))
+  for (const [name, secret] of Object.entries(secrets)) {
+    // Programs such as Elasticsearch have settings with dots in their names.
+    if (!/^[A-Za-z_][\w.-]*$/.test(name)) {
+      throw new ValidationError(scope, `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`);
+    }
     validateTaskSecret(scope, `${property}.${name}`, secret);
+  }
 }
 
 /** @throws ValidationError if the secret is a literal text, or has a name that none in AWS can have */

@@ -17,7 +17,7 @@ export function sampleStack(): Template {
   const cluster = testCluster(stack, { masterCount: 1, agentCount: 2, router: { cidrs: [] } });
   cluster.addAgentGroup("Big", { agentType: "t3.large", agentCount: 1 });
   cluster.addVolume("data", { sizeGiB: 10, agentGroup: "Big" });
-  const image = TaskImage.fromFolder(join(__dirname, "../../../../tools/new-project/template/common/web"));
+  const image = TaskImage.fromFolder(join(__dirname, "../../../../tools/new-project/template/example/web"));
   new MesosTask(stack, "Web", { cluster, taskName: "web", image, replicas: 2, routes: [{ port: 3000 }] });
   new MesosJob(stack, "Migrate", { cluster, jobName: "migrate", image, runOnDeploy: true });
   return synthesized(stack);

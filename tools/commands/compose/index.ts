@@ -1,0 +1,46 @@
+import { createRequire } from "node:module";
+import * as path from "node:path";
+import { Command } from "commander";
+import { collect } from "../../command-line/parsers";
+import { TOOLS_COMMAND } from "../../terminal/command-name";
+import { print } from "../../terminal/print";
+
+const require = createRequire(__filename);
+
+const HELP = `
+It needs no project and changes nothing. It reads .env and the shell's variables as Docker Compose does, and prints the names
+of secrets, but no values. Later files override earlier ones.
+
+Exit codes:
+  0  the file can run
+  1  something in it is refused
+
+Examples:
+  $ npx ${TOOLS_COMMAND} compose ../blog/compose.yaml
+  $ npx ${TOOLS_COMMAND} compose compose.yaml compose.prod.yaml --profile workers
+  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml`;
+
+interface Options {
+  readonly envFile?: string[];
+  readonly profile?: string[];
+  readonly json?: boolean;
+}
+
+export const command: Command = new Command("compose")
+  .description("Show what would become of a Compose file: what runs, what is open, kept and refused.")
+  .argument("[files...]", "Compose files, or a folder with a compose.yaml (default: this folder)")
+  .option("--env-file <file>", "read variables from this file instead of .env; may be repeated", collect)
+  .option("--profile <name>", "also run the services of this profile; may be repeated", collect)
+  .option("--json", "print JSON")
+  .addHelpText("after", HELP)
+  .action((given: string[], { envFile: envFiles, profile: profiles, json }: Options) => {
+    const { inspectCompose } = require("../../new-project/inspect-compose") as typeof import("../../new-project/inspect-compose");
+    const { applicationName } = require("../../new-project/template-files") as typeof import("../../new-project/template-files");
+    const { reportLines } = require("./report") as typeof import("./report");
+    const files = given.length > 0 ? given : ["."];
+    const first = path.resolve(files[0] as string);
+    const folder = /\.(?:ya?ml|json)$/i.test(first) ? path.dirname(first) : first;
+    const inspection = inspectCompose({ files, envFiles, profiles, applicationName: applicationName(folder) });
+    print(json ? JSON.stringify(inspection, undefined, 2) : reportLines(inspection, files).join("\n"));
+    process.exitCode = inspection.findings.refused.length > 0 ? 1 : 0;
+  });
