@@ -1,7 +1,5 @@
 import { Command, Option } from "commander";
-import { numberParser } from "./parsers";
-
-const collect = (value: string, others: readonly string[] = []): string[] => [...others, value];
+import { collect, numberParser } from "./parsers";
 
 const parallelism = numberParser("a whole number from 1", /^\d{1,5}$/, 1);
 

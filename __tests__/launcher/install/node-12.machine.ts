@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, symlinkSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,6 +7,7 @@ import type { FrameworkJson, MasterState } from "../../../launcher/model/mesos-j
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 import { testWith } from "../../rootfs/test-with";
+import { fromConda } from "../../support/conda";
 import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 
 const TASK = "web-1-20260101000000";
@@ -94,7 +94,7 @@ describe("the launcher on the oldest Node that it supports", () => {
     "micromamba",
     "is installed, starts a task, takes its framework over, reports it, and is removed",
     async () => {
-      const node = execFileSync(join(__dirname, "bin/provide-node-12"), { encoding: "utf8" }).trim();
+      const node = fromConda("node-12", "nodejs=12.22", "node");
       // A copy, because the installation refuses a Node in a home directory.
       cpSync(node, sandbox.path("node/bin/node"));
       symlinkSync(join(node, "../../lib"), sandbox.path("node/lib"));

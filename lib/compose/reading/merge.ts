@@ -4,7 +4,7 @@ import { isList, isMapping, membersOf, type Tree } from "./tree";
 /**
  * Lays a value over an earlier one, as for several files and for `extends`. Both are in their long form.
  *
- * @returns `undefined` if `!reset` removes it
+ * @returns `undefined` if `!reset` removes it. Unlike in Compose 5.5, that also removes a variable that was written in a list
  * @see https://docs.docker.com/reference/compose-file/merge/
  */
 export function merged(shape: Shape, earlier: Tree | undefined, later: Tree): Tree | undefined {
