@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { copyFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkTypes, REPOSITORY, synthesize } from "./project";
 import { rehearse } from "./rehearse";
@@ -19,8 +19,10 @@ export function tryExamples(project: string): void {
     .map(([example, file]) => [example, readFileSync(file, "utf8")] as const);
   checkTypes(project, Object.fromEntries(examples));
   for (const [example, program] of examples) {
+    const others = readdirSync(join(EXAMPLES, example)).filter((name) => /\.(?:yaml|conf)$/.test(name));
+    for (const name of others) copyFileSync(join(EXAMPLES, example, name), join(project, name));
     const stacks = synthesize(project, program, `examples/${example}`);
-    if (program.includes("new MesosTask(") && !ONLY_PLANNED.includes(example)) {
+    if (/new (?:MesosTask|ComposeApplication)\(/.test(program) && !ONLY_PLANNED.includes(example)) {
       rehearse(project, stacks);
     } else {
       for (const stack of stacks) {

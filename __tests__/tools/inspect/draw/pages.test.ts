@@ -46,6 +46,7 @@ function chartOfPython(): string {
 }
 
 const EXAMPLES = [
+  "compose",
   "existing-cluster",
   "existing-vpc",
   "minimal",

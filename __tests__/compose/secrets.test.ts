@@ -1,0 +1,125 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { App } from "cdktf";
+import { declare, type Declared, inspect, web } from "./application";
+
+/** Synthesizes a stack, and returns its configuration and the contents of its secret files. */
+function synthesized({ stack }: Declared): { configuration: string; secrets: string[] } {
+  const app = App.of(stack);
+  app.synth();
+  const folder = join(app.outdir, "stacks/test");
+  const files = fs.readdirSync(join(folder, "secrets"), { recursive: true, encoding: "utf8" });
+  const paths = files.map((file) => join(folder, "secrets", file)).filter((file) => fs.statSync(file).isFile());
+  expect(paths.map((file) => fs.statSync(file).mode & 0o777)).toEqual(paths.map(() => 0o600));
+  return {
+    configuration: fs.readFileSync(join(folder, "cdk.tf.json"), "utf8"),
+    secrets: paths.map((file) => fs.readFileSync(file, "latin1")).sort(),
+  };
+}
+
+afterEach(() => {
+  delete process.env.FROM_SHELL;
+  delete process.env.AWS_SECRET_ACCESS_KEY;
+});
+
+it("no secret reaches the configuration, in clear text or in base64", () => {
+  process.env.FROM_SHELL = "canary-shell";
+  const declared = declare(
+    web(
+      `env_file: more.env
+environment:
+  - FROM_SHELL
+  - MIXED=a $DOT b
+  - DB_PASSWORD=canary-literal
+  - URL=postgres://me:canary-url@db/app
+  - spring.datasource.password=canary-dots
+command: serve --requirepass canary-option --user $DOT
+healthcheck: { test: "check canary-literal" }
+secrets: [key, token]
+configs: [settings]`,
+      `secrets: { key: { file: key.bin }, token: { environment: DOT } }\nconfigs: { settings: { content: "name: $DOT" } }`,
+    ),
+    { ".env": "DOT=canary-dot\n", "more.env": "MORE=canary-more\n", "key.bin": Buffer.from("canary-\xff", "latin1") },
+  );
+
+  const { configuration, secrets } = synthesized(declared);
+
+  expect(configuration).not.toMatch(/canary|Y2FuYXJ5|NhbmFye|jYW5hcn/);
+  expect(secrets).toEqual(
+    [
+      ...["canary-more", "canary-shell", "a canary-dot b", "canary-literal", "postgres://me:canary-url@db/app", "canary-dots"],
+      ...["canary-option", "canary-dot", "check canary-literal", "canary-\xff", "canary-dot", "name: canary-dot"],
+    ].sort(),
+  );
+  expect(declared.spec("web").args).toEqual(["serve", "--requirepass", "$(CDKTF_MESOS_WORD_COMMAND_3)", "--user", "$(CDKTF_MESOS_WORD_COMMAND_5)"]);
+});
+
+it.each([
+  ["MYSQL_PWD=a", true],
+  ["APP_KEY=a", true],
+  ["GITEA__database__PASSWD=a", true],
+  ["ConnectionStrings__Default=Server=db;Password=a", true],
+  ["DATABASE=me:a@tcp(db)/app", true],
+  ["OPTIONS=-Dspring.password=a", true],
+  ["REDIS=redis://:a@cache", true],
+  ["DB_PASSWORD=", false],
+  ["ALLOW_EMPTY_PASSWORD=yes", false],
+  ["DB_PASSWORD_FILE=/run/secrets/db", false],
+  ["KEYCLOAK_URL=http://keycloak:8080", false],
+  ["MAIL_FROM=me@example.com", false],
+  ["TAG=${UNSET:-1}", false],
+])("%s is a secret: %s", (variable, isSecret) => {
+  expect(inspect(web(`environment: ["${variable}"]`)).services[0]?.secrets).toHaveLength(isSecret ? 1 : 0);
+});
+
+it.each([
+  ["[mysqladmin, ping, -pa]", true],
+  ["[redis-cli, -a, a]", true],
+  ["[sh, -c, 'mysql -u me -pa']", true],
+  ["[run, --password=a]", true],
+  ["[sh, -c, 'mysql --password=\"$$(cat /run/secrets/db)\"']", false],
+  ["[mkdir, -p, a]", false],
+])("the command %s has a secret: %s", (command, isSecret) => {
+  expect(inspect(web(`command: ${command}`)).services[0]?.secrets).toHaveLength(isSecret ? 1 : 0);
+});
+
+it("plainVariables keeps values in the definition", () => {
+  const services = { web: { plainVariables: ["PUBLIC_KEY", "LEVEL"] } };
+
+  const { spec } = declare(web("environment: { PUBLIC_KEY: a, LOG: $LEVEL }"), { ".env": "LEVEL=debug" }, { services });
+
+  expect(spec("web")).toMatchObject({ environment: { PUBLIC_KEY: "a", LOG: "debug" }, secretsVersion: undefined });
+});
+
+it("a new value updates the task, and the same one does not", () => {
+  const version = (value: string) => declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsVersion;
+
+  expect(version("1")).toMatch(/^[0-9a-f]{5}$/);
+  expect([version("1"), version("2") === version("1")]).toEqual([version("1"), false]);
+});
+
+it("the keys with which the deploy reaches AWS are not passed on", () => {
+  process.env.AWS_SECRET_ACCESS_KEY = "mine";
+
+  expect(declare(web("environment: { KEY: '${AWS_SECRET_ACCESS_KEY:-}' }")).spec("web").environment).toEqual({ KEY: "" });
+});
+
+it("a key that cannot be secret takes a variable, unless that looks like a password", () => {
+  const { findings } = inspect("services:\n  web:\n    image: app:$TAG\n    user: $TOKEN", { ".env": "TAG=1\nTOKEN=canary" });
+
+  expect(findings.decided).toEqual([expect.stringContaining("compose.yaml:3: web: image: the value of TAG is in the Terraform configuration")]);
+  expect(findings.refused).toEqual([expect.stringContaining("compose.yaml:4: web: user: cannot keep the value of TOKEN secret")]);
+});
+
+it.each([
+  [web("ports: [$A]"), "A=canary"],
+  [web("environment: A=canary"), ""],
+  [web("environment: { A: canary: b }"), ""],
+  [web(""), "A='canary"],
+  [web(""), "canary value"],
+])("a refusal of %j with %j shows no value", (yaml, variables) => {
+  const found = inspect(yaml, { ".env": variables });
+
+  expect(found.findings.refused).toHaveLength(1);
+  expect(JSON.stringify(found)).not.toContain("canary");
+});

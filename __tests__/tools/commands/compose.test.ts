@@ -1,0 +1,63 @@
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { agentFor } from "../../../tools/new-project/compose-program";
+import { writeTemplate } from "../../../tools/new-project/template-files";
+import { inspect } from "../../compose/application";
+import { writeProject } from "../../compose/projects";
+import { expectGolden } from "../../support/golden";
+
+const REPOSITORY = join(__dirname, "../../..");
+
+function run(folder: string, ...args: string[]) {
+  const program = join(REPOSITORY, "tools/bin/cdktf-mesos.js");
+  return spawnSync(process.execPath, [program, ...args], { cwd: folder, encoding: "utf8" });
+}
+
+describe("compose", () => {
+  it("prints what becomes of a file that can run", () => {
+    const { status, stdout } = run(join(REPOSITORY, "examples/compose"), "compose", "compose.yaml");
+
+    expectGolden("compose/report.txt", stdout);
+    expect(status).toBe(0);
+  });
+
+  it("exits with 1 if something is refused, and new then creates nothing", () => {
+    const folder = writeProject({ "compose.yaml": "services:\n  vpn:\n    image: vpn\n    privileged: true" });
+
+    const [compose, created] = [run(folder, "compose"), run(folder, "new", "cluster", "--compose", "compose.yaml")];
+
+    expect([compose.status, created.status, fs.readdirSync(folder)]).toEqual([1, 1, ["compose.yaml"]]);
+    expect(compose.stdout).toContain("Refused\n  compose.yaml:4: vpn: privileged: ");
+    expect(created.stderr).toContain("\n  compose.yaml:4: vpn: privileged: ");
+  });
+
+  it.each([
+    ["db: { image: a, ports: [5432] }", undefined],
+    ["app: { image: a, ports: [9229, 3000] }", { service: "app", port: 3000 }],
+    ["api: { image: a, ports: [80] }, shop: { image: a, ports: [4000], depends_on: [api] }", { service: "shop", port: 4000 }],
+    ["adminer: { image: a, ports: [8080] }, blog: { image: a, ports: [2368] }", { service: "blog", port: 2368 }],
+  ])("proposes a route for %s", (services, web) => {
+    expect(inspect(`services: { ${services} }`).web).toEqual(web);
+  });
+});
+
+describe("new --compose", () => {
+  it.each(["aws", "hosts"] as const)("writes a program for %s", (kind) => {
+    const inspection = inspect("services: { my-web: { image: a, ports: [80], volumes: [./state:/state] }, db: { image: neo4j } }");
+    const project = writeProject({});
+
+    writeTemplate(project, kind, { files: ["../compose.yaml"], inspection });
+
+    expectGolden(`compose/main-${kind}.txt`, fs.readFileSync(join(project, "main.ts"), "utf8"));
+    expect(fs.readdirSync(project)).not.toContain("web");
+  });
+
+  it.each([
+    [2, "a", "t3.medium"],
+    [12, "a", "t3.xlarge"],
+    [2, "gitlab/gitlab-ce", "t3.xlarge"],
+  ])("takes for %d replicas of %s the agents %s", (count, image, type) => {
+    expect(agentFor(inspect(`services: { web: { image: ${image}, scale: ${count} } }`)).type).toBe(type);
+  });
+});

@@ -1,0 +1,29 @@
+import { join } from "node:path";
+import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { App, TerraformStack } from "cdktf";
+import { ComposeApplication, DefaultsVersion, MesosCluster, Network, NetworkLoadBalancer } from "cdktf-mesos";
+
+const app = new App();
+const stack = new TerraformStack(app, "compose");
+new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+new NullProvider(stack, "Null");
+
+const cluster = new MesosCluster(stack, "Mesos", {
+  clusterName: "blog",
+  defaultsVersion: DefaultsVersion.V7,
+  network: new Network(stack, "Network", { networkName: "blog" }),
+  keyName: "my-key-pair",
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
+  adminCidrs: ["203.0.113.7/32"],
+  router: { cidrs: ["0.0.0.0/0"] },
+  agentCount: 2,
+});
+new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
+
+new ComposeApplication(stack, "Blog", {
+  cluster,
+  files: [join(__dirname, "compose.yaml")],
+  services: { proxy: { replicas: 2, routes: [{ host: "blog.example.com" }] } },
+});
+app.synth();
