@@ -62,6 +62,7 @@ export function rightsOf(service: ComposeService): Properties {
   });
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
     service.report("refused", ["platform"], "agents are linux/amd64; remove it");
-  const kept = DEFAULT_CAPABILITIES.filter((name) => added.includes(name) || !(dropped.includes(name) || dropped.includes("ALL")));
+  // Under Docker, ports below 1024 need no capability.
+  const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || added.includes(name) || !(dropped.includes(name) || dropped.includes("ALL")));
   return { readOnlyRoot: read_only || undefined, capabilities: kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined };
 }
