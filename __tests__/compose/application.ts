@@ -24,14 +24,23 @@ export function declare(yaml: string, files: Files = {}, props: Props = {}): Dec
   const folder = writeProject({ "compose.yaml": yaml, ...files });
   const application = new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props });
   const { specs } = Launcher.of(cluster);
-  return { stack, application, spec: (service) => specs.find(({ taskName }) => taskName === `blog-${service}`) as TaskSpec };
+  return {
+    stack,
+    application,
+    spec: (service) => specs.find(({ taskName }) => taskName === `blog-${service}`) as TaskSpec,
+  };
 }
 
 /** What the command `compose` would say, with files named from the application's folder. */
 export function inspect(yaml: string | Buffer, files: Files = {}, props: Props = {}): Inspection {
   const folder = writeProject({ "compose.yaml": yaml, ...files });
-  const found = inspectCompose({ files: [folder], applicationName: "blog", ...props }, join(folder, "../out"));
-  return JSON.parse(JSON.stringify(found).replace(new RegExp(`(?:/|(?:\\.\\./)+)${folder.slice(1)}/`, "g"), "")) as Inspection;
+  const found = inspectCompose(
+    { files: [folder], applicationName: "blog", ...props },
+    join(folder, "../out"),
+  );
+  return JSON.parse(
+    JSON.stringify(found).replace(new RegExp(`(?:/|(?:\\.\\./)+)${folder.slice(1)}/`, "g"), ""),
+  ) as Inspection;
 }
 
 /** A file with one service `web`, which has these keys beside its image. They begin in line 4. */

@@ -14,15 +14,25 @@ export type Reading = Json | "refused";
 
 export function ourReading(files: readonly string[], shell: Record<string, string> = {}): Reading {
   const findings = new Findings();
-  const project = readProject({ files, shell: (name) => (Object.hasOwn(shell, name) ? shell[name] : undefined) }, findings);
-  if (project === undefined || findings.all.some(({ level }) => level === "refused")) return "refused";
+  const project = readProject(
+    { files, shell: (name) => (Object.hasOwn(shell, name) ? shell[name] : undefined) },
+    findings,
+  );
+  if (project === undefined || findings.hasRefusals) return "refused";
   return comparable(plain(project.tree) as Json);
 }
 
 /** @param program the path of `docker-compose`, which needs no daemon for this */
-export function theirReading(program: string, files: readonly string[], shell: Record<string, string> = {}): Reading {
+export function theirReading(
+  program: string,
+  files: readonly string[],
+  shell: Record<string, string> = {},
+): Reading {
   const args = [...files.flatMap((file) => ["--file", file]), "config", "--format", "json"];
-  const { status, stdout, error } = spawnSync(program, args, { env: { ...shell, HOME: process.env.HOME }, encoding: "utf8" });
+  const { status, stdout, error } = spawnSync(program, args, {
+    env: { ...shell, HOME: process.env.HOME },
+    encoding: "utf8",
+  });
   if (error !== undefined) throw error;
   // It escapes each $, so that its output can be read again.
   return status === 0 ? comparable(JSON.parse(stdout.replaceAll("$$", () => "$")) as Json) : "refused";
@@ -32,16 +42,38 @@ export function theirReading(program: string, files: readonly string[], shell: R
 function comparable({ services = {} }: Json): Json {
   const shape = FILE.keys?.services?.shape.each;
   const entries = Object.entries(services as Record<string, Json>);
-  return Object.fromEntries(entries.map(([name, service]) => [name, carriedOut(shape, withDefaults(service))]));
+  return Object.fromEntries(
+    entries.map(([name, service]) => [name, carriedOut(shape, withDefaults(service))]),
+  );
 }
 
 function withDefaults(service: Json): Json {
-  const { build, healthcheck, secrets, configs, ulimits, networks, depends_on, links, volumes_from, extra_hosts } = service as {
+  const {
+    build,
+    healthcheck,
+    secrets,
+    configs,
+    ulimits,
+    networks,
+    depends_on,
+    links,
+    volumes_from,
+    extra_hosts,
+  } = service as {
     [key in "build" | "healthcheck" | "ulimits" | "networks" | "depends_on"]?: Json;
-  } & { [key in "secrets" | "configs"]?: Json[] } & { [key in "links" | "volumes_from" | "extra_hosts"]?: string[] };
-  const implied = [...(links ?? []), ...(volumes_from ?? [])].map((one) => [one.split(":")[0], { condition: "service_started", required: true }]);
+  } & { [key in "secrets" | "configs"]?: Json[] } & {
+    [key in "links" | "volumes_from" | "extra_hosts"]?: string[];
+  };
+  const implied = [...(links ?? []), ...(volumes_from ?? [])].map((one) => [
+    one.split(":")[0],
+    { condition: "service_started", required: true },
+  ]);
   const granted = (folder: string, grants?: Json[]) =>
-    grants?.map((one) => ({ ...one, target: posix.resolve(folder, String(one.target ?? one.source)), mode: octal(one.mode) }));
+    grants?.map((one) => ({
+      ...one,
+      target: posix.resolve(folder, String(one.target ?? one.source)),
+      mode: octal(one.mode),
+    }));
   const times = ["interval", "timeout", "start_period"].map((key) => [key, seconds(healthcheck?.[key])]);
   return {
     ...service,
@@ -49,7 +81,10 @@ function withDefaults(service: Json): Json {
     build: build && { dockerfile: build.dockerfile_inline ? undefined : "Dockerfile", ...build },
     healthcheck: { ...healthcheck, ...Object.fromEntries(times) },
     stop_grace_period: seconds(service.stop_grace_period),
-    volumes: (service.volumes as Json[] | undefined)?.map((one) => ({ ...one, source: one.source && String(one.source).replace(/(?<=.)\/$/, "") })),
+    volumes: (service.volumes as Json[] | undefined)?.map((one) => ({
+      ...one,
+      source: one.source && String(one.source).replace(/(?<=.)\/$/, ""),
+    })),
     secrets: granted("/run/secrets", secrets),
     configs: granted("/", configs),
     extra_hosts: extra_hosts && [...extra_hosts].sort(),
@@ -70,17 +105,27 @@ function octal(mode: unknown): unknown {
 function seconds(duration: unknown): unknown {
   if (typeof duration !== "string") return duration;
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
-  return parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * ({ ms: 0.001, s: 1, m: 60, h: 3600 }[unit] ?? NaN), 0);
+  return parts.reduce(
+    (sum, [, amount, unit = ""]) => sum + Number(amount) * ({ ms: 0.001, s: 1, m: 60, h: 3600 }[unit] ?? NaN),
+    0,
+  );
 }
 
 /** Numbers become texts, and what is empty or false is left out, except in variables and commands. */
 function carriedOut(shape: Shape | undefined, value: unknown): unknown {
   if (value === undefined || value === null || value === false) return undefined;
-  if (Array.isArray(value)) return value.length === 0 && !shape?.replaces ? undefined : value.map((one) => carriedOut(shape?.each, one));
+  if (Array.isArray(value))
+    return value.length === 0 && !shape?.replaces
+      ? undefined
+      : value.map((one) => carriedOut(shape?.each, one));
   if (typeof value !== "object") return String(value);
   const members = Object.entries(value).flatMap(([name, member]) => {
     const key = keyOf(shape?.keys, name);
-    if (shape?.keys !== undefined && (key === undefined || key.level !== undefined || member === "" || member === 0 || member === "0")) return [];
+    if (
+      shape?.keys !== undefined &&
+      (key === undefined || key.level !== undefined || member === "" || member === 0 || member === "0")
+    )
+      return [];
     const kept = carriedOut(key?.shape ?? shape?.each, member);
     return kept === undefined ? [] : [[name, kept]];
   });

@@ -42,7 +42,11 @@ it("the manual lists every key with what becomes of it", () => {
     table("Refused", "because", "refused"),
   ];
   const text = `${tables.join("")}\n`;
-  if (process.env.UPDATE_GOLDEN === "1") writeFileSync(PAGE, readFileSync(PAGE, "utf8").replace(BETWEEN_MARKS, () => text));
+  if (process.env.UPDATE_GOLDEN === "1")
+    writeFileSync(
+      PAGE,
+      readFileSync(PAGE, "utf8").replace(BETWEEN_MARKS, () => text),
+    );
 
   expect(BETWEEN_MARKS.exec(readFileSync(PAGE, "utf8"))?.[0]).toBe(text);
 });

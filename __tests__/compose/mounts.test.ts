@@ -20,7 +20,11 @@ describe("a mount of a service that is built", () => {
     ["./pg:/var/lib/postgresql/18", "decided", "./pg is data"],
     ["./empty:/app/state", "decided", "./empty is empty or missing"],
     ["./data:/data", "warning", "what is in it on this computer is not uploaded"],
-    ["/srv/photos:/photos", "warning", "/srv/photos is on the host, so a folder in the volume takes its place"],
+    [
+      "/srv/photos:/photos",
+      "warning",
+      "/srv/photos is on the host, so a folder in the volume takes its place",
+    ],
     ["/var/lib/mysql", "warning", "name the volume"],
     ["/etc/localtime:/etc/localtime:ro", "no effect", "set the variable TZ"],
     ["./missing.conf:/etc/app.conf", "refused", "./missing.conf is missing"],
@@ -40,7 +44,8 @@ describe("a mount of a service that is built", () => {
 });
 
 describe("data", () => {
-  const folders = (yaml: string) => inspect(yaml).services.flatMap(({ data }) => data.map(({ folder }) => folder));
+  const folders = (yaml: string) =>
+    inspect(yaml).services.flatMap(({ data }) => data.map(({ folder }) => folder));
 
   it("is in folders of one volume, whose names do not depend on the service", () => {
     const file = (name: string) =>
@@ -52,21 +57,37 @@ describe("data", () => {
 
   it("is shared by volumes_from, and with a service that only reads its folder", () => {
     const { spec, application, stack } = declare(
-      web("volumes: [./uploads:/app/uploads]", "  proxy: { image: nginx, volumes: [./uploads/small:/www:ro] }\n  reader: { image: a, volumes_from: [web:ro] }"),
+      web(
+        "volumes: [./uploads:/app/uploads]",
+        "  proxy: { image: nginx, volumes: [./uploads/small:/www:ro] }\n  reader: { image: a, volumes_from: [web:ro] }",
+      ),
     );
 
-    const mounts = ["web", "proxy", "reader"].flatMap((name) => spec(name).volumes.map(({ subPath, readOnly }) => [subPath, readOnly]));
-    expect(mounts).toEqual([["folders/uploads", false], ["folders/uploads/small", true], ["folders/uploads", true]]);
+    const mounts = ["web", "proxy", "reader"].flatMap((name) =>
+      spec(name).volumes.map(({ subPath, readOnly }) => [subPath, readOnly]),
+    );
+    expect(mounts).toEqual([
+      ["folders/uploads", false],
+      ["folders/uploads/small", true],
+      ["folders/uploads", true],
+    ]);
     expect(application.volume?.volumeName).toBe("blog-data");
-    expect(allResources(stack).filter(({ type }) => type === "aws_ebs_volume")).toMatchObject([{ block: { size: 20 } }]);
+    expect(allResources(stack).filter(({ type }) => type === "aws_ebs_volume")).toMatchObject([
+      { block: { size: 20 } },
+    ]);
   });
 
   it("has several writers only if the file or the user says so", () => {
     const file = (keys: string) => web(`volumes: [./data:/data]\n${keys}`);
 
     expect(declare(file("scale: 2")).spec("web").replicas).toBe(2);
-    expect(() => declare(file(""), {}, { services: { web: { replicas: 2 } } })).toThrow("allowConcurrentWriters");
-    expect(declare(file(""), {}, { services: { web: { replicas: 2, allowConcurrentWriters: true } } }).spec("web").replicas).toBe(2);
+    expect(() => declare(file(""), {}, { services: { web: { replicas: 2 } } })).toThrow(
+      "allowConcurrentWriters",
+    );
+    expect(
+      declare(file(""), {}, { services: { web: { replicas: 2, allowConcurrentWriters: true } } }).spec("web")
+        .replicas,
+    ).toBe(2);
   });
 
   it("needs no volume if there is none", () => {
@@ -75,9 +96,20 @@ describe("data", () => {
 });
 
 it("the property mounts changes what was decided", () => {
-  const mounts = { "/a": ComposeMount.VOLUME, "/data": ComposeMount.FILES, "/var/run/docker.sock": ComposeMount.NONE };
+  const mounts = {
+    "/a": ComposeMount.VOLUME,
+    "/data": ComposeMount.FILES,
+    "/var/run/docker.sock": ComposeMount.NONE,
+  };
 
-  const { spec } = declare(web("volumes: [./src:/a, ./data:/data, /var/run/docker.sock:/var/run/docker.sock]"), FILES, { services: { web: { mounts } } });
+  const { spec } = declare(
+    web("volumes: [./src:/a, ./data:/data, /var/run/docker.sock:/var/run/docker.sock]"),
+    FILES,
+    { services: { web: { mounts } } },
+  );
 
-  expect([spec("web").volumes.map(({ path }) => path), Object.keys(spec("web").files ?? {})]).toEqual([["/a"], ["/data"]]);
+  expect([spec("web").volumes.map(({ path }) => path), Object.keys(spec("web").files ?? {})]).toEqual([
+    ["/a"],
+    ["/data"],
+  ]);
 });

@@ -33,8 +33,26 @@ export const READINGS: Readonly<Record<string, Case>> = {
     shell: { WINS: "shell", PASSED: "on" },
     files: one("environment: [A, B, C, D, E, F, G, H, I, J, K, L, WINS, PASSED, MISSING, X=$WINS=1]", {
       ".env": [
-        ...["# a comment", "A=plain # comment", "export B = spaced  ", "C='single $A \\n \\' #'", 'D="double $A \\n \\" \\$A \\q" # comment'],
-        ...['E="two', 'lines"', "F: yaml", "G=a#b", "H=", "I=${WINS}-${A}", "J=#hash", "K=it's", "L=a\\nb", "WINS=file", ""],
+        ...[
+          "# a comment",
+          "A=plain # comment",
+          "export B = spaced  ",
+          "C='single $A \\n \\' #'",
+          'D="double $A \\n \\" \\$A \\q" # comment',
+        ],
+        ...[
+          'E="two',
+          'lines"',
+          "F: yaml",
+          "G=a#b",
+          "H=",
+          "I=${WINS}-${A}",
+          "J=#hash",
+          "K=it's",
+          "L=a\\nb",
+          "WINS=file",
+          "",
+        ],
       ].join("\n"),
     }),
   },
@@ -67,7 +85,8 @@ environment: { OWN: own, BARE: }`,
     },
   },
   ports: {
-    files: one(`ports: [80, "8080:80", "127.0.0.1:81:81", "127.0.0.1::82", "[::1]:83:83", "::1:84:84", "53:53/udp", "90-91:92-93", 94-95,
+    files:
+      one(`ports: [80, "8080:80", "127.0.0.1:81:81", "127.0.0.1::82", "[::1]:83:83", "::1:84:84", "53:53/udp", "90-91:92-93", 94-95,
   "7000-7005:96", 80, { target: 97, published: 98 }, { target: "99", protocol: udp, host_ip: 0.0.0.0, mode: host }]
 expose: [1, "2-3", 4/udp]`),
   },
@@ -181,7 +200,8 @@ services: { web: { image: "app:$TAG", depends_on: [db] } }
       ".env": "TAG=outer\n",
       "cache.env": "NAME=cache\n",
       "db/.env": "TAG=inner\nNAME=db\n",
-      "db/compose.yaml": 'services: { db: { image: "$NAME:$TAG", build: { target: a }, volumes: ["./data:/data"] } }',
+      "db/compose.yaml":
+        'services: { db: { image: "$NAME:$TAG", build: { target: a }, volumes: ["./data:/data"] } }',
       "cache/a.yaml": "services: { cache: { image: $NAME } }",
       "cache/b.yaml": "services: { cache: { user: b } }",
     },
@@ -199,7 +219,8 @@ services:
   },
   "a byte-order mark and CRLF": {
     files: {
-      "compose.yaml": "\uFEFFservices:\r\n  web:\r\n    image: $IMAGE\r\n    command: |\r\n      a\r\n      b\r\n",
+      "compose.yaml":
+        "\uFEFFservices:\r\n  web:\r\n    image: $IMAGE\r\n    command: |\r\n      a\r\n      b\r\n",
       ".env": "\uFEFFIMAGE=app\r\n",
     },
   },
@@ -231,5 +252,8 @@ export const REFUSALS: Readonly<Record<string, Case>> = {
 export function filesOf({ files }: Case): string[] {
   const folder = writeProject(files);
   const names = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
-  return names.sort().reverse().map((name) => join(folder, name));
+  return names
+    .sort()
+    .reverse()
+    .map((name) => join(folder, name));
 }

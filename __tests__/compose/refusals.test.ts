@@ -36,20 +36,32 @@ it("all refusals come together, each with its line and what to write instead", (
     'compose.yaml:13: vpn: mem_limit: must be a size like 512m, got "lots"',
     "compose.yaml:14: empty: has neither image nor build; add one",
   ]);
-  expect(() => declare(file)).toThrow(/^test\/Blog: the Compose file cannot run here, for 10 reasons:(?:\n {2}.+){10}\nChange the file/);
+  expect(() => declare(file)).toThrow(
+    /^test\/Blog: the Compose file cannot run here, for 10 reasons:(?:\n {2}.+){10}\nChange the file/,
+  );
 });
 
 it("nothing is refused of a service that is skipped, or of a key that is off", () => {
-  const file = web("privileged: false\ndevices: []", "  vpn: { image: a, privileged: true, env_file: missing, user: '${A:?}' }");
+  const file = web(
+    "privileged: false\ndevices: []",
+    "  vpn: { image: a, privileged: true, env_file: missing, user: '${A:?}' }",
+  );
 
   expect(refused(file, {}, { services: { vpn: { skip: true } } })).toEqual([]);
 });
 
 it("keys without an effect are reported, once for all services", () => {
-  const file = web("logging: { driver: syslog }\nsysctls: [a=1]", "  db: { image: db, logging: { driver: syslog } }");
+  const file = web(
+    "logging: { driver: syslog }\nsysctls: [a=1]",
+    "  db: { image: db, logging: { driver: syslog } }",
+  );
 
-  expect(inspect(file).findings["no effect"]).toEqual([expect.stringMatching(/^compose.yaml:4: web, db: logging: the output goes/)]);
-  expect(warningsOf(declare(file).stack)).toContainEqual(expect.stringMatching(/compose.yaml:5: web: sysctls: has no effect/));
+  expect(inspect(file).findings["no effect"]).toEqual([
+    expect.stringMatching(/^compose.yaml:4: web, db: logging: the output goes/),
+  ]);
+  expect(warningsOf(declare(file).stack)).toContainEqual(
+    expect.stringMatching(/compose.yaml:5: web: sysctls: has no effect/),
+  );
 });
 
 it.each([
@@ -72,33 +84,63 @@ it.each(Object.entries(REFUSALS))("%s is refused, with its place", (_, { files }
 });
 
 it.each(Object.entries(SAVED_TEXTS))("files in %s with CRLF are read", (_, save) => {
-  const found = inspect(save("services:\r\n  web:\r\n    image: $IMAGE\r\n"), { ".env": save("IMAGE=app:1\r\n") });
+  const found = inspect(save("services:\r\n  web:\r\n    image: $IMAGE\r\n"), {
+    ".env": save("IMAGE=app:1\r\n"),
+  });
 
   expect([found.services[0]?.image, found.findings.refused]).toEqual(["app:1", []]);
 });
 
 it("a file in another encoding is refused", () => {
-  expect(refused(Buffer.from(web("environment: { A: é }"), "latin1"))).toEqual([expect.stringContaining("save it in UTF-8")]);
+  expect(refused(Buffer.from(web("environment: { A: é }"), "latin1"))).toEqual([
+    expect.stringContaining("save it in UTF-8"),
+  ]);
 });
 
 it("text from a file cannot steer the terminal", () => {
-  expect(refused(web('"\\e[2J": 1'))).toEqual([expect.stringContaining("web: \\u001b[2J: Compose has no such key")]);
+  expect(refused(web('"\\e[2J": 1'))).toEqual([
+    expect.stringContaining("web: \\u001b[2J: Compose has no such key"),
+  ]);
 });
 
 describe("input that is too large is refused:", () => {
-  const doubling = (line: (index: number) => string) => Array.from({ length: 35 }, (_, index) => line(index + 1)).join("\n");
+  const doubling = (line: (index: number) => string) =>
+    Array.from({ length: 35 }, (_, index) => line(index + 1)).join("\n");
 
   it.each([
     ["a file", `#${"-".repeat(300_000)}`, {}, "at most 256 KiB"],
-    ["aliases", `x-0: &a0 []\n${doubling((n) => `x-${n}: &a${n} [*a${n - 1}, *a${n - 1}]`)}`, {}, "at most 200000 values"],
-    ["variables", web(""), { ".env": `A0=a\n${doubling((n) => `A${n}=$A${n - 1}$A${n - 1}`)}` }, "at most 8000000 characters"],
+    [
+      "aliases",
+      `x-0: &a0 []\n${doubling((n) => `x-${n}: &a${n} [*a${n - 1}, *a${n - 1}]`)}`,
+      {},
+      "at most 200000 values",
+    ],
+    [
+      "variables",
+      web(""),
+      { ".env": `A0=a\n${doubling((n) => `A${n}=$A${n - 1}$A${n - 1}`)}` },
+      "at most 8000000 characters",
+    ],
     ["ranges", web("ports: [1-65535]"), {}, "at most 200000 values"],
     ["depth", `x-deep: ${"[".repeat(50)}${"]".repeat(50)}`, {}, "nested at most 40 deep"],
-    ["services", `services:\n${Array.from({ length: 201 }, (_, n) => `  s${n}: {}`).join("\n")}`, {}, "at most 200 services"],
+    [
+      "services",
+      `services:\n${Array.from({ length: 201 }, (_, n) => `  s${n}: {}`).join("\n")}`,
+      {},
+      "at most 200 services",
+    ],
     [
       "includes",
       "include: [0.yaml]",
-      { ...Object.fromEntries(Array.from({ length: 30 }, (_, n) => [`${n}.yaml`, `include: [${n + 1}.yaml, { path: ${n + 1}.yaml, env_file: [] }]`])), "30.yaml": "" },
+      {
+        ...Object.fromEntries(
+          Array.from({ length: 30 }, (_, n) => [
+            `${n}.yaml`,
+            `include: [${n + 1}.yaml, { path: ${n + 1}.yaml, env_file: [] }]`,
+          ]),
+        ),
+        "30.yaml": "",
+      },
       "at most 300 files",
     ],
   ])("%s", (_, file, files, limit) => {
@@ -107,20 +149,29 @@ describe("input that is too large is refused:", () => {
 });
 
 it("any value at any place of a file gives findings, and no crash", () => {
-  const cases = ["mounts", "sizes, times and lists", "ports"].map((name) => READINGS[name]?.files["compose.yaml"] as string);
-  const odd = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.constantFrom("constructor", "__proto__", "", "a\0b", ":", "../..", -1, [[]], [null]));
+  const cases = ["mounts", "sizes, times and lists", "ports"].map(
+    (name) => READINGS[name]?.files["compose.yaml"] as string,
+  );
+  const odd = fc.oneof(
+    fc.jsonValue({ maxDepth: 2 }),
+    fc.constantFrom("constructor", "__proto__", "", "a\0b", ":", "../..", -1, [[]], [null]),
+  );
   /** Replaces the value that these choices lead to. */
   const replaced = (data: unknown, [choice, ...rest]: readonly number[], value: unknown): unknown => {
     const keys = typeof data === "object" && data !== null ? Object.keys(data) : [];
     if (choice === undefined || keys.length === 0) return value;
     const key = keys[choice % keys.length] as string;
-    return Object.assign(data as object, { [key]: replaced((data as Record<string, unknown>)[key], rest, value) });
+    return Object.assign(data as object, {
+      [key]: replaced((data as Record<string, unknown>)[key], rest, value),
+    });
   };
   const place = fc.array(fc.nat(), { minLength: 1, maxLength: 4 });
 
   fc.assert(
     fc.property(fc.constantFrom(...cases), place, odd, (file, choices, value) => {
-      expect(inspect(stringify(replaced(parse(file), [0, 0, ...choices], value))).findings.refused).toBeInstanceOf(Array);
+      expect(
+        inspect(stringify(replaced(parse(file), [0, 0, ...choices], value))).findings.refused,
+      ).toBeInstanceOf(Array);
     }),
     { seed: 20261229, numRuns: 60 },
   );

@@ -9,7 +9,9 @@ function synthesized({ stack }: Declared): { configuration: string; secrets: str
   app.synth();
   const folder = join(app.outdir, "stacks/test");
   const files = fs.readdirSync(join(folder, "secrets"), { recursive: true, encoding: "utf8" });
-  const paths = files.map((file) => join(folder, "secrets", file)).filter((file) => fs.statSync(file).isFile());
+  const paths = files
+    .map((file) => join(folder, "secrets", file))
+    .filter((file) => fs.statSync(file).isFile());
   expect(paths.map((file) => fs.statSync(file).mode & 0o777)).toEqual(paths.map(() => 0o600));
   return {
     configuration: fs.readFileSync(join(folder, "cdk.tf.json"), "utf8"),
@@ -39,7 +41,11 @@ secrets: [key, token]
 configs: [settings]`,
       `secrets: { key: { file: key.bin }, token: { environment: DOT } }\nconfigs: { settings: { content: "name: $DOT" } }`,
     ),
-    { ".env": "DOT=canary-dot\n", "more.env": "MORE=canary-more\n", "key.bin": Buffer.from("canary-\xff", "latin1") },
+    {
+      ".env": "DOT=canary-dot\n",
+      "more.env": "MORE=canary-more\n",
+      "key.bin": Buffer.from("canary-\xff", "latin1"),
+    },
   );
 
   const { configuration, secrets } = synthesized(declared);
@@ -47,11 +53,31 @@ configs: [settings]`,
   expect(configuration).not.toMatch(/canary|Y2FuYXJ5|NhbmFye|jYW5hcn/);
   expect(secrets).toEqual(
     [
-      ...["canary-more", "canary-shell", "a canary-dot b", "canary-literal", "postgres://me:canary-url@db/app", "canary-dots"],
-      ...["canary-option", "canary-dot", "check canary-literal", "canary-\xff", "canary-dot", "name: canary-dot"],
+      ...[
+        "canary-more",
+        "canary-shell",
+        "a canary-dot b",
+        "canary-literal",
+        "postgres://me:canary-url@db/app",
+        "canary-dots",
+      ],
+      ...[
+        "canary-option",
+        "canary-dot",
+        "check canary-literal",
+        "canary-\xff",
+        "canary-dot",
+        "name: canary-dot",
+      ],
     ].sort(),
   );
-  expect(declared.spec("web").args).toEqual(["serve", "--requirepass", "$(CDKTF_MESOS_WORD_COMMAND_3)", "--user", "$(CDKTF_MESOS_WORD_COMMAND_5)"]);
+  expect(declared.spec("web").args).toEqual([
+    "serve",
+    "--requirepass",
+    "$(CDKTF_MESOS_WORD_COMMAND_3)",
+    "--user",
+    "$(CDKTF_MESOS_WORD_COMMAND_5)",
+  ]);
 });
 
 it.each([
@@ -86,13 +112,21 @@ it.each([
 it("plainVariables keeps values in the definition", () => {
   const services = { web: { plainVariables: ["PUBLIC_KEY", "LEVEL"] } };
 
-  const { spec } = declare(web("environment: { PUBLIC_KEY: a, LOG: $LEVEL }"), { ".env": "LEVEL=debug" }, { services });
+  const { spec } = declare(
+    web("environment: { PUBLIC_KEY: a, LOG: $LEVEL }"),
+    { ".env": "LEVEL=debug" },
+    { services },
+  );
 
-  expect(spec("web")).toMatchObject({ environment: { PUBLIC_KEY: "a", LOG: "debug" }, secretsVersion: undefined });
+  expect(spec("web")).toMatchObject({
+    environment: { PUBLIC_KEY: "a", LOG: "debug" },
+    secretsVersion: undefined,
+  });
 });
 
 it("a new value updates the task, and the same one does not", () => {
-  const version = (value: string) => declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsVersion;
+  const version = (value: string) =>
+    declare(web("environment: [A]"), { ".env": `A=${value}` }).spec("web").secretsVersion;
 
   expect(version("1")).toMatch(/^[0-9a-f]{5}$/);
   expect([version("1"), version("2") === version("1")]).toEqual([version("1"), false]);
@@ -101,14 +135,22 @@ it("a new value updates the task, and the same one does not", () => {
 it("the keys with which the deploy reaches AWS are not passed on", () => {
   process.env.AWS_SECRET_ACCESS_KEY = "mine";
 
-  expect(declare(web("environment: { KEY: '${AWS_SECRET_ACCESS_KEY:-}' }")).spec("web").environment).toEqual({ KEY: "" });
+  expect(declare(web("environment: { KEY: '${AWS_SECRET_ACCESS_KEY:-}' }")).spec("web").environment).toEqual({
+    KEY: "",
+  });
 });
 
 it("a key that cannot be secret takes a variable, unless that looks like a password", () => {
-  const { findings } = inspect("services:\n  web:\n    image: app:$TAG\n    user: $TOKEN", { ".env": "TAG=1\nTOKEN=canary" });
+  const { findings } = inspect("services:\n  web:\n    image: app:$TAG\n    user: $TOKEN", {
+    ".env": "TAG=1\nTOKEN=canary",
+  });
 
-  expect(findings.decided).toEqual([expect.stringContaining("compose.yaml:3: web: image: the value of TAG is in the Terraform configuration")]);
-  expect(findings.refused).toEqual([expect.stringContaining("compose.yaml:4: web: user: cannot keep the value of TOKEN secret")]);
+  expect(findings.decided).toEqual([
+    expect.stringContaining("compose.yaml:3: web: image: the value of TAG is in the Terraform configuration"),
+  ]);
+  expect(findings.refused).toEqual([
+    expect.stringContaining("compose.yaml:4: web: user: cannot keep the value of TOKEN secret"),
+  ]);
 });
 
 it.each([

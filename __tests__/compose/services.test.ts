@@ -29,11 +29,34 @@ deploy:
     );
 
     expect(spec("web")).toMatchObject({
-      ...{ image: "app:1", application: "blog", aliases: ["web", "blog_web", "www"], localHostName: "www", user: "app" },
-      ...{ workingDirectory: "/srv", stopSignal: "SIGQUIT", killGraceSec: 60, ports: [80, 9000], hostPorts: [], routes: [] },
+      ...{
+        image: "app:1",
+        application: "blog",
+        aliases: ["web", "blog_web", "www"],
+        localHostName: "www",
+        user: "app",
+      },
+      ...{
+        workingDirectory: "/srv",
+        stopSignal: "SIGQUIT",
+        killGraceSec: 60,
+        ports: [80, 9000],
+        hostPorts: [],
+        routes: [],
+      },
       ...{ tmpfs: [{ path: "/tmp", sizeMiB: 10, mode: "755" }], sharedMemoryMiB: 1024, readOnlyRoot: true },
-      ...{ capabilities: ["CHOWN", "NET_BIND_SERVICE"], ulimits: { nofile: { soft: 1000, hard: 1000 } }, extraHosts: { mail: "192.0.2.25" } },
-      ...{ replicas: 2, updateStrategy: UpdateStrategy.STOP_FIRST, memoryMiB: 300, memoryLimitMiB: 1024, cpus: 0.5 },
+      ...{
+        capabilities: ["CHOWN", "NET_BIND_SERVICE"],
+        ulimits: { nofile: { soft: 1000, hard: 1000 } },
+        extraHosts: { mail: "192.0.2.25" },
+      },
+      ...{
+        replicas: 2,
+        updateStrategy: UpdateStrategy.STOP_FIRST,
+        memoryMiB: 300,
+        memoryLimitMiB: 1024,
+        cpus: 0.5,
+      },
     });
     expect(spec("web").publishedPorts ?? []).toEqual([]);
   });
@@ -54,15 +77,36 @@ deploy:
     ["mysql:8.4", 512, 2048],
     ["elasticsearch:8.1.0", 2048, 4096],
   ])("that reserves little for %s, and may grow", (image, memoryMiB, memoryLimitMiB) => {
-    expect(inspect(`services: { web: { image: "${image}" } }`).services).toMatchObject([{ memoryMiB, memoryLimitMiB }]);
+    expect(inspect(`services: { web: { image: "${image}" } }`).services).toMatchObject([
+      { memoryMiB, memoryLimitMiB },
+    ]);
   });
 
   it("with the user's properties over the file's", () => {
-    const { spec } = declare(web("environment: { A: file, B: file }\nmem_limit: 100m\nprivileged: true\nentrypoint: run\ncommand: old"), {}, {
-      services: { web: { environment: { B: "own" }, args: ["new"], memoryMiB: 500, ignoreKeys: ["privileged"], routes: [{ port: 80 }] } },
-    });
+    const { spec } = declare(
+      web(
+        "environment: { A: file, B: file }\nmem_limit: 100m\nprivileged: true\nentrypoint: run\ncommand: old",
+      ),
+      {},
+      {
+        services: {
+          web: {
+            environment: { B: "own" },
+            args: ["new"],
+            memoryMiB: 500,
+            ignoreKeys: ["privileged"],
+            routes: [{ port: 80 }],
+          },
+        },
+      },
+    );
 
-    expect(spec("web")).toMatchObject({ environment: { A: "file", B: "own" }, command: ["run", "new"], memoryLimitMiB: 500, ports: [80] });
+    expect(spec("web")).toMatchObject({
+      environment: { A: "file", B: "own" },
+      command: ["run", "new"],
+      memoryLimitMiB: 500,
+      ports: [80],
+    });
   });
 
   it("that other tasks can link to", () => {
@@ -70,30 +114,47 @@ deploy:
 
     expect(application.task("web")).toBeInstanceOf(MesosTask);
     expect(application.task("web").link()).toEqual({ taskName: "blog-web", port: 80 });
-    expect(() => application.job("web")).toThrow(`test/Blog: 'service' must name a job of the application, got "web"; there are none`);
+    expect(() => application.job("web")).toThrow(
+      `test/Blog: 'service' must name a job of the application, got "web"; there are none`,
+    );
   });
 });
 
 describe("a healthcheck", () => {
-  const timing = { intervalSec: 10, timeoutSec: 30, graceSec: 0, consecutiveFailures: 9, restartWhenUnhealthy: false };
+  const timing = {
+    intervalSec: 10,
+    timeoutSec: 30,
+    graceSec: 0,
+    consecutiveFailures: 9,
+    restartWhenUnhealthy: false,
+  };
 
   it.each([
     ["test: [CMD, ping, a]", ["ping", "a"]],
     ["test: ping $$A", ["/bin/sh", "-c", "ping $A"]],
   ])("with %j restarts nothing, as under Compose", (keys, words) => {
-    expect(declare(web(`healthcheck:\n  ${keys}`)).spec("web").healthCheck).toEqual(HealthCheck.exec(words, timing));
+    expect(declare(web(`healthcheck:\n  ${keys}`)).spec("web").healthCheck).toEqual(
+      HealthCheck.exec(words, timing),
+    );
   });
 
   it("is that of the image if another service waits for it", () => {
-    const { spec } = declare(web("depends_on: { db: { condition: service_healthy } }", "  db: { image: db }"));
+    const { spec } = declare(
+      web("depends_on: { db: { condition: service_healthy } }", "  db: { image: db }"),
+    );
 
-    expect([spec("db").healthCheck, spec("web").healthCheck]).toEqual([HealthCheck.fromImage(timing), undefined]);
+    expect([spec("db").healthCheck, spec("web").healthCheck]).toEqual([
+      HealthCheck.fromImage(timing),
+      undefined,
+    ]);
   });
 
   it("gives way to the healthPath of a route", () => {
     const services = { web: { routes: [{ port: 80, healthPath: "/up" }] } };
 
-    expect(declare(web("healthcheck: { test: ping }"), {}, { services }).spec("web").healthCheck).toEqual(HealthCheck.http(80, "/up"));
+    expect(declare(web("healthcheck: { test: ping }"), {}, { services }).spec("web").healthCheck).toEqual(
+      HealthCheck.http(80, "/up"),
+    );
   });
 });
 
@@ -112,7 +173,10 @@ describe("the order", () => {
 
     expect(application.job("prepare").jobName).toBe("blog-prepare");
     expect([waits("web").sort(), waits("prepare")]).toEqual([["cache", "db", "prepare_Run"], ["db"]]);
-    expect([spec("web").links, spec("db").aliases]).toEqual([[{ taskName: "blog-db", port: 5432 }], ["db", "sql"]]);
+    expect([spec("web").links, spec("db").aliases]).toEqual([
+      [{ taskName: "blog-db", port: 5432 }],
+      ["db", "sql"],
+    ]);
   });
 
   it("does not wait for a service that is skipped", () => {
@@ -154,8 +218,14 @@ describe("the properties of an application", () => {
   it.each([
     [{ services: { wbe: {} } }, `'services' must name services of the file, got "wbe"; there are web`],
     [{ services: { web: { replica: 2 } as object } }, `'services.web' must have only the properties skip,`],
-    [{ services: { web: { mounts: { "/b": "files" } } as object } }, `'services.web.mounts' must name paths that it mounts, got "/b"; there are /a`],
-    [{ services: { web: { mounts: { "/a": "yes" } } as object } }, `'services.web.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got "yes"`],
+    [
+      { services: { web: { mounts: { "/b": "files" } } as object } },
+      `'services.web.mounts' must name paths that it mounts, got "/b"; there are /a`,
+    ],
+    [
+      { services: { web: { mounts: { "/a": "yes" } } as object } },
+      `'services.web.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got "yes"`,
+    ],
     [{ applicationName: "My App" }, `'applicationName' must be at most 27 lower-case letters`],
     [{ files: [] }, `'files' must name a file, got []`],
   ])("%j are refused", (props, message) => {

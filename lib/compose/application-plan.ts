@@ -30,12 +30,42 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
 
 const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
   ...{ skip: "flag", ignoreKeys: "texts", job: "flag", mounts: "object", plainVariables: "texts" },
-  ...{ restartWhenUnhealthy: "flag", allowConcurrentWriters: "flag", image: "text", command: "texts", args: "texts" },
+  ...{
+    restartWhenUnhealthy: "flag",
+    allowConcurrentWriters: "flag",
+    image: "text",
+    command: "texts",
+    args: "texts",
+  },
   ...{ user: "text", workingDirectory: "text", stopSignal: "text", environment: "object", secrets: "object" },
-  ...{ secretsVersion: "text", cpus: "number", memoryMiB: "number", memoryLimitMiB: "number", ulimits: "object" },
-  ...{ capabilities: "texts", volumes: "objects", files: "object", tmpfs: "objects", sharedMemoryMiB: "number" },
-  ...{ readOnlyRoot: "flag", links: "objects", agentGroup: "text", startTimeoutSec: "number", routes: "objects" },
-  ...{ publishedPorts: "objects", healthCheck: "object", replicas: "number", spread: "flag", updateStrategy: "number" },
+  ...{
+    secretsVersion: "text",
+    cpus: "number",
+    memoryMiB: "number",
+    memoryLimitMiB: "number",
+    ulimits: "object",
+  },
+  ...{
+    capabilities: "texts",
+    volumes: "objects",
+    files: "object",
+    tmpfs: "objects",
+    sharedMemoryMiB: "number",
+  },
+  ...{
+    readOnlyRoot: "flag",
+    links: "objects",
+    agentGroup: "text",
+    startTimeoutSec: "number",
+    routes: "objects",
+  },
+  ...{
+    publishedPorts: "objects",
+    healthCheck: "object",
+    replicas: "number",
+    spread: "flag",
+    updateStrategy: "number",
+  },
   ...{ schedule: "text", timeZone: "text", timeLimitSec: "number" },
 };
 
@@ -53,7 +83,8 @@ const DEPLOYERS_OWN = /^(?:AWS_|TF_)/;
 export function applicationPlan(scope: Construct, props: ComposeApplicationProps): ApplicationPlan {
   validateProps(scope, props);
   const { files = ["."], envFiles, profiles, services: options = {} } = props;
-  const applicationName = props.applicationName ?? scope.node.id.replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-").toLowerCase();
+  const applicationName =
+    props.applicationName ?? scope.node.id.replace(/(?<=[a-z\d])(?=[A-Z])|[_ .]/g, "-").toLowerCase();
   if (!NAME.test(applicationName)) {
     throw new ValidationError(
       scope,
@@ -64,10 +95,22 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   const found = new Findings();
-  const read = readProject({ files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell }, found);
-  if (read !== undefined && !found.all.some(({ level }) => level === "refused")) validateNames(scope, options, read);
-  const services = read === undefined ? [] : planServices(read, { applicationName, services: options, project: folder }, found);
-  return { applicationName, folder, services, findings: () => found.all.filter((one) => !isLeftOut(one, options)) };
+  const read = readProject(
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
+    found,
+  );
+  if (read !== undefined && !found.hasRefusals)
+    validateNames(scope, options, read);
+  const services =
+    read === undefined
+      ? []
+      : planServices(read, { applicationName, services: options, project: folder }, found);
+  return {
+    applicationName,
+    folder,
+    services,
+    findings: () => found.all.filter((one) => !isLeftOut(one, options)),
+  };
 }
 
 function shell(name: string): string | undefined {
@@ -84,29 +127,44 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
     validateKnownList(scope, property, props[property]);
     for (const text of props[property] ?? []) validateKnown(scope, property, text);
   }
-  if (props.files?.length === 0) throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
+  if (props.files?.length === 0)
+    throw new ValidationError(scope, `'files' must name a file, got []; write ["compose.yaml"]`);
   for (const [service, options] of Object.entries(props.services ?? {})) {
     const name = `services.${service}`;
     validateKind(scope, name, options, { kind: "object", isRequired: true });
     refuseUnknown(scope, name, options, Object.keys(OPTIONS));
-    for (const [key, kind] of Object.entries(OPTIONS)) validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
-    const wrong = Object.values(options.mounts ?? {}).find((kind) => !Object.values(ComposeMount).includes(kind));
+    for (const [key, kind] of Object.entries(OPTIONS))
+      validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
+    const wrong = Object.values(options.mounts ?? {}).find(
+      (kind) => !Object.values(ComposeMount).includes(kind),
+    );
     if (wrong === undefined) continue;
     const got = Token.isUnresolved(wrong) ? "a token" : JSON.stringify(wrong);
-    throw new ValidationError(scope, `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`);
+    throw new ValidationError(
+      scope,
+      `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`,
+    );
   }
 }
 
 /** A misspelt name would leave a service without its additions. */
-function validateNames(scope: Construct, options: Record<string, ComposeServiceOptions>, { tree, inactive }: ReadProject): void {
+function validateNames(
+  scope: Construct,
+  options: Record<string, ComposeServiceOptions>,
+  { tree, inactive }: ReadProject,
+): void {
   const services = membersOf(find(tree, "services"));
   const refuse = (property: string, what: string, got: string, known: readonly unknown[]) =>
-    new ValidationError(scope, `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${known.join(", ") || "none"}`);
+    new ValidationError(
+      scope,
+      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${known.join(", ") || "none"}`,
+    );
   for (const [name, { mounts = {} }] of Object.entries(options)) {
     if (inactive.includes(name)) continue;
     if (!services.has(name)) throw refuse("services", "services of the file", name, [...services.keys()]);
     const paths = entriesOf(find(services.get(name), "volumes")).map((mount) => find(mount, "target")?.value);
     const unknown = Object.keys(mounts).find((path) => !paths.includes(path));
-    if (unknown !== undefined) throw refuse(`services.${name}.mounts`, "paths that it mounts", unknown, paths);
+    if (unknown !== undefined)
+      throw refuse(`services.${name}.mounts`, "paths that it mounts", unknown, paths);
   }
 }

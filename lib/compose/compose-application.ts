@@ -64,7 +64,11 @@ export class ComposeApplication extends Construct {
 }
 
 function report(scope: Construct, plan: ApplicationPlan): void {
-  const lines = (...levels: Level[]) => findingLines(plan.findings().filter(({ level }) => levels.includes(level)), plan.folder);
+  const lines = (...levels: Level[]) =>
+    findingLines(
+      plan.findings().filter(({ level }) => levels.includes(level)),
+      plan.folder,
+    );
   const listed = (some: readonly string[]) => some.map((line) => `\n  ${line}`).join("");
   const [refused, warnings, idle] = [lines("refused"), lines("warning"), lines("no effect")];
   if (refused.length > 0) {
@@ -75,5 +79,6 @@ function report(scope: Construct, plan: ApplicationPlan): void {
     );
   }
   for (const warning of warnings) Annotations.of(scope).addWarning(warning);
-  if (idle.length > 0) Annotations.of(scope).addInfo(`these keys have no effect here; 'ignoreKeys' hides them:${listed(idle)}`);
+  if (idle.length > 0)
+    Annotations.of(scope).addInfo(`these keys have no effect here; 'ignoreKeys' hides them:${listed(idle)}`);
 }

@@ -1,6 +1,7 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { HostCluster } from "../mesos/hosts/host-cluster";
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosJob } from "../mesos/jobs/mesos-job";
 import type { MesosJobProps } from "../mesos/jobs/mesos-job-props";
@@ -29,24 +30,45 @@ export const VOLUME_GIB = 20;
 
 /** The keys of a service from which a property may come. */
 const ORIGINS: Readonly<Record<string, readonly string[]>> = {
-  ...{ image: ["build", "image"], command: ["entrypoint"], args: ["command"], workingDirectory: ["working_dir"] },
+  ...{
+    image: ["build", "image"],
+    command: ["entrypoint"],
+    args: ["command"],
+    workingDirectory: ["working_dir"],
+  },
   ...{ stopSignal: ["stop_signal"], killGraceSec: ["stop_grace_period"], secrets: ["environment"] },
   ...{ files: ["volumes", "configs", "secrets"], healthCheck: ["healthcheck"], extraHosts: ["extra_hosts"] },
   ...{ aliases: ["container_name", "networks"], localHostName: ["hostname"], sharedMemoryMiB: ["shm_size"] },
-  ...{ replicas: ["deploy", "scale"], memoryMiB: ["mem_reservation", "deploy"], memoryLimitMiB: ["mem_limit", "deploy"] },
+  ...{
+    replicas: ["deploy", "scale"],
+    memoryMiB: ["mem_reservation", "deploy"],
+    memoryLimitMiB: ["mem_limit", "deploy"],
+  },
 };
 
 /** Stands in for an image that is refused, so that the rest of its service is still checked. */
 const NO_IMAGE = "refused";
 
-export function declareApplication(scope: Construct, props: ComposeApplicationProps, plan: ApplicationPlan): Declaration {
+export function declareApplication(
+  scope: Construct,
+  props: ComposeApplicationProps,
+  plan: ApplicationPlan,
+): Declaration {
   const { cluster } = props;
-  const keepsData = plan.services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME));
-  const volume = props.volume ?? (keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
+  const keepsData = plan.services.some(({ mounts }) =>
+    mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
+  );
+  const volume =
+    props.volume ?? (keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
-    const common = { cluster, image: NO_IMAGE, application: plan.applicationName, ...serviceProps(planned, secretFiles, volume) };
+    const common = {
+      cluster,
+      image: NO_IMAGE,
+      application: plan.applicationName,
+      ...serviceProps(planned, secretFiles, volume),
+    };
     const declared = passesRules(scope, service, common)
       ? attempt(service, () =>
           isJob
@@ -61,7 +83,7 @@ export function declareApplication(scope: Construct, props: ComposeApplicationPr
 
 function addVolume(scope: Construct, cluster: IMesosCluster, name: string): IVolume {
   if (cluster instanceof MesosCluster) return cluster.addVolume(name, { sizeGiB: VOLUME_GIB });
-  if ("addVolume" in cluster) return (cluster.addVolume as (name: string) => IVolume)(name);
+  if (cluster instanceof HostCluster) return cluster.addVolume(name);
   throw new ValidationError(
     scope,
     `'volume' must be given for a cluster of another stack, got nothing; add the volume "${name}" there, and pass Volume.fromId(…)`,

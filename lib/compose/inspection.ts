@@ -46,32 +46,62 @@ export interface InspectedService {
  * @param outdir an empty folder, which the caller removes
  * @throws ValidationError if an option is not valid
  */
-export function inspectCompose(options: Omit<ComposeApplicationProps, "cluster">, outdir: string): Inspection {
+export function inspectCompose(
+  options: Omit<ComposeApplicationProps, "cluster">,
+  outdir: string,
+): Inspection {
   const stack = new TerraformStack(new App({ outdir }), "compose");
-  const hosts = { masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }], ssh: { privateKeyFile: "/key" } };
-  const props = { ...options, cluster: new HostCluster(stack, "Cluster", { clusterName: "compose", ...hosts }) };
+  const hosts = {
+    masters: [{ host: "192.0.2.1" }],
+    agents: [{ host: "192.0.2.2" }],
+    ssh: { privateKeyFile: "/key" },
+  };
+  const props = {
+    ...options,
+    cluster: new HostCluster(stack, "Cluster", { clusterName: "compose", ...hosts }),
+  };
   const scope = new Construct(stack, "Application");
   const plan = applicationPlan(scope, props);
   const { volume } = declareApplication(scope, props, plan);
-  const lines = (level: Level) => findingLines(plan.findings().filter((one) => one.level === level), plan.folder);
+  const lines = (level: Level) =>
+    findingLines(
+      plan.findings().filter((one) => one.level === level),
+      plan.folder,
+    );
   return {
     applicationName: plan.applicationName,
     services: plan.services.map((planned) => inspected(planned, plan.folder)),
     web: webPortOf(plan.services),
     volumeGiB: volume && VOLUME_GIB,
-    findings: { refused: lines("refused"), warning: lines("warning"), decided: lines("decided"), "no effect": lines("no effect") },
+    findings: {
+      refused: lines("refused"),
+      warning: lines("warning"),
+      decided: lines("decided"),
+      "no effect": lines("no effect"),
+    },
   };
 }
 
-function inspected({ service, isJob, properties, secrets, mounts, files }: PlannedService, folder: string): InspectedService {
+function inspected(
+  { service, isJob, properties, secrets, mounts, files }: PlannedService,
+  folder: string,
+): InspectedService {
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
-  const ports = new Map((isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [`${port}/${protocol}`, { port, protocol }]));
+  const ports = new Map(
+    (isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [
+      `${port}/${protocol}`,
+      { port, protocol },
+    ]),
+  );
   return {
     ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
     image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
-    secrets: [...secrets.keys(), ...files.filter(({ content }) => "secret" in content).map(({ path }) => path)],
+    secrets: [
+      ...secrets.keys(),
+      ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
+    ],
     data: mounts
       .filter(({ kind }) => kind === ComposeMount.VOLUME)
       .map(({ path, source, isFragile = false }) => ({ path, folder: source, isFragile })),

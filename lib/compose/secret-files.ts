@@ -39,9 +39,13 @@ export class SecretFiles extends Construct {
    * single out a good password, and slow to compute.
    */
   public versionOf(taskName: string): string | undefined {
-    const values = [...(this.values.get(taskName) ?? [])].map(([file, value]) => `${file} ${value.toString("base64")}`);
+    const values = [...(this.values.get(taskName) ?? [])].map(
+      ([file, value]) => `${file} ${value.toString("base64")}`,
+    );
     if (values.length === 0) return undefined;
-    return scryptSync(values.sort().join("\n"), `${this.node.path} ${taskName}`, 3, { N: 2 ** 12 }).toString("hex").slice(0, 5);
+    return scryptSync(values.sort().join("\n"), `${this.node.path} ${taskName}`, 3, { N: 2 ** 12 })
+      .toString("hex")
+      .slice(0, 5);
   }
 
   private write(folder: string): void {

@@ -20,15 +20,26 @@ const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
  *
  * @param volume that of the application, if it has one
  */
-export function serviceProps(planned: PlannedService, secretFiles: SecretFiles, volume: IVolume | undefined): Properties {
+export function serviceProps(
+  planned: PlannedService,
+  secretFiles: SecretFiles,
+  volume: IVolume | undefined,
+): Properties {
   const { service, properties, mounts } = planned;
   const { taskName, options } = service;
-  const secrets = [...planned.secrets].map(([name, value]) => [name, secretFiles.add(taskName, name, Buffer.from(value))]);
+  const secrets = [...planned.secrets].map(([name, value]) => [
+    name,
+    secretFiles.add(taskName, name, Buffer.from(value)),
+  ]);
   const files = [
-    ...mounts.filter(({ kind }) => kind === ComposeMount.FILES).map(({ path, source }) => [path, TaskFile.fromPath(source)]),
+    ...mounts
+      .filter(({ kind }) => kind === ComposeMount.FILES)
+      .map(({ path, source }) => [path, TaskFile.fromPath(source)]),
     ...planned.files.map((file) => [file.path, taskFile(file, taskName, secretFiles)]),
   ];
-  const given = Object.entries(defined(options)).filter(([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions));
+  const given = Object.entries(defined(options)).filter(
+    ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
+  );
   return defined({
     // A newer version must not restart the services of a file that has not changed.
     defaultsVersion: DefaultsVersion.V7,
@@ -42,14 +53,30 @@ export function serviceProps(planned: PlannedService, secretFiles: SecretFiles, 
   });
 }
 
-function taskFile({ path, content, options }: PlannedFile, taskName: string, secretFiles: SecretFiles): TaskFile {
-  if ("secret" in content) return TaskFile.fromSecret(secretFiles.add(taskName, path, content.secret), options);
-  return "text" in content ? TaskFile.fromText(content.text, options) : TaskFile.fromPath(content.source, options);
+function taskFile(
+  { path, content, options }: PlannedFile,
+  taskName: string,
+  secretFiles: SecretFiles,
+): TaskFile {
+  if ("secret" in content)
+    return TaskFile.fromSecret(secretFiles.add(taskName, path, content.secret), options);
+  return "text" in content
+    ? TaskFile.fromText(content.text, options)
+    : TaskFile.fromPath(content.source, options);
 }
 
 function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): TaskVolume[] {
-  const { allowConcurrentWriters = replicasOf(service) > 1 || service.keys.deploy?.update_config?.order === "start-first" } = service.options;
+  const {
+    allowConcurrentWriters = replicasOf(service) > 1 ||
+      service.keys.deploy?.update_config?.order === "start-first",
+  } = service.options;
   return mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
-    .map(({ path, source, isReadOnly }) => ({ volume, path, subPath: source, readOnly: isReadOnly, allowConcurrentWriters }));
+    .map(({ path, source, isReadOnly }) => ({
+      volume,
+      path,
+      subPath: source,
+      readOnly: isReadOnly,
+      allowConcurrentWriters,
+    }));
 }

@@ -2,18 +2,24 @@ import type { PlannedService } from "./planning/plan";
 
 /** Ports of well-known programs that serve no web page: SSH, mail, DNS, databases, queues, games and debuggers. */
 const NOT_WEB = new Set([
-  ...[22, 25, 53, 389, 443, 465, 587, 993, 1025, 1433, 1883, 2181, 2222, 3306, 4222, 4317, 5005, 5044, 5432, 5672, 6379],
+  ...[
+    22, 25, 53, 389, 443, 465, 587, 993, 1025, 1433, 1883, 2181, 2222, 3306, 4222, 4317, 5005, 5044, 5432,
+    5672, 6379,
+  ],
   ...[7233, 7687, 8443, 9042, 9092, 9200, 9229, 9230, 9300, 11211, 25565, 26257, 27017],
 ]);
 
 const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app|server)$/;
 
 /** Tools beside an application, whose pages should not become its own. */
-const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|logstash|^db$|database/;
+const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|socket|logstash|^db$|database/;
 
 /** The published port that looks most like that of the application's web page. */
-export function webPortOf(services: readonly PlannedService[]): { service: string; port: number } | undefined {
-  const isNeeded = (name: string) => services.some(({ service }) => Object.hasOwn(service.keys.depends_on ?? {}, name));
+export function webPortOf(
+  services: readonly PlannedService[],
+): { service: string; port: number } | undefined {
+  const isNeeded = (name: string) =>
+    services.some(({ service }) => Object.hasOwn(service.keys.depends_on ?? {}, name));
   const candidates = services.flatMap(({ service: { name, keys }, isJob }) =>
     (isJob ? [] : (keys.ports ?? []))
       .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))
@@ -27,7 +33,11 @@ export function webPortOf(services: readonly PlannedService[]): { service: strin
           [FRONT.test(name), 2],
           [[80, 3000, 8000, 8080].includes(target), 1],
         ] as const;
-        return { service: name, port: target, score: merits.reduce((sum, [has, points]) => sum + (has ? points : 0), 0) };
+        return {
+          service: name,
+          port: target,
+          score: merits.reduce((sum, [has, points]) => sum + (has ? points : 0), 0),
+        };
       }),
   );
   const [best] = candidates.sort((one, other) => other.score - one.score);

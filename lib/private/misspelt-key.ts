@@ -11,7 +11,11 @@ const MOST_EDITS = 2;
  * @param longName shorter names are not compared by their edits
  * @returns undefined if the key is one of the names, or is close to none and so belongs to something else
  */
-export function misspeltName<T extends string>(key: string, names: readonly T[], longName = LONG_NAME): T | undefined {
+export function misspeltName<T extends string>(
+  key: string,
+  names: readonly T[],
+  longName = LONG_NAME,
+): T | undefined {
   if (names.some((name) => name === key)) return undefined;
   const written = plainName(key);
   return (

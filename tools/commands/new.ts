@@ -27,10 +27,12 @@ export const command: Command = new Command("new")
   .option("--hosts", "run on three machines of your own instead of AWS")
   .option("--compose <file>", "run this Compose file; repeat it for overrides", collect)
   .addHelpText("after", HELP)
-  .action(async (folder: string, { hosts, compose }: { readonly hosts?: boolean; readonly compose?: string[] }) => {
-    const { newProject } =
-      require("../new-project/new-project") as typeof import("../new-project/new-project");
-    const interrupt = new AbortController();
-    for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
-    await newProject({ folder, kind: hosts ? "hosts" : "aws", compose, print, signal: interrupt.signal });
-  });
+  .action(
+    async (folder: string, { hosts, compose }: { readonly hosts?: boolean; readonly compose?: string[] }) => {
+      const { newProject } =
+        require("../new-project/new-project") as typeof import("../new-project/new-project");
+      const interrupt = new AbortController();
+      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
+      await newProject({ folder, kind: hosts ? "hosts" : "aws", compose, print, signal: interrupt.signal });
+    },
+  );

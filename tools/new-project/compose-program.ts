@@ -30,12 +30,18 @@ const USUAL_MIB = 512;
  */
 export function agentFor({ services }: Inspection): (typeof AGENTS)[number] {
   const total = (size: (service: Inspection["services"][number]) => number): number =>
-    services.reduce((sum, service) => sum + service.replicas * size(service), Math.max(...services.map(size)));
+    services.reduce(
+      (sum, service) => sum + service.replicas * size(service),
+      Math.max(...services.map(size)),
+    );
   const cpus = total((service) => service.cpus + EXECUTOR.cpus);
   const reserved = total(({ memoryMiB }) => memoryMiB + EXECUTOR.memoryMiB);
-  const used = total(({ memoryMiB, memoryLimitMiB }) => Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)));
+  const used = total(({ memoryMiB, memoryLimitMiB }) =>
+    Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)),
+  );
   // The system keeps 1 GiB and an eighth of the memory.
-  const fits = (agent: (typeof AGENTS)[number]) => agent.cpus >= cpus && agent.gib * 896 - 1024 >= Math.max(reserved, used / 2);
+  const fits = (agent: (typeof AGENTS)[number]) =>
+    agent.cpus >= cpus && agent.gib * 896 - 1024 >= Math.max(reserved, used / 2);
   return AGENTS.find(fits) ?? AGENTS[5];
 }
 
@@ -55,7 +61,9 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
   const volume = `cluster.addVolume("${applicationName}-data"${isOnAws ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
   const additions = services.flatMap(({ name, data }) => {
     // These are data only because their folders are empty now, and must stay data.
-    const mounts = data.filter(({ isFragile }) => isFragile).map(({ path }) => `${JSON.stringify(path)}: ComposeMount.VOLUME`);
+    const mounts = data
+      .filter(({ isFragile }) => isFragile)
+      .map(({ path }) => `${JSON.stringify(path)}: ComposeMount.VOLUME`);
     const properties = [
       ...(web?.service === name ? [`routes: [{ port: ${web.port} }]`] : []),
       ...(mounts.length > 0 ? [`mounts: { ${mounts.join(", ")} }`] : []),

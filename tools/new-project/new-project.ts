@@ -65,12 +65,18 @@ export async function newProject({ folder, kind, compose, print, signal }: NewPr
 }
 
 /** @throws Error with all that is refused in the files */
-function composeSource(files: readonly string[], project: string, print: NewProjectOptions["print"]): ComposeSource {
+function composeSource(
+  files: readonly string[],
+  project: string,
+  print: NewProjectOptions["print"],
+): ComposeSource {
   const inspection = inspectCompose({ files: [...files], applicationName: applicationName(project) });
   const { refused, warning } = inspection.findings;
   if (refused.length > 0) {
     const advice = "no project was created; change the file, or override it with a second --compose";
-    throw new Error(["the Compose file cannot run here:", ...refused.map((line) => `  ${line}`), advice].join("\n"));
+    throw new Error(
+      ["the Compose file cannot run here:", ...refused.map((line) => `  ${line}`), advice].join("\n"),
+    );
   }
   for (const line of warning) print(`warning: ${line}`);
   return { inspection, files: files.map((file) => path.relative(project, file)) };

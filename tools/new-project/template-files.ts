@@ -38,13 +38,17 @@ export function projectName(folder: string): string {
 
 /** The same for a Compose application, whose name must leave room for `-data`. */
 export function applicationName(folder: string): string {
-  return projectName(folder).slice(0, MAX_NAME_LENGTH - "-data".length).replace(/-$/, "");
+  return projectName(folder)
+    .slice(0, MAX_NAME_LENGTH - "-data".length)
+    .replace(/-$/, "");
 }
 
 /** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
 export function writeTemplate(folder: string, kind: ClusterKind, compose?: ComposeSource): void {
   const name = projectName(folder);
-  for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map((each) => path.join(TEMPLATE, each))) {
+  for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(
+    (each) => path.join(TEMPLATE, each),
+  )) {
     for (const file of fs.readdirSync(part, { recursive: true, encoding: "utf8" })) {
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
       if (fs.statSync(from).isDirectory()) continue;

@@ -23,9 +23,14 @@ describe("compose", () => {
   });
 
   it("exits with 1 if something is refused, and new then creates nothing", () => {
-    const folder = writeProject({ "compose.yaml": "services:\n  vpn:\n    image: vpn\n    privileged: true" });
+    const folder = writeProject({
+      "compose.yaml": "services:\n  vpn:\n    image: vpn\n    privileged: true",
+    });
 
-    const [compose, created] = [run(folder, "compose"), run(folder, "new", "cluster", "--compose", "compose.yaml")];
+    const [compose, created] = [
+      run(folder, "compose"),
+      run(folder, "new", "cluster", "--compose", "compose.yaml"),
+    ];
 
     expect([compose.status, created.status, fs.readdirSync(folder)]).toEqual([1, 1, ["compose.yaml"]]);
     expect(compose.stdout).toContain("Refused\n  compose.yaml:4: vpn: privileged: ");
@@ -35,8 +40,14 @@ describe("compose", () => {
   it.each([
     ["db: { image: a, ports: [5432] }", undefined],
     ["app: { image: a, ports: [9229, 3000] }", { service: "app", port: 3000 }],
-    ["api: { image: a, ports: [80] }, shop: { image: a, ports: [4000], depends_on: [api] }", { service: "shop", port: 4000 }],
-    ["adminer: { image: a, ports: [8080] }, blog: { image: a, ports: [2368] }", { service: "blog", port: 2368 }],
+    [
+      "api: { image: a, ports: [80] }, shop: { image: a, ports: [4000], depends_on: [api] }",
+      { service: "shop", port: 4000 },
+    ],
+    [
+      "adminer: { image: a, ports: [8080] }, blog: { image: a, ports: [2368] }",
+      { service: "blog", port: 2368 },
+    ],
   ])("proposes a route for %s", (services, web) => {
     expect(inspect(`services: { ${services} }`).web).toEqual(web);
   });
@@ -44,7 +55,9 @@ describe("compose", () => {
 
 describe("new --compose", () => {
   it.each(["aws", "hosts"] as const)("writes a program for %s", (kind) => {
-    const inspection = inspect("services: { my-web: { image: a, ports: [80], volumes: [./state:/state] }, db: { image: neo4j } }");
+    const inspection = inspect(
+      "services: { my-web: { image: a, ports: [80], volumes: [./state:/state] }, db: { image: neo4j } }",
+    );
     const project = writeProject({});
 
     writeTemplate(project, kind, { files: ["../compose.yaml"], inspection });

@@ -26,10 +26,13 @@ export interface Verdict {
   readonly isFragile?: boolean;
 }
 
-const SYSTEM = /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
+const SYSTEM =
+  /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
 const CLOCK = /^\/(?:etc\/(?:localtime|timezone)$|usr\/share\/zoneinfo)/;
-const DATA = /(?:^|[/._-])(?:(?:app|pg|db|es)?data(?:base)?|db|storage|uploads?|media|logs?|backups?|volumes?|cache|letsencrypt|acme)(?:$|[/._-])/i;
-const CONFIGURATION = /^\/etc\/|initdb|\.d$|(?:^|[/._-])(?:conf|config|certs?|ssl|templates|provisioning)(?:$|[/._-])/i;
+const DATA =
+  /(?:^|[/._-])(?:(?:app|pg|db|es)?data(?:base)?|db|storage|uploads?|media|logs?|backups?|volumes?|cache|letsencrypt|acme)(?:$|[/._-])/i;
+const CONFIGURATION =
+  /^\/etc\/|initdb|\.d$|(?:^|[/._-])(?:conf|config|certs?|ssl|templates|provisioning)(?:$|[/._-])/i;
 const DATABASE_FILE = /\.(?:db|sqlite3?)$|^acme\.json$/i;
 
 export function isWithin(path: string, folder: string): boolean {
@@ -42,24 +45,47 @@ export function judgeBind(bind: Bind): Verdict {
   if (!bind.isOwn) return judgeForeign(bind);
   const stats = statsOf(source);
   if (stats === undefined ? looksLikeFile(bind) : !stats.isDirectory()) return judgeFile(bind, stats);
-  if (context !== undefined && isWithin(context, source)) return leftOut("is the code, mounted for development; the image has it");
+  if (context !== undefined && isWithin(context, source))
+    return leftOut("is the code, mounted for development; the image has it");
   const hasContent = stats !== undefined && hasFiles(source);
   if (!isReadOnly && isData(bind))
-    return hasContent ? volume("warning", "is data, so it is kept in the volume; what is in it on this computer is not uploaded") : volume("decided", "is data, so it is kept in the volume");
-  if (isReadOnly) return stats === undefined ? refusal("is missing; create it") : files("decided", "is uploaded");
-  if (!hasContent) return { ...volume("decided", "is empty or missing, so it is kept in the volume"), isFragile: true };
+    return hasContent
+      ? volume(
+          "warning",
+          "is data, so it is kept in the volume; what is in it on this computer is not uploaded",
+        )
+      : volume("decided", "is data, so it is kept in the volume");
+  if (isReadOnly)
+    return stats === undefined ? refusal("is missing; create it") : files("decided", "is uploaded");
+  if (!hasContent)
+    return { ...volume("decided", "is empty or missing, so it is kept in the volume"), isFragile: true };
   if (CONFIGURATION.test(target)) return files("decided", "is uploaded, read-only");
-  if (context !== undefined && isWithin(source, context)) return leftOut("is code, mounted for development; the image should have it");
-  return files("warning", "has files, so it is uploaded, and the task cannot write there; add :ro if that is right");
+  if (context !== undefined && isWithin(source, context))
+    return leftOut("is code, mounted for development; the image should have it");
+  return files(
+    "warning",
+    "has files, so it is uploaded, and the task cannot write there; add :ro if that is right",
+  );
 }
 
 function judgeForeign(bind: Bind): Verdict {
   const { source, target, isReadOnly } = bind;
-  if (CLOCK.test(source)) return { kind: ComposeMount.NONE, level: "no effect", text: "is left out; for a time zone, set the variable TZ" };
+  if (CLOCK.test(source))
+    return {
+      kind: ComposeMount.NONE,
+      level: "no effect",
+      text: "is left out; for a time zone, set the variable TZ",
+    };
   if (/(?:docker|podman|containerd)\.sock$/.test(source) || /docker\.sock$/.test(target))
-    return refusal("is Docker's socket, and no Docker runs here; skip this service, and use the property routes instead of a proxy that reads labels");
-  if (SYSTEM.test(source)) return refusal("belongs to the host, of which a task gets nothing; use a named volume, or a path beside the Compose file");
-  if (isReadOnly || looksLikeFile(bind)) return refusal("is on the host, where agents do not have it; copy it beside the Compose file");
+    return refusal(
+      "is Docker's socket, and no Docker runs here; skip this service, and use the property routes instead of a proxy that reads labels",
+    );
+  if (SYSTEM.test(source))
+    return refusal(
+      "belongs to the host, of which a task gets nothing; use a named volume, or a path beside the Compose file",
+    );
+  if (isReadOnly || looksLikeFile(bind))
+    return refusal("is on the host, where agents do not have it; copy it beside the Compose file");
   return volume("warning", "is on the host, so a folder in the volume takes its place, and starts empty");
 }
 
@@ -77,7 +103,11 @@ function looksLikeFile({ source, target }: Bind): boolean {
 
 function isData({ source, target }: Bind): boolean {
   if (/initdb/.test(target)) return false;
-  return DATA.test(basename(target)) || DATA.test(basename(source)) || /^\/(?:var\/lib|var\/log|data|bitnami)\//.test(target);
+  return (
+    DATA.test(basename(target)) ||
+    DATA.test(basename(source)) ||
+    /^\/(?:var\/lib|var\/log|data|bitnami)\//.test(target)
+  );
 }
 
 /** A folder that cannot be read was probably written by a container. */
@@ -91,5 +121,9 @@ function hasFiles(folder: string): boolean {
 
 const volume = (level: Level, text: string): Verdict => ({ kind: ComposeMount.VOLUME, level, text });
 const files = (level: Level, text: string): Verdict => ({ kind: ComposeMount.FILES, level, text });
-const leftOut = (text: string): Verdict => ({ kind: ComposeMount.NONE, level: "decided", text: `is left out: it ${text}` });
+const leftOut = (text: string): Verdict => ({
+  kind: ComposeMount.NONE,
+  level: "decided",
+  text: `is left out: it ${text}`,
+});
 const refusal = (text: string): Verdict => ({ kind: ComposeMount.NONE, level: "refused", text });

@@ -19,7 +19,9 @@ export function chosen(project: Tree, options: Options): Tree {
 /** Whether a finding is about something that the user leaves out. */
 export function isLeftOut({ path: [top, name, ...rest] }: Finding, options: Options): boolean {
   const given = top === "services" ? own(options, String(name)) : undefined;
-  return given?.skip === true || leftOut(given).some((steps) => steps.every((step, index) => rest[index] === step));
+  return (
+    given?.skip === true || leftOut(given).some((steps) => steps.every((step, index) => rest[index] === step))
+  );
 }
 
 function leftOut({ ignoreKeys = [], image }: ComposeServiceOptions = {}): string[][] {
@@ -28,7 +30,9 @@ function leftOut({ ignoreKeys = [], image }: ComposeServiceOptions = {}): string
 
 function without(tree: Tree, [key = "", ...rest]: readonly string[]): Tree {
   const member = find(tree, key);
-  return member === undefined ? tree : withMember(tree, key, rest.length === 0 ? undefined : without(member, rest));
+  return member === undefined
+    ? tree
+    : withMember(tree, key, rest.length === 0 ? undefined : without(member, rest));
 }
 
 /** Reports each key that has no effect or is refused, unless it is switched off or empty. */
@@ -37,7 +41,12 @@ export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE,
   for (const [step, part] of parts) {
     const key = keyOf(shape.keys, String(step));
     if (`${step} ${typeof part.value === "string" ? part.value : ""}`.includes("TfToken["))
-      findings.add("refused", part.at, [...path, step], 'cdktf would take "TfToken[" for one of its own values; remove it');
+      findings.add(
+        "refused",
+        part.at,
+        [...path, step],
+        'cdktf would take "TfToken[" for one of its own values; remove it',
+      );
     if (key?.level === undefined) {
       reportFates(part, findings, key?.shape ?? shape.each ?? anything, [...path, step]);
     } else if (!isOff(part)) findings.add(key.level, part.at, [...path, step], key.text);
@@ -45,5 +54,7 @@ export function reportFates(tree: Tree, findings: Findings, shape: Shape = FILE,
 }
 
 function isOff(tree: Tree): boolean {
-  return !tree.value || (typeof tree.value === "object" && membersOf(tree).size + entriesOf(tree).length === 0);
+  return (
+    !tree.value || (typeof tree.value === "object" && membersOf(tree).size + entriesOf(tree).length === 0)
+  );
 }

@@ -10,7 +10,8 @@ import type { ServiceSecrets } from "./secrets";
 import { type ComposeService, own } from "./service";
 
 /** The content of a file in a task: a secret, a plain text, or a path on this computer. */
-export type PlannedContent = { readonly secret: Buffer } | { readonly text: string } | { readonly source: string };
+export type PlannedContent =
+  { readonly secret: Buffer } | { readonly text: string } | { readonly source: string };
 
 export interface PlannedFile {
   readonly path: string;
@@ -18,7 +19,11 @@ export interface PlannedFile {
   readonly options: TaskFileOptions;
 }
 
-export function grantedFiles(service: ComposeService, secrets: ServiceSecrets, project: ReadProject): PlannedFile[] {
+export function grantedFiles(
+  service: ComposeService,
+  secrets: ServiceSecrets,
+  project: ReadProject,
+): PlannedFile[] {
   return (["secrets", "configs"] as const).flatMap((kind) =>
     (service.keys[kind] ?? []).flatMap((grant, index) => {
       const path = posix.resolve(kind === "secrets" ? "/run/secrets" : "/", grant.target || grant.source);
@@ -29,26 +34,41 @@ export function grantedFiles(service: ComposeService, secrets: ServiceSecrets, p
   );
 }
 
-function contentOf(kind: "secrets" | "configs", name: string, secrets: ServiceSecrets, project: ReadProject): PlannedContent | undefined {
+function contentOf(
+  kind: "secrets" | "configs",
+  name: string,
+  secrets: ServiceSecrets,
+  project: ReadProject,
+): PlannedContent | undefined {
   const declared = find(project.tree, kind, name);
-  if (declared === undefined) throw new Unreadable(`the file does not declare ${JSON.stringify(name)}; add it under ${kind}: at the top`);
+  if (declared === undefined)
+    throw new Unreadable(
+      `the file does not declare ${JSON.stringify(name)}; add it under ${kind}: at the top`,
+    );
   const { file, environment } = plain(declared) as Content;
   const inline = find(declared, "content");
   if (inline !== undefined)
-    return secrets.isSecret(inline) ? { secret: Buffer.from(String(inline.value)) } : { text: String(inline.value) };
+    return secrets.isSecret(inline)
+      ? { secret: Buffer.from(String(inline.value)) }
+      : { text: String(inline.value) };
   if (environment !== undefined) {
     const value = project.lookup(environment);
-    if (value === undefined) throw new Unreadable(`needs the variable ${environment}; set it in .env`, declared.at);
+    if (value === undefined)
+      throw new Unreadable(`needs the variable ${environment}; set it in .env`, declared.at);
     return { secret: Buffer.from(value) };
   }
   // An external one is refused where it is declared.
   if (file === undefined && find(declared, "external")?.value) return undefined;
   if (file === undefined) throw new Unreadable("has no content; give it file or environment", declared.at);
   const stats = statsOf(file);
-  if (stats === undefined) throw new Unreadable(`there is no file ${JSON.stringify(file)}; create it`, declared.at);
+  if (stats === undefined)
+    throw new Unreadable(`there is no file ${JSON.stringify(file)}; create it`, declared.at);
   if (kind === "configs") return { source: file };
   if (!stats.isFile() || stats.size > LARGEST_FILE_KIB * 1024)
-    throw new Unreadable(`${JSON.stringify(file)} must be a file of at most ${LARGEST_FILE_KIB} KiB`, declared.at);
+    throw new Unreadable(
+      `${JSON.stringify(file)} must be a file of at most ${LARGEST_FILE_KIB} KiB`,
+      declared.at,
+    );
   return { secret: readBytes(file) };
 }
 

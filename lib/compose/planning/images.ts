@@ -19,30 +19,46 @@ export class ServiceImages {
     const tagged = (image = "") => image.replace(/:latest$/, "");
     const { build, image } = service.keys;
     if (build !== undefined) return service;
-    return image ? this.services.find(({ keys }) => keys.build && tagged(keys.image) === tagged(image)) : undefined;
+    return image
+      ? this.services.find(({ keys }) => keys.build && tagged(keys.image) === tagged(image))
+      : undefined;
   }
 
   public imageOf(service: ComposeService): string | undefined {
     const builder = this.builderOf(service);
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
-    if (builder === undefined && !image) service.report("refused", [], "has neither image nor build; add one");
+    if (builder === undefined && !image)
+      service.report("refused", [], "has neither image nor build; add one");
     return image || undefined;
   }
 
   private build(service: ComposeService): string | undefined {
     const { context = "", dockerfile, dockerfile_inline, target, args = {} } = service.keys.build ?? {};
     if (!context.startsWith("/")) {
-      service.report("refused", ["build", "context"], "must be a folder on this computer; clone it, and give its path");
+      service.report(
+        "refused",
+        ["build", "context"],
+        "must be a folder on this computer; clone it, and give its path",
+      );
       return undefined;
     }
     reportSecretArguments(service);
-    const given = Object.entries(args).flatMap(([name, value]) => (value === null ? [] : [[name, value] as const]));
+    const given = Object.entries(args).flatMap(([name, value]) =>
+      value === null ? [] : [[name, value] as const],
+    );
     // The project's packages and its output are no part of an application that lies around it.
     const inside = relative(context, this.project);
     const exclude = inside === "" || inside.startsWith("..") ? [] : [inside.replace(/[\\*?[]/g, "\\$&")];
-    const options = { dockerfile, dockerfileText: dockerfile_inline, target: target || undefined, buildArgs: Object.fromEntries(given), exclude };
+    const options = {
+      dockerfile,
+      dockerfileText: dockerfile_inline,
+      target: target || undefined,
+      buildArgs: Object.fromEntries(given),
+      exclude,
+    };
     const key = JSON.stringify([context, options]);
-    if (!this.built.has(key)) this.built.set(key, TaskImage.fromFolder(context, { ...options, name: service.taskName }));
+    if (!this.built.has(key))
+      this.built.set(key, TaskImage.fromFolder(context, { ...options, name: service.taskName }));
     return this.built.get(key);
   }
 }
@@ -50,6 +66,10 @@ export class ServiceImages {
 function reportSecretArguments(service: ComposeService): void {
   for (const [name, { value, variables = [] }] of membersOf(find(service.tree, "build", "args"))) {
     if (value && ([name, ...variables].some(isSecretName) || hasPassword(String(value))))
-      service.report("warning", ["build", "args", name], "looks like a password, and the image keeps it; give it to the task in environment");
+      service.report(
+        "warning",
+        ["build", "args", name],
+        "looks like a password, and the image keeps it; give it to the task in environment",
+      );
   }
 }

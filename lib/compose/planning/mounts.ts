@@ -40,9 +40,16 @@ export class ServiceMounts {
       for (const mount of service.keys.volumes ?? []) {
         const { type, source = "", target, read_only: isReadOnly = false } = mount;
         if (type !== "bind") continue;
-        const verdict = judgeBind({ source, target, isReadOnly, isOwn: this.isOwn(mount), context: contextOf(service) });
+        const verdict = judgeBind({
+          source,
+          target,
+          isReadOnly,
+          isOwn: this.isOwn(mount),
+          context: contextOf(service),
+        });
         this.verdicts.set(mount, verdict);
-        if ((own(service.options.mounts, target) ?? verdict.kind) === ComposeMount.VOLUME) this.kept.add(source);
+        if ((own(service.options.mounts, target) ?? verdict.kind) === ComposeMount.VOLUME)
+          this.kept.add(source);
       }
     }
   }
@@ -56,43 +63,71 @@ export class ServiceMounts {
     const borrowed = (service.keys.volumes_from ?? []).flatMap((entry) => {
       const [name, access] = entry.split(":");
       const other = this.services.find((one) => one.name === name);
-      return (other ? this.of(other) : []).map((mount) => (access === "ro" ? { ...mount, isReadOnly: true } : mount));
+      return (other ? this.of(other) : []).map((mount) =>
+        access === "ro" ? { ...mount, isReadOnly: true } : mount,
+      );
     });
-    const mounts = [...borrowed, ...(service.keys.volumes ?? []).flatMap((mount, index) => this.plan(service, mount, index) ?? [])];
+    const mounts = [
+      ...borrowed,
+      ...(service.keys.volumes ?? []).flatMap((mount, index) => this.plan(service, mount, index) ?? []),
+    ];
     const { volumes = [], files = {} } = service.options;
     const replaced = [...volumes.map(({ path }) => path), ...Object.keys(files)];
     const byPath = new Map(mounts.map((mount) => [mount.path, mount]));
-    this.planned.set(service, [...byPath.values()].filter(({ path }) => !replaced.includes(path)));
+    this.planned.set(
+      service,
+      [...byPath.values()].filter(({ path }) => !replaced.includes(path)),
+    );
     return this.of(service);
   }
 
   private plan(service: ComposeService, mount: Mount, index: number): PlannedMount | undefined {
     const { type, source, target: path, read_only: isReadOnly = false } = mount;
     const { mounts, volumes = [], files } = service.options;
-    const given = volumes.some((one) => one.path === path) || own(files, path) ? ComposeMount.NONE : own(mounts, path);
-    const report = ({ level, text }: Pick<Verdict, "level" | "text">) => service.report(level, ["volumes", index], text);
+    const given =
+      volumes.some((one) => one.path === path) || own(files, path) ? ComposeMount.NONE : own(mounts, path);
+    const report = ({ level, text }: Pick<Verdict, "level" | "text">) =>
+      service.report(level, ["volumes", index], text);
     if (given === ComposeMount.NONE || type === "tmpfs") return undefined;
     if (type === "volume") {
       const folder = source ? this.named(source, mount, report) : anonymous(service, path, report);
-      return folder === undefined ? undefined : { kind: ComposeMount.VOLUME, path, source: folder, isReadOnly };
+      return folder === undefined
+        ? undefined
+        : { kind: ComposeMount.VOLUME, path, source: folder, isReadOnly };
     }
     const verdict = this.verdicts.get(mount);
     if (verdict === undefined || source === undefined) {
-      report({ level: "refused", text: "must be a volume, a tmpfs, or a bind with a source; use one of them" });
+      report({
+        level: "refused",
+        text: "must be a volume, a tmpfs, or a bind with a source; use one of them",
+      });
       return undefined;
     }
     const isShared = verdict.kind !== ComposeMount.VOLUME && isReadOnly && this.isKept(source);
     const kind = given ?? (isShared ? ComposeMount.VOLUME : verdict.kind);
-    if (given === undefined && !isShared) report({ ...verdict, text: `${this.shown(mount, source)} ${verdict.text}` });
+    if (given === undefined && !isShared)
+      report({ ...verdict, text: `${this.shown(mount, source)} ${verdict.text}` });
     if (kind === ComposeMount.NONE) return undefined;
     const isFragile = given === undefined && verdict.isFragile;
-    return { kind, path, source: kind === ComposeMount.FILES ? source : this.folderFor(mount, source), isReadOnly, isFragile };
+    return {
+      kind,
+      path,
+      source: kind === ComposeMount.FILES ? source : this.folderFor(mount, source),
+      isReadOnly,
+      isFragile,
+    };
   }
 
   private named(name: string, { volume }: Mount, report: Report): string | undefined {
     const declared = own(this.project.volumes, name);
     if (declared !== undefined && (declared.driver ?? "local") === "local")
-      return posix.join("volumes", (declared.name || name).replace(/[/\\]|^\./g, "_"), posix.join("/", volume?.subpath ?? "")).replace(/\/$/, "");
+      return posix
+        .join(
+          "volumes",
+          (declared.name || name).replace(/[/\\]|^\./g, "_"),
+          posix.join("/", volume?.subpath ?? ""),
+        )
+        .replace(/\/$/, "");
     const text = declared
       ? `the volume ${name} needs a driver of Docker; remove its driver`
       : `the file does not declare the volume ${name}; add it under volumes: at the top, or write ./${name} for a folder`;
@@ -106,14 +141,19 @@ export class ServiceMounts {
   }
 
   private isKept(source: string): boolean {
-    for (let path = source; path.startsWith("/") && path !== "/"; path = posix.dirname(path)) if (this.kept.has(path)) return true;
+    for (let path = source; path.startsWith("/") && path !== "/"; path = posix.dirname(path))
+      if (this.kept.has(path)) return true;
     return false;
   }
 
   /** The same on every computer, wherever the project is. */
   private folderFor(mount: Mount, source: string): string {
-    if (this.isOwn(mount)) return posix.join("folders", relative(this.folder, source).replace(/(?<=^|\/)\.\.(?=\/|$)/g, "_up"));
-    return posix.join("host", isWithin(source, homedir()) ? `~/${relative(homedir(), source)}` : source.replace(/:?\\/g, "/"));
+    if (this.isOwn(mount))
+      return posix.join("folders", relative(this.folder, source).replace(/(?<=^|\/)\.\.(?=\/|$)/g, "_up"));
+    return posix.join(
+      "host",
+      isWithin(source, homedir()) ? `~/${relative(homedir(), source)}` : source.replace(/:?\\/g, "/"),
+    );
   }
 
   private shown(mount: Mount, source: string): string {
@@ -127,12 +167,17 @@ type Report = (verdict: Pick<Verdict, "level" | "text">) => void;
 
 /** Developers use such a volume to keep the image's packages from being hidden by their mounted code. */
 function anonymous(service: ComposeService, path: string, report: Report): string | undefined {
-  const isPackages = /\/(?:node_modules|vendor|\.venv|\.next|__pycache__|target|build|dist|bin|obj)$/.test(path);
+  const isPackages = /\/(?:node_modules|vendor|\.venv|\.next|__pycache__|target|build|dist|bin|obj)$/.test(
+    path,
+  );
   if (isPackages && own(service.options.mounts, path) === undefined) {
     report({ level: "decided", text: `${path} is left out: it is for development, and the image has it` });
     return undefined;
   }
-  report({ level: "warning", text: `${path} is kept under the name of the service; name the volume, or it starts empty after a renaming` });
+  report({
+    level: "warning",
+    text: `${path} is kept under the name of the service; name the volume, or it starts empty after a renaming`,
+  });
   return posix.join("services", service.name, path);
 }
 
@@ -141,12 +186,32 @@ export function tmpfsOf(service: ComposeService): TaskTmpfs[] {
   const { tmpfs = [], volumes = [] } = service.keys;
   const short = tmpfs.map((entry, index): TaskTmpfs => {
     const [path = "", text = ""] = entry.split(":");
-    const { size, mode, ...others } = Object.fromEntries(text.split(",").map((option) => `${option}=`.split("=")));
-    const unused = Object.keys(others).filter((name) => !["", "rw", "exec", "nosuid", "nodev"].includes(name));
-    if (unused.length > 0) service.report("no effect", ["tmpfs", index], `of its options only size and mode count, not ${unused.join(", ")}`);
+    const { size, mode, ...others } = Object.fromEntries(
+      text.split(",").map((option) => `${option}=`.split("=")),
+    );
+    const unused = Object.keys(others).filter(
+      (name) => !["", "rw", "exec", "nosuid", "nodev"].includes(name),
+    );
+    if (unused.length > 0)
+      service.report(
+        "no effect",
+        ["tmpfs", index],
+        `of its options only size and mode count, not ${unused.join(", ")}`,
+      );
     // Without an owner, only these permissions let that user in.
-    return { path: path.replace(/(?<=.)\/$/, ""), sizeMiB: mebibytes(parseBytes(size ?? "")), mode: "uid" in others ? undefined : mode };
+    return {
+      path: path.replace(/(?<=.)\/$/, ""),
+      sizeMiB: mebibytes(parseBytes(size ?? "")),
+      mode: "uid" in others ? undefined : mode,
+    };
   });
   const long = volumes.filter(({ type }) => type === "tmpfs");
-  return [...short, ...long.map(({ target, tmpfs: options }) => ({ path: target, sizeMiB: mebibytes(options?.size), mode: options?.mode?.toString(8) }))];
+  return [
+    ...short,
+    ...long.map(({ target, tmpfs: options }) => ({
+      path: target,
+      sizeMiB: mebibytes(options?.size),
+      mode: options?.mode?.toString(8),
+    })),
+  ];
 }

@@ -30,7 +30,11 @@ function extraHostsOf(service: ComposeService): Record<string, string> | undefin
     const [name = "", address = ""] = line.split("=");
     if (isIP(address) > 0) return [[name, address] as const];
     if (address === "host-gateway")
-      service.report("warning", ["extra_hosts", index], `${name} is left out: a task has no Docker host; use the name of a service, or an address`);
+      service.report(
+        "warning",
+        ["extra_hosts", index],
+        `${name} is left out: a task has no Docker host; use the name of a service, or an address`,
+      );
     else service.report("refused", ["extra_hosts", index], `must give ${name} an IP address`);
     return [];
   });
@@ -39,7 +43,9 @@ function extraHostsOf(service: ComposeService): Record<string, string> | undefin
 
 /** The TCP ports at which a service says that it listens. */
 export function listeningPorts({ keys: { ports = [], expose = [] } }: ComposeService): number[] {
-  const exposed = expose.slice(0, MOST_PORTS).flatMap((port) => portRange(port.replace(/\/tcp$/, "")).slice(0, MOST_PORTS));
+  const exposed = expose
+    .slice(0, MOST_PORTS)
+    .flatMap((port) => portRange(port.replace(/\/tcp$/, "")).slice(0, MOST_PORTS));
   const published = ports.filter(({ protocol }) => protocol === "tcp").map(({ target }) => target);
   return [...new Set([...published, ...exposed])].slice(0, MOST_PORTS);
 }
@@ -47,17 +53,36 @@ export function listeningPorts({ keys: { ports = [], expose = [] } }: ComposeSer
 /** Reports what a service cannot have of Docker's networks. */
 export function reportNetwork(service: ComposeService, project: Project): void {
   const { network_mode: mode, networks = {}, environment = {} } = service.keys;
-  if (mode === "host") service.report("refused", ["network_mode"], "a task has a network of its own; remove it, and open its ports with the property routes or publishedPorts");
+  if (mode === "host")
+    service.report(
+      "refused",
+      ["network_mode"],
+      "a task has a network of its own; remove it, and open its ports with the property routes or publishedPorts",
+    );
   else if (mode && mode !== "bridge" && mode !== "default")
-    service.report("refused", ["network_mode"], "a task has a network of its own; remove it, and reach other services by their names");
+    service.report(
+      "refused",
+      ["network_mode"],
+      "a task has a network of its own; remove it, and reach other services by their names",
+    );
   for (const name of Object.keys(networks)) {
     if (name !== "default" && own(project.networks, name) === undefined)
-      service.report("refused", ["networks", name], "the file does not declare this network; add it under networks: at the top");
+      service.report(
+        "refused",
+        ["networks", name],
+        "the file does not declare this network; add it under networks: at the top",
+      );
   }
   const isOutside = (value: string | null) => value?.includes(".") === true;
-  const mail = Object.keys(environment).find((name) => MAIL_SERVER.test(name) && isOutside(own(environment, name) ?? null));
+  const mail = Object.keys(environment).find(
+    (name) => MAIL_SERVER.test(name) && isOutside(own(environment, name) ?? null),
+  );
   if (mail !== undefined)
-    service.report("warning", ["environment", mail], "on AWS, tasks reach only the ports 80 and 443 outside; to send mail, add its port to the cluster's property outbound");
+    service.report(
+      "warning",
+      ["environment", mail],
+      "on AWS, tasks reach only the ports 80 and 443 outside; to send mail, add its port to the cluster's property outbound",
+    );
 }
 
 /** Whether the file keeps some of its services apart, by networks that they do not share. */

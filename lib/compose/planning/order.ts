@@ -5,7 +5,8 @@ import { listeningPorts } from "./network";
 import { type ComposeService, own, type Properties } from "./service";
 
 /** Names of services that prepare something and end. */
-const RUNS_ONCE = /(?:^|[._-])(?:migrat(?:e|ions?|or)|init(?:db)?|setup|seed(?:er)?|create-?buckets?)(?:$|[._-])/i;
+const RUNS_ONCE =
+  /(?:^|[._-])(?:migrat(?:e|ions?|or)|init(?:db)?|setup|seed(?:er)?|create-?buckets?)(?:$|[._-])/i;
 
 /** With `restart: on-failure` and no number, Docker tries forever. */
 const TRIES_ON_FAILURE = 5;
@@ -42,9 +43,15 @@ export class ServiceOrder {
     const others = [...new Set(dependenciesOf(service).flatMap((one) => this.resolve(service, one) ?? []))];
     const tasks = others.filter((other) => !this.isJob(other));
     const jobs = others.filter((other) => this.isJob(other) && other.options.schedule === undefined);
-    const links = tasks.flatMap((other): TaskLink[] => listeningPorts(other).map((port) => ({ taskName: other.taskName, port })));
+    const links = tasks.flatMap((other): TaskLink[] =>
+      listeningPorts(other).map((port) => ({ taskName: other.taskName, port })),
+    );
     if (this.reaches(service, service, new Set()))
-      service.report("refused", ["depends_on"], "services wait for each other in a circle; remove one of these dependencies");
+      service.report(
+        "refused",
+        ["depends_on"],
+        "services wait for each other in a circle; remove one of these dependencies",
+      );
     return {
       links: [...links, ...(service.options.links ?? [])],
       startAfterTasks: tasks.map(({ taskName }) => taskName),
@@ -52,10 +59,15 @@ export class ServiceOrder {
     };
   }
 
-  private resolve(service: ComposeService, { name, path, isRequired }: Dependency): ComposeService | undefined {
+  private resolve(
+    service: ComposeService,
+    { name, path, isRequired }: Dependency,
+  ): ComposeService | undefined {
     const other = this.byName.get(name);
     if (other !== undefined || this.skipped.includes(name) || !isRequired) return other;
-    const fix = this.inactive.includes(name) ? "is in a profile that is not active; add that to COMPOSE_PROFILES" : "is no service; correct the name";
+    const fix = this.inactive.includes(name)
+      ? "is in a profile that is not active; add that to COMPOSE_PROFILES"
+      : "is no service; correct the name";
     service.report("refused", path, `${JSON.stringify(name)} ${fix}`);
     return undefined;
   }
@@ -63,7 +75,9 @@ export class ServiceOrder {
   private reaches(from: ComposeService, goal: ComposeService, seen: Set<ComposeService>): boolean {
     return dependenciesOf(from).some(({ name }) => {
       const next = this.byName.get(name);
-      return next === goal || (next !== undefined && !seen.has(next) && this.reaches(next, goal, seen.add(next)));
+      return (
+        next === goal || (next !== undefined && !seen.has(next) && this.reaches(next, goal, seen.add(next)))
+      );
     });
   }
 
@@ -72,9 +86,20 @@ export class ServiceOrder {
     if (options.job !== undefined) return options.job;
     if (options.schedule !== undefined || keys.deploy?.mode?.endsWith("-job")) return true;
     if (this.isAwaited(service, "service_completed_successfully")) return true;
-    const serves = [keys.ports, keys.expose, keys.healthcheck?.test, options.routes, options.publishedPorts].some((one) => one?.length);
-    if (!RUNS_ONCE.test(name) || serves || /^(?:always|unless-stopped)$/.test(keys.restart ?? "")) return false;
-    service.report("decided", [], "by its name, it is a job that runs once; if it keeps running, set the property job to false");
+    const serves = [
+      keys.ports,
+      keys.expose,
+      keys.healthcheck?.test,
+      options.routes,
+      options.publishedPorts,
+    ].some((one) => one?.length);
+    if (!RUNS_ONCE.test(name) || serves || /^(?:always|unless-stopped)$/.test(keys.restart ?? ""))
+      return false;
+    service.report(
+      "decided",
+      [],
+      "by its name, it is a job that runs once; if it keeps running, set the property job to false",
+    );
     return true;
   }
 }
@@ -88,7 +113,11 @@ interface Dependency {
 /** As under Compose, `links` and `volumes_from` count too. */
 function dependenciesOf({ keys }: ComposeService): Dependency[] {
   const implied = (key: "links" | "volumes_from") =>
-    (keys[key] ?? []).map((entry, index) => ({ name: entry.split(":")[0] ?? "", path: [key, index], isRequired: true }));
+    (keys[key] ?? []).map((entry, index) => ({
+      name: entry.split(":")[0] ?? "",
+      path: [key, index],
+      isRequired: true,
+    }));
   const declared = Object.entries(keys.depends_on ?? {});
   return [
     ...declared.map(([name, { required }]) => ({ name, path: ["depends_on", name], isRequired: required })),
@@ -100,11 +129,18 @@ function dependenciesOf({ keys }: ComposeService): Dependency[] {
 /** What `restart` means for a job or a task. */
 export function restartsOf(service: ComposeService, isJob: boolean): Properties {
   const { restart = "", healthcheck, ports } = service.keys;
-  const [policy, retries] = /^(?:(no|false|always|unless-stopped|on-failure)(?::(\d+))?)?$/.exec(restart)?.slice(1) ?? ["?"];
-  if (policy === "?") service.report("refused", ["restart"], 'must be "no", always, unless-stopped or on-failure');
+  const [policy, retries] = /^(?:(no|false|always|unless-stopped|on-failure)(?::(\d+))?)?$/
+    .exec(restart)
+    ?.slice(1) ?? ["?"];
+  if (policy === "?")
+    service.report("refused", ["restart"], 'must be "no", always, unless-stopped or on-failure');
   if (!isJob) {
     if (policy === "no" || policy === "false")
-      service.report("no effect", ["restart"], "a task that ends always starts again; if it should run once, set the property job");
+      service.report(
+        "no effect",
+        ["restart"],
+        "a task that ends always starts again; if it should run once, set the property job",
+      );
     return {};
   }
   for (const [key, value] of Object.entries({ healthcheck, ports }))

@@ -36,7 +36,17 @@ export interface PlanOptions {
 }
 
 /** Keys whose values Mesos or the deploy must read, so that they cannot be secrets. */
-const PLAIN_KEYS = ["image", "user", "working_dir", "hostname", "container_name", "extra_hosts", "volumes", "tmpfs", "networks"];
+const PLAIN_KEYS = [
+  "image",
+  "user",
+  "working_dir",
+  "hostname",
+  "container_name",
+  "extra_hosts",
+  "volumes",
+  "tmpfs",
+  "networks",
+];
 
 /** Plans the services of a project that are to run, and reports all that a user must know about them. */
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
@@ -45,12 +55,24 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   reportFates(tree, findings);
   const services = servicesOf({ ...read, tree }, options, findings);
   const running = services.map(({ name }) => name);
-  const skipped = [...membersOf(find(read.tree, "services")).keys()].filter((name) => !running.includes(name));
+  const skipped = [...membersOf(find(read.tree, "services")).keys()].filter(
+    (name) => !running.includes(name),
+  );
   const order = new ServiceOrder(services, skipped, read.inactive);
   const images = new ServiceImages(services, options.project);
-  const mounts = new ServiceMounts(services, project, read.folder, (one) => images.builderOf(one)?.keys.build?.context);
+  const mounts = new ServiceMounts(
+    services,
+    project,
+    read.folder,
+    (one) => images.builderOf(one)?.keys.build?.context,
+  );
   if (separates(services))
-    findings.add("warning", find(tree, "networks")?.at ?? tree.at, ["networks"], "they keep no services apart: every task of the cluster reaches every other one");
+    findings.add(
+      "warning",
+      find(tree, "networks")?.at ?? tree.at,
+      ["networks"],
+      "they keep no services apart: every task of the cluster reaches every other one",
+    );
   return services.map((service) => {
     const [secrets, isJob] = [new ServiceSecrets(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
@@ -73,21 +95,39 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   });
 }
 
-function servicesOf({ tree, inactive }: ReadProject, options: PlanOptions, findings: Findings): ComposeService[] {
+function servicesOf(
+  { tree, inactive }: ReadProject,
+  options: PlanOptions,
+  findings: Findings,
+): ComposeService[] {
   const taken = new Map<string, string>();
   const services = [...membersOf(find(tree, "services"))].flatMap(([name, keys]) => {
     const taskName = taskNameOf(options.applicationName, name);
     const service = new ComposeService(name, taskName, keys, own(options.services, name) ?? {}, findings);
-    if (!/^[\w.-]+$/.test(name)) service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
-    else if (taken.has(taskName)) service.report("refused", [], `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`);
-    else if ((service.options.replicas ?? replicasOf(service)) === 0) service.report("decided", [], "it has no replicas, so it is left out");
+    if (!/^[\w.-]+$/.test(name))
+      service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
+    else if (taken.has(taskName))
+      service.report(
+        "refused",
+        [],
+        `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`,
+      );
+    else if ((service.options.replicas ?? replicasOf(service)) === 0)
+      service.report("decided", [], "it has no replicas, so it is left out");
     else return taken.set(taskName, name) && [service];
     return [];
   });
   const at = find(tree, "services")?.at ?? tree.at;
   const profiles = "name their profiles in COMPOSE_PROFILES, or in the property profiles";
-  if (inactive.length > 0) findings.add("decided", at, ["profiles"], `${inactive.join(", ")} left out; to run them, ${profiles}`);
-  if (services.length === 0) findings.add("refused", at, ["services"], `there is none to run; ${inactive.length > 0 ? profiles : "add one"}`);
+  if (inactive.length > 0)
+    findings.add("decided", at, ["profiles"], `${inactive.join(", ")} left out; to run them, ${profiles}`);
+  if (services.length === 0 && !findings.hasRefusals)
+    findings.add(
+      "refused",
+      at,
+      ["services"],
+      `there is none to run; ${inactive.length > 0 ? profiles : "add one"}`,
+    );
   return services;
 }
 

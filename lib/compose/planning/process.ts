@@ -29,18 +29,28 @@ function programOf(service: ComposeService, secrets: ServiceSecrets): Properties
   if (!keys.entrypoint) return args.length === 0 ? {} : { args };
   const command = [...secrets.words(["entrypoint"]), ...args];
   if (command.length > 0) return { command };
-  service.report("refused", ["entrypoint"], "is empty, and there is no command; write the image's program as command");
+  service.report(
+    "refused",
+    ["entrypoint"],
+    "is empty, and there is no command; write the image's program as command",
+  );
   return {};
 }
 
 /** @param isAwaited whether another service waits until this one is healthy */
 export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwaited: boolean): Properties {
   const { keys, options } = service;
-  if (options.healthCheck !== undefined || options.routes?.some(({ healthPath }) => healthPath !== undefined)) return {};
+  if (options.healthCheck !== undefined || options.routes?.some(({ healthPath }) => healthPath !== undefined))
+    return {};
   const { test = [], disable, ...times } = keys.healthcheck ?? {};
   const [kind] = test;
   if (disable || kind === "NONE") {
-    if (isAwaited) service.report("refused", ["healthcheck"], "is off, but another service waits for service_healthy; change one of them");
+    if (isAwaited)
+      service.report(
+        "refused",
+        ["healthcheck"],
+        "is off, but another service waits for service_healthy; change one of them",
+      );
     return {};
   }
   if (kind === undefined && !isAwaited) return {};
@@ -50,16 +60,26 @@ export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwa
     timeoutSec: time("timeout"),
     graceSec: time("start_period"),
     // The task stays healthy for as long as under Compose.
-    consecutiveFailures: Math.min(Math.ceil(time("retries") * Math.max(1, time("interval") / LONGEST_INTERVAL_SEC)), 86400),
+    consecutiveFailures: Math.min(
+      Math.ceil(time("retries") * Math.max(1, time("interval") / LONGEST_INTERVAL_SEC)),
+      86400,
+    ),
     restartWhenUnhealthy: options.restartWhenUnhealthy ?? false,
   };
   const patience = time("start_period") + time("retries") * time("interval");
   const startTimeoutSec = Math.min(DEFAULT_START_TIMEOUT_SEC + (patience > 300 ? patience : 0), 86400);
   if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
   if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
-    service.report("refused", ["healthcheck", "test"], 'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command');
+    service.report(
+      "refused",
+      ["healthcheck", "test"],
+      'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command',
+    );
     return {};
   }
   const words = secrets.words(["healthcheck", "test"]).slice(1);
-  return { healthCheck: HealthCheck.exec(kind === "CMD" ? words : ["/bin/sh", "-c", ...words], timing), startTimeoutSec };
+  return {
+    healthCheck: HealthCheck.exec(kind === "CMD" ? words : ["/bin/sh", "-c", ...words], timing),
+    startTimeoutSec,
+  };
 }

@@ -10,7 +10,17 @@ const LEAST_LIMIT_MIB = 2048;
 const LEAST_MIB = 32;
 
 /** Capabilities that tasks lack, but without which most programs go on. Docker gives the first four to every container. */
-const DISPENSABLE = ["NET_RAW", "MKNOD", "AUDIT_WRITE", "SETFCAP", "IPC_LOCK", "SYS_NICE", "SYS_RESOURCE", "SYS_PTRACE", "DAC_READ_SEARCH"];
+const DISPENSABLE = [
+  "NET_RAW",
+  "MKNOD",
+  "AUDIT_WRITE",
+  "SETFCAP",
+  "IPC_LOCK",
+  "SYS_NICE",
+  "SYS_RESOURCE",
+  "SYS_PTRACE",
+  "DAC_READ_SEARCH",
+];
 
 export function mebibytes(bytes: number | undefined): number | undefined {
   return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
@@ -39,11 +49,17 @@ export function replicasOf({ keys }: ComposeService): number {
 
 export function scalingOf(service: ComposeService): Properties {
   const { mode, update_config } = service.keys.deploy ?? {};
-  if (mode === "global") service.report("decided", ["deploy", "mode"], "one replica runs, as under Compose; for more, set the properties replicas and spread");
+  if (mode === "global")
+    service.report(
+      "decided",
+      ["deploy", "mode"],
+      "one replica runs, as under Compose; for more, set the properties replicas and spread",
+    );
   const order = update_config?.order;
   return {
     replicas: replicasOf(service),
-    updateStrategy: order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),
+    updateStrategy:
+      order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),
   };
 }
 
@@ -53,16 +69,38 @@ export function rightsOf(service: ComposeService): Properties {
   const [added, dropped] = [names(cap_add), names(cap_drop)];
   added.forEach((name, index) => {
     if (DEFAULT_CAPABILITIES.includes(name)) return;
-    if (DISPENSABLE.includes(name)) service.report("warning", ["cap_add", index], `a task does not get ${name}; most programs run without it`);
-    else service.report("refused", ["cap_add", index], `a task cannot get ${name}; remove it, or run this service elsewhere`);
+    if (DISPENSABLE.includes(name))
+      service.report(
+        "warning",
+        ["cap_add", index],
+        `a task does not get ${name}; most programs run without it`,
+      );
+    else
+      service.report(
+        "refused",
+        ["cap_add", index],
+        `a task cannot get ${name}; remove it, or run this service elsewhere`,
+      );
   });
   security_opt.forEach((option, index) => {
     if (!/^no-new-privileges(?:[:=]true)?$/.test(option))
-      service.report("warning", ["security_opt", index], "has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges");
+      service.report(
+        "warning",
+        ["security_opt", index],
+        "has no effect: tasks have no profiles for seccomp or AppArmor, and never gain privileges",
+      );
   });
   if (platform && !/^(?:linux\/)?(?:amd64|x86_64)(?:\/v\d)?$|^linux$/.test(platform))
     service.report("refused", ["platform"], "agents are linux/amd64; remove it");
   // Under Docker, ports below 1024 need no capability.
-  const kept = DEFAULT_CAPABILITIES.filter((name) => name === "NET_BIND_SERVICE" || added.includes(name) || !(dropped.includes(name) || dropped.includes("ALL")));
-  return { readOnlyRoot: read_only || undefined, capabilities: kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined };
+  const kept = DEFAULT_CAPABILITIES.filter(
+    (name) =>
+      name === "NET_BIND_SERVICE" ||
+      added.includes(name) ||
+      !(dropped.includes(name) || dropped.includes("ALL")),
+  );
+  return {
+    readOnlyRoot: read_only || undefined,
+    capabilities: kept.length < DEFAULT_CAPABILITIES.length ? kept : undefined,
+  };
 }

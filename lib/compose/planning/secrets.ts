@@ -15,7 +15,8 @@ const ASSIGNMENT = /([\w.-]{2,80})["']?\s{0,3}[=:]\s{0,3}["']?(?![$"'\s]|\/run\/
 
 /** Options whose value is a password, in a command for a shell: `--requirepass x`, `mysql -px`, `redis-cli -a x`, `curl -u a:x`. */
 const OPTION = /(?:^|\s)--?([\w-]{2,80})\s+["']?(?![-$"'\s])/g;
-const SHORT_OPTION = /(?:mysql|mariadb).{0,300}\s-p["']?[^\s$"']|-cli\s.{0,300}(?<=\s)-a\s+["']?[^\s$"']|sqlcmd.{0,300}\s-P\s*["']?[^\s$"']|\s-u\s+[^\s:]{1,100}:/s;
+const SHORT_OPTION =
+  /(?:mysql|mariadb).{0,300}\s-p["']?[^\s$"']|-cli\s.{0,300}(?<=\s)-a\s+["']?[^\s$"']|sqlcmd.{0,300}\s-P\s*["']?[^\s$"']|\s-u\s+[^\s:]{1,100}:/s;
 
 /** A shorter password is a part of too many other words. */
 const SHORTEST_PASSWORD = 4;
@@ -30,7 +31,12 @@ export function isSecretName(name: string): boolean {
 /** Whether a text has a password in it, by its form. */
 export function hasPassword(text: string): boolean {
   const names = [...text.matchAll(ASSIGNMENT), ...text.matchAll(OPTION)].map(([, name = ""]) => name);
-  return CREDENTIALS.test(text) || SHORT_OPTION.test(text) || text.includes("PRIVATE KEY") || names.some(isSecretName);
+  return (
+    CREDENTIALS.test(text) ||
+    SHORT_OPTION.test(text) ||
+    text.includes("PRIVATE KEY") ||
+    names.some(isSecretName)
+  );
 }
 
 /** The variables of a service, and the words of its commands, divided into plain values and secrets. */
@@ -44,15 +50,34 @@ export class ServiceSecrets {
     const { environment, secrets, plainVariables = [] } = service.options;
     const all = [...membersOf(find(service.tree, "environment"))];
     if (all.length > MOST_VARIABLES)
-      service.report("refused", ["environment"], `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`);
+      service.report(
+        "refused",
+        ["environment"],
+        `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`,
+      );
     for (const [name] of all.filter(([name]) => name.startsWith("CDKTF_MESOS_")))
-      service.report("refused", ["environment", name], "names like this tell agents how to start a task; rename it");
+      service.report(
+        "refused",
+        ["environment", name],
+        "names like this tell agents how to start a task; rename it",
+      );
     const variables = all
       .slice(0, MOST_VARIABLES)
-      .filter(([name, { value }]) => value !== null && (own(environment, name) ?? own(secrets, name)) === undefined)
-      .map(([name, tree]) => ({ name, tree, value: tree.value as string, isPlain: plainVariables.includes(name) }));
-    const named = variables.filter(({ name, value, isPlain }) => !isPlain && isSecretName(name) && !HARMLESS_VALUE.test(value));
-    this.passwords = [...new Set(named.map(({ value }) => value))].filter(({ length }) => length >= SHORTEST_PASSWORD);
+      .filter(
+        ([name, { value }]) => value !== null && (own(environment, name) ?? own(secrets, name)) === undefined,
+      )
+      .map(([name, tree]) => ({
+        name,
+        tree,
+        value: tree.value as string,
+        isPlain: plainVariables.includes(name),
+      }));
+    const named = variables.filter(
+      ({ name, value, isPlain }) => !isPlain && isSecretName(name) && !HARMLESS_VALUE.test(value),
+    );
+    this.passwords = [...new Set(named.map(({ value }) => value))].filter(
+      ({ length }) => length >= SHORTEST_PASSWORD,
+    );
     for (const variable of variables) {
       const { name, tree, value, isPlain } = variable;
       const isSecret = value !== "" && !isPlain && (named.includes(variable) || this.isSecret(tree));
@@ -63,7 +88,11 @@ export class ServiceSecrets {
   /** Whether a value comes from `.env` or the shell, or has a password in it. */
   public isSecret(tree: Tree): boolean {
     const text = String(tree.value);
-    return this.foreignVariables(tree).length > 0 || hasPassword(text) || this.passwords.some((one) => text.includes(one));
+    return (
+      this.foreignVariables(tree).length > 0 ||
+      hasPassword(text) ||
+      this.passwords.some((one) => text.includes(one))
+    );
   }
 
   /** The words of a command, with a reference in place of each secret one. */
@@ -73,7 +102,8 @@ export class ServiceSecrets {
     const client = programs.find((word) => /^[\w/.-]*(?:mysql|mariadb|-cli|sqlcmd)\w*$/.test(word)) ?? "";
     return words.map((tree, index) => {
       const [word, before] = [tree.value as string, String(words[index - 1]?.value ?? "")];
-      const isSecret = this.isSecret(tree) || hasPassword(`${client} ${/^-[\w-]+$/.test(before) ? before : ""} ${word}`);
+      const isSecret =
+        this.isSecret(tree) || hasPassword(`${client} ${/^-[\w-]+$/.test(before) ? before : ""} ${word}`);
       if (word === "" || !isSecret) return word;
       const name = `${WORD_VARIABLE}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
@@ -91,13 +121,24 @@ export class ServiceSecrets {
       const tree = find(this.service.tree, ...path);
       for (const name of new Set(tree && below(tree))) {
         if (isSecretName(name))
-          this.service.report("refused", path, `cannot keep the value of ${name} secret; if it is none, list it in the property plainVariables`);
-        else this.service.report("decided", path, `the value of ${name} is in the Terraform configuration, as this key cannot be secret`);
+          this.service.report(
+            "refused",
+            path,
+            `cannot keep the value of ${name} secret; if it is none, list it in the property plainVariables`,
+          );
+        else
+          this.service.report(
+            "decided",
+            path,
+            `the value of ${name} is in the Terraform configuration, as this key cannot be secret`,
+          );
       }
     }
   }
 
   private foreignVariables({ variables = [] }: Tree): string[] {
-    return variables.filter((name) => name !== "COMPOSE_PROJECT_NAME" && !this.service.options.plainVariables?.includes(name));
+    return variables.filter(
+      (name) => name !== "COMPOSE_PROJECT_NAME" && !this.service.options.plainVariables?.includes(name),
+    );
   }
 }

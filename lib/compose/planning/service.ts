@@ -31,7 +31,11 @@ export class ComposeService {
 
   /** Runs a step for one of its keys. If that finds something unreadable, the key is refused. */
   public attempt<Result>(path: Path, step: () => Result): Result | undefined {
-    return this.findings.attempt((find(this.tree, ...path) ?? this.tree).at, ["services", this.name, ...path], step);
+    return this.findings.attempt(
+      (find(this.tree, ...path) ?? this.tree).at,
+      ["services", this.name, ...path],
+      step,
+    );
   }
 }
 
@@ -41,6 +45,9 @@ export function defined<Members extends object>(members: Members): Members {
 }
 
 /** The member of an object whose names come from a file, and so may be `constructor`. */
-export function own<Value>(members: Readonly<Record<string, Value>> | undefined, name: string): Value | undefined {
+export function own<Value>(
+  members: Readonly<Record<string, Value>> | undefined,
+  name: string,
+): Value | undefined {
   return members !== undefined && Object.hasOwn(members, name) ? members[name] : undefined;
 }

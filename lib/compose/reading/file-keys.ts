@@ -14,7 +14,10 @@ const volume = object({
 });
 
 const network = object({
-  ...idle("name driver driver_opts ipam enable_ipv4 enable_ipv6 attachable", "all tasks are on the cluster's network"),
+  ...idle(
+    "name driver driver_opts ipam enable_ipv4 enable_ipv6 attachable",
+    "all tasks are on the cluster's network",
+  ),
   ...missed("external internal", "all tasks are on the cluster's network"),
   ...LABELS,
 });
@@ -23,7 +26,10 @@ const network = object({
 const SOURCES = {
   file: carried(path, "its content"),
   environment: carried(text, "its content"),
-  ...refused("external driver driver_opts template_driver", "Docker does not keep it here; write file or environment"),
+  ...refused(
+    "external driver driver_opts template_driver",
+    "Docker does not keep it here; write file or environment",
+  ),
   ...idle("name", "its key names it"),
   ...LABELS,
 };
@@ -46,4 +52,3 @@ export const FILE: Shape = object({
   ...idle("version", "Compose ignores it too"),
   ...refused("models", "it needs a plugin of Docker; run the program as a service with an image"),
 });
-

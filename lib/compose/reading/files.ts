@@ -16,10 +16,15 @@ import { readYaml } from "./yaml-file";
  * @param including the files that include these
  * @throws Unreadable if one cannot be read
  */
-export function readFiles(files: readonly string[], reading: Reading, including: readonly string[] = []): Tree {
+export function readFiles(
+  files: readonly string[],
+  reading: Reading,
+  including: readonly string[] = [],
+): Tree {
   let whole: Tree = { at: { file: files[0] ?? reading.folder, line: 0 }, value: new Map() };
   for (const file of files) {
-    if (including.includes(file)) throw new Unreadable(`${JSON.stringify(file)} includes itself; remove the circle`);
+    if (including.includes(file))
+      throw new Unreadable(`${JSON.stringify(file)} includes itself; remove the circle`);
     for (const document of readDocuments(file, reading)) {
       const included = withIncluded(document, reading, [...including, file]);
       whole = merged(FILE, whole, withExtended(included, reading)) ?? whole;
@@ -34,7 +39,9 @@ export function withEnvFiles(reading: Reading, files: readonly string[] | undefi
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
   const standard = [join(reading.folder, ".env")].filter((file) => statsOf(file)?.isFile());
   for (const file of files ?? standard) {
-    const found = reading.findings.attempt({ file, line: 0 }, [], () => readEnvFile(file, { ...reading, lookup }));
+    const found = reading.findings.attempt({ file, line: 0 }, [], () =>
+      readEnvFile(file, { ...reading, lookup }),
+    );
     for (const [name, { value }] of found ?? []) values.set(name, value as string);
   }
   return { ...reading, lookup };
@@ -42,14 +49,21 @@ export function withEnvFiles(reading: Reading, files: readonly string[] | undefi
 
 /** The documents of one file, in their long form. */
 function readDocuments(file: string, reading: Reading): Tree[] {
-  const documents = readYaml(file, reading.budget.read(file), reading.budget).filter(({ value }) => value !== null);
+  const documents = readYaml(file, reading.budget.read(file), reading.budget).filter(
+    ({ value }) => value !== null,
+  );
   return documents.map((document) => {
     const { at, value } = document;
-    if (!isMapping(value)) throw new Fatal("a Compose file must be a mapping with services:, got something else", at);
+    if (!isMapping(value))
+      throw new Fatal("a Compose file must be a mapping with services:, got something else", at);
     if (!value.has("services") && [...value.values()].some((one) => find(one, "image") ?? find(one, "build")))
-      throw new Fatal("this is the format of version 1, which Compose no longer reads; put the services under services:", at);
+      throw new Fatal(
+        "this is the format of version 1, which Compose no longer reads; put the services under services:",
+        at,
+      );
     const count = membersOf(value.get("services")).size;
-    if (count > MOST_SERVICES) throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
+    if (count > MOST_SERVICES)
+      throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
     const used = { at, value: new Map([...value].filter(([key]) => !key.startsWith("x-"))) };
     const named = withProjectName(used, reading);
     return FILE.read(interpolated(used, [], named) as Tree, [], named);
@@ -72,7 +86,8 @@ function withIncluded(document: Tree, reading: Reading, including: readonly stri
     const part = reading.findings.attempt(entry.at, ["include", index], () =>
       readFiles(path, withEnvFiles({ ...reading, folder }, files), including),
     );
-    if (part !== undefined) whole = merged(FILE, whole, withMember(withContexts(part, folder), "name", undefined));
+    if (part !== undefined)
+      whole = merged(FILE, whole, withMember(withContexts(part, folder), "name", undefined));
   });
   const own = withMember(document, "include", undefined);
   return whole === undefined ? own : { ...(merged(FILE, whole, own) as Tree), at: document.at };
@@ -107,7 +122,9 @@ export function mapServices(document: Tree, change: (service: Tree, name: string
 function withExtended(document: Tree, reading: Reading): Tree {
   const others = new Map<string, Tree>([[document.at.file, document]]);
   const documentOf = (file: string): Tree => {
-    const [first] = others.has(file) ? [others.get(file)] : readDocuments(file, { ...reading, folder: dirname(file) });
+    const [first] = others.has(file)
+      ? [others.get(file)]
+      : readDocuments(file, { ...reading, folder: dirname(file) });
     others.set(file, first ?? { at: { file, line: 0 }, value: null });
     return others.get(file) as Tree;
   };
@@ -116,14 +133,22 @@ function withExtended(document: Tree, reading: Reading): Tree {
     if (reference === undefined || reference.tag === "!reset") return service;
     const { service: name, file: baseFile = file } = plain(reference) as { service: string; file?: string };
     const base = find(documentOf(baseFile), "services", name);
-    if (base === undefined) throw new Unreadable(`there is no service ${JSON.stringify(name)} to extend`, reference.at);
-    if (chain.includes(base)) throw new Unreadable("services extend each other in a circle; remove one", reference.at);
+    if (base === undefined)
+      throw new Unreadable(`there is no service ${JSON.stringify(name)} to extend`, reference.at);
+    if (chain.includes(base))
+      throw new Unreadable("services extend each other in a circle; remove one", reference.at);
     const whole = extended(base, baseFile, [...chain, base]);
     reading.budget.spend(reference.at, "values", sizeOf(whole));
-    return { ...(merged(SERVICE, whole, withMember(service, "extends", undefined)) as Tree), at: service.at, tag: service.tag };
+    return {
+      ...(merged(SERVICE, whole, withMember(service, "extends", undefined)) as Tree),
+      at: service.at,
+      tag: service.tag,
+    };
   };
   return mapServices(document, (service, name) =>
-    reading.findings.attempt(service.at, ["services", name, "extends"], () => extended(service, document.at.file, [service])),
+    reading.findings.attempt(service.at, ["services", name, "extends"], () =>
+      extended(service, document.at.file, [service]),
+    ),
   );
 }
 

@@ -42,6 +42,10 @@ export class Fatal extends Error {
 export class Findings {
   public readonly all: Finding[] = [];
 
+  public get hasRefusals(): boolean {
+    return this.all.some(({ level }) => level === "refused");
+  }
+
   public add(level: Level, at: Place, path: Path, text: string): void {
     this.all.push({ level, at, path, text });
   }

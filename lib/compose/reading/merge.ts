@@ -20,7 +20,8 @@ export function merged(shape: Shape, earlier: Tree | undefined, later: Tree): Tr
     }
     return { at: base?.at ?? later.at, value: members };
   }
-  if (!isList(value) || !isList(base?.value) || shape.identity === undefined) return { ...later, tag: undefined };
+  if (!isList(value) || !isList(base?.value) || shape.identity === undefined)
+    return { ...later, tag: undefined };
   const entries = [...base.value, ...value].map((entry) => [shape.identity?.(entry), entry] as const);
   return { at: base.at, value: [...new Map(entries).values()] };
 }

@@ -23,7 +23,11 @@ export interface Service {
   readonly entrypoint?: readonly string[] | null;
   /** With the variables of `env_file`. One without a value is `null`. */
   readonly environment?: Readonly<Record<string, string | null>>;
-  readonly env_file?: readonly { readonly path: string; readonly required?: boolean; readonly format?: "raw" }[];
+  readonly env_file?: readonly {
+    readonly path: string;
+    readonly required?: boolean;
+    readonly format?: "raw";
+  }[];
   readonly secrets?: readonly Grant[];
   readonly configs?: readonly Grant[];
   readonly volumes?: readonly Mount[];

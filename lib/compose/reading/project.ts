@@ -52,14 +52,23 @@ export function readProject(source: ProjectSource, findings: Findings): ReadProj
 function read(source: ProjectSource, findings: Findings): ReadProject {
   const files = source.files.flatMap((path) => (statsOf(path)?.isDirectory() ? filesIn(path) : [path]));
   const folder = dirname(files[0] as string);
-  const known = withEnvFiles({ findings, budget: new Budget(), lookup: source.shell, folder }, source.envFiles);
-  const ownName = basename(folder).toLowerCase().replace(/^[^a-z0-9]+|[^\w-]/g, "");
-  const lookup: Lookup = (name) => known.lookup(name) ?? (name === "COMPOSE_PROJECT_NAME" ? ownName : undefined);
+  const known = withEnvFiles(
+    { findings, budget: new Budget(), lookup: source.shell, folder },
+    source.envFiles,
+  );
+  const ownName = basename(folder)
+    .toLowerCase()
+    .replace(/^[^a-z0-9]+|[^\w-]/g, "");
+  const lookup: Lookup = (name) =>
+    known.lookup(name) ?? (name === "COMPOSE_PROJECT_NAME" ? ownName : undefined);
   const reading = { ...known, lookup };
   const whole = withContexts(readFiles(files, reading), folder);
   const all = [...membersOf(find(whole, "services")).keys()];
   if (all.length > MOST_SERVICES)
-    throw new Fatal(`an application must have at most ${MOST_SERVICES} services, got ${all.length}`, whole.at);
+    throw new Fatal(
+      `an application must have at most ${MOST_SERVICES} services, got ${all.length}`,
+      whole.at,
+    );
   const active = source.profiles ?? (lookup("COMPOSE_PROFILES") ?? "").split(",").map((one) => one.trim());
   const tree = mapServices(whole, (service, name) =>
     isActive(service, active) ? withVariables(service, name, reading) : undefined,
@@ -68,7 +77,11 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
 }
 
 function filesIn(folder: string): string[] {
-  const first = (names: readonly string[]) => names.map((name) => join(folder, name)).filter(statsOf).slice(0, 1);
+  const first = (names: readonly string[]) =>
+    names
+      .map((name) => join(folder, name))
+      .filter(statsOf)
+      .slice(0, 1);
   const main = first(NAMES);
   if (main.length === 0) throw new Unreadable(`the folder has none of ${NAMES.join(", ")}; name the file`);
   return [...main, ...first(NAMES.map((name) => name.replace(".", ".override.")))];
@@ -76,14 +89,18 @@ function filesIn(folder: string): string[] {
 
 function isActive(service: Tree, active: readonly string[]): boolean {
   const profiles = entriesOf(find(service, "profiles"));
-  return profiles.length === 0 || profiles.some(({ value }) => active.includes(value as string) || active.includes("*"));
+  return (
+    profiles.length === 0 ||
+    profiles.some(({ value }) => active.includes(value as string) || active.includes("*"))
+  );
 }
 
 /** Puts the variables of `env_file` into `environment`, and gives variables without a value that of `.env` or the shell. */
 function withVariables(service: Tree, name: string, reading: Reading): Tree {
   const own = completed(find(service, "environment"), reading.lookup);
   const fromFiles = new Map<string, Tree>();
-  const lookup: Lookup = (one) => reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
+  const lookup: Lookup = (one) =>
+    reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
   entriesOf(find(service, "env_file")).forEach((entry, index) => {
     const { path, required = true, format } = plain(entry) as Required<Service>["env_file"][number];
     if (!required && statsOf(path) === undefined) return;

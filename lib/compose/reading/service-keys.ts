@@ -2,8 +2,26 @@
 import { posix } from "node:path";
 import { carried, idle, missed, refused } from "./key-fates";
 import {
-  bytes, duration, flag, integer, listOf, mappingOf, mode, number, object, oneOf, oneOrMore, orList, orText, path,
-  refuse, resolvePath, scalar, type Shape, text, withShortForm,
+  bytes,
+  duration,
+  flag,
+  integer,
+  listOf,
+  mappingOf,
+  mode,
+  number,
+  object,
+  oneOf,
+  oneOrMore,
+  orList,
+  orText,
+  path,
+  refuse,
+  resolvePath,
+  scalar,
+  type Shape,
+  text,
+  withShortForm,
 } from "./shapes";
 import { command, healthTest, hosts, parseMount, parsePorts, splitVariable } from "./short-forms";
 import { derived, find, membersOf, type Tree, withMember } from "./tree";
@@ -35,39 +53,62 @@ function withDefaults(shape: Shape, defaults: object): Shape {
     ...shape,
     read(tree, ...rest) {
       const given = membersOf(shape.read(tree, ...rest));
-      return { ...tree, value: new Map([...membersOf(derived({ at: tree.at, value: null }, defaults)), ...given]) };
+      return {
+        ...tree,
+        value: new Map([...membersOf(derived({ at: tree.at, value: null }, defaults)), ...given]),
+      };
     },
   };
 }
 
 const build = orText(
   object({
-    context: carried(scalar("a folder", (value, reading) => (/^git@|:\/\//.test(value) ? value : resolvePath(value, reading)))),
+    context: carried(
+      scalar("a folder", (value, reading) =>
+        /^git@|:\/\//.test(value) ? value : resolvePath(value, reading),
+      ),
+    ),
     dockerfile: carried(text),
     dockerfile_inline: carried(text),
     target: carried(text),
     args: carried(variables),
     ...idle("cache_from cache_to no_cache no_cache_filter pull", "a deploy builds when a file has changed"),
-    ...idle("labels tags platforms provenance sbom", "the image is only for the cluster, and for linux/amd64"),
+    ...idle(
+      "labels tags platforms provenance sbom",
+      "the image is only for the cluster, and for linux/amd64",
+    ),
     ...missed("network extra_hosts isolation shm_size ulimits", "the builder runs with its own defaults"),
-    ...refused("additional_contexts secrets ssh privileged entitlements", "a deploy cannot pass it to the builder; build and push the image yourself, and name it in image"),
+    ...refused(
+      "additional_contexts secrets ssh privileged entitlements",
+      "a deploy cannot pass it to the builder; build and push the image yourself, and name it in image",
+    ),
   }),
   (context) => ({ context }),
 );
 
-const port = needing("target", withDefaults(
-  object({
-    ...{ target: carried(integer), published: carried(text), host_ip: carried(text), protocol: carried(text) },
-    ...{ mode: carried(text), name: carried(text), app_protocol: carried(text) },
-  }),
-  { mode: "ingress", protocol: "tcp" },
-));
+const port = needing(
+  "target",
+  withDefaults(
+    object({
+      ...{
+        target: carried(integer),
+        published: carried(text),
+        host_ip: carried(text),
+        protocol: carried(text),
+      },
+      ...{ mode: carried(text), name: carried(text), app_protocol: carried(text) },
+    }),
+    { mode: "ingress", protocol: "tcp" },
+  ),
+);
 
 const ports = listOf(
   {
     ...port,
     read: (tree, at, reading) =>
-      typeof tree.value === "object" ? port.read(tree, at, reading) : derived(tree, parsePorts(String(tree.value), tree, reading)),
+      typeof tree.value === "object"
+        ? port.read(tree, at, reading)
+        : derived(tree, parsePorts(String(tree.value), tree, reading)),
   },
   (entry) => ["host_ip", "published", "target", "protocol"].map((name) => memberText(entry, name)).join(" "),
 );
@@ -76,28 +117,46 @@ const longMount = object({
   ...{ type: carried(oneOf("volume", "bind", "tmpfs", "image", "npipe", "cluster")), source: carried(text) },
   target: carried(scalar("a path", (value) => posix.normalize(value).replace(/(?<=.)\/$/, ""))),
   read_only: carried(flag),
-  volume: carried(object({ subpath: carried(text), ...idle("nocopy labels", "an empty volume always gets the image's files") })),
+  volume: carried(
+    object({
+      subpath: carried(text),
+      ...idle("nocopy labels", "an empty volume always gets the image's files"),
+    }),
+  ),
   tmpfs: carried(object({ size: carried(bytes), mode: carried(mode) })),
   ...idle("bind consistency image", "nothing of an agent is mounted"),
 });
 
 const mount = orText(
-  needing("type", needing("target", {
-    ...longMount,
-    read(tree, at, reading) {
-      const read = longMount.read(tree, at, reading);
-      const source = memberText(read, "type") === "bind" ? find(read, "source") : undefined;
-      if (source === undefined) return read;
-      const isRelative = derived(source, !/^(?:[/~\\]|[a-z]:)/i.test(String(source.value)));
-      return withMember(withMember(read, "source", path.read(source, at, reading)), "isRelative", isRelative);
-    },
-  })),
+  needing(
+    "type",
+    needing("target", {
+      ...longMount,
+      read(tree, at, reading) {
+        const read = longMount.read(tree, at, reading);
+        const source = memberText(read, "type") === "bind" ? find(read, "source") : undefined;
+        if (source === undefined) return read;
+        const isRelative = derived(source, !/^(?:[/~\\]|[a-z]:)/i.test(String(source.value)));
+        return withMember(
+          withMember(read, "source", path.read(source, at, reading)),
+          "isRelative",
+          isRelative,
+        );
+      },
+    }),
+  ),
   parseMount,
 );
 
 /** The secrets or configs of a service. */
 function grants(folder: string): Shape {
-  const long = object({ source: carried(text), target: carried(text), uid: carried(text), gid: carried(text), mode: carried(mode) });
+  const long = object({
+    source: carried(text),
+    target: carried(text),
+    uid: carried(text),
+    gid: carried(text),
+    mode: carried(mode),
+  });
   return listOf(
     orText(needing("source", long), (source) => ({ source })),
     (entry) => posix.resolve(folder, memberText(entry, "target") || memberText(entry, "source")),
@@ -120,25 +179,40 @@ const healthcheck = object({
 });
 
 const resources = object({
-  limits: carried(object({
-    memory: carried(bytes, "`memoryLimitMiB`"),
-    ...idle("cpus pids", "a task may use all that is idle", number),
-  })),
-  reservations: carried(object({
-    memory: carried(bytes, "`memoryMiB`"),
-    cpus: carried(number, "`cpus`"),
-    ...refused("devices generic_resources", "tasks get no devices or GPUs; remove it, or run this service elsewhere"),
-  })),
+  limits: carried(
+    object({
+      memory: carried(bytes, "`memoryLimitMiB`"),
+      ...idle("cpus pids", "a task may use all that is idle", number),
+    }),
+  ),
+  reservations: carried(
+    object({
+      memory: carried(bytes, "`memoryMiB`"),
+      cpus: carried(number, "`cpus`"),
+      ...refused(
+        "devices generic_resources",
+        "tasks get no devices or GPUs; remove it, or run this service elsewhere",
+      ),
+    }),
+  ),
 });
 
 const deploy = object({
   replicas: carried(integer, "`replicas`"),
-  mode: carried(oneOf("replicated", "global", "replicated-job", "global-job"), "`replicated-job` is a job; `global` is one replica"),
+  mode: carried(
+    oneOf("replicated", "global", "replicated-job", "global-job"),
+    "`replicated-job` is a job; `global` is one replica",
+  ),
   resources: carried(resources),
-  update_config: carried(object({
-    order: carried(oneOf("start-first", "stop-first"), "`updateStrategy`"),
-    ...idle("parallelism delay failure_action monitor max_failure_ratio", "an update changes one replica after another, and is undone if it fails"),
-  })),
+  update_config: carried(
+    object({
+      order: carried(oneOf("start-first", "stop-first"), "`updateStrategy`"),
+      ...idle(
+        "parallelism delay failure_action monitor max_failure_ratio",
+        "an update changes one replica after another, and is undone if it fails",
+      ),
+    }),
+  ),
   ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
   ...idle("restart_policy", "a task that ends always starts again"),
   ...idle("placement", "use the properties agentGroup and spread"),
@@ -147,12 +221,17 @@ const deploy = object({
 
 const network = object({
   aliases: carried(texts, "`aliases`"),
-  ...refused("ipv4_address ipv6_address link_local_ips", "a task gets another address at each start; remove it, and use the service's name"),
+  ...refused(
+    "ipv4_address ipv6_address link_local_ips",
+    "a task gets another address at each start; remove it, and use the service's name",
+  ),
   ...idle("interface_name mac_address driver_opts priority gw_priority", "a task has one network interface"),
 });
 
-const ulimit = withShortForm({ ...object({ soft: carried(integer), hard: carried(integer) }), replaces: true }, (tree) =>
-  typeof tree.value === "object" ? undefined : derived(tree, { soft: tree.value, hard: tree.value }),
+const ulimit = withShortForm(
+  { ...object({ soft: carried(integer), hard: carried(integer) }), replaces: true },
+  (tree) =>
+    typeof tree.value === "object" ? undefined : derived(tree, { soft: tree.value, hard: tree.value }),
 );
 
 const envFile = orText(
@@ -164,25 +243,40 @@ const HOST = "a task gets nothing of its agent; remove it, or run this service e
 
 export const SERVICE: Shape = object({
   image: carried(text, "`image`"),
-  build: carried(build, "an [image from a folder](images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target` and `args`"),
+  build: carried(
+    build,
+    "an [image from a folder](images.md), with `context`, `dockerfile`, `dockerfile_inline`, `target` and `args`",
+  ),
   command: carried(command, "`args`"),
   entrypoint: carried(command, "`command`"),
   environment: carried(variables, "`environment` and [`secrets`](compose.md#secrets)"),
-  env_file: carried(oneOrMore(listOf(envFile, (entry) => memberText(entry, "path"))), "[`secrets`](compose.md#secrets)"),
+  env_file: carried(
+    oneOrMore(listOf(envFile, (entry) => memberText(entry, "path"))),
+    "[`secrets`](compose.md#secrets)",
+  ),
   secrets: carried(grants("/run/secrets"), "secret `files`"),
   configs: carried(grants("/"), "`files`"),
-  volumes: carried(listOf(mount, (entry) => memberText(entry, "target")), "[`volumes`, `files` or `tmpfs`](compose.md#data-and-files)"),
+  volumes: carried(
+    listOf(mount, (entry) => memberText(entry, "target")),
+    "[`volumes`, `files` or `tmpfs`](compose.md#data-and-files)",
+  ),
   volumes_from: carried(texts, "the other service's mounts"),
   tmpfs: carried(oneOrMore(texts), "`tmpfs`"),
   shm_size: carried(bytes, "`sharedMemoryMiB`"),
   read_only: carried(flag, "`readOnlyRoot`"),
   ports: carried(ports, "`ports`, which [opens nothing](compose.md#ports)"),
   expose: carried(texts, "`ports`, which [opens nothing](compose.md#ports)"),
-  depends_on: carried(orList(mappingOf(needing("condition", dependency)), (name) => [name, { condition: "service_started" }]), "[the order of a deploy](compose.md#order-health-and-jobs)"),
+  depends_on: carried(
+    orList(mappingOf(needing("condition", dependency)), (name) => [name, { condition: "service_started" }]),
+    "[the order of a deploy](compose.md#order-health-and-jobs)",
+  ),
   links: carried(texts, "that order, and `aliases`"),
   healthcheck: carried(healthcheck, "[`healthCheck`](compose.md#order-health-and-jobs)"),
   restart: carried(text, "the `tries` of a job; a task always starts again"),
-  networks: carried(orList(mappingOf(network), (name) => [name, {}]), "all services reach each other"),
+  networks: carried(
+    orList(mappingOf(network), (name) => [name, {}]),
+    "all services reach each other",
+  ),
   network_mode: carried(text, "only `bridge` and `default`"),
   container_name: carried(text, "`aliases`"),
   hostname: carried(text, "`localHostName` and `aliases`"),
@@ -201,15 +295,29 @@ export const SERVICE: Shape = object({
   deploy: carried(deploy),
   platform: carried(text, "only `linux/amd64`"),
   profiles: carried(texts, "read as by Compose"),
-  extends: carried(orText(needing("service", object({ service: carried(text), file: carried(path) })), (service) => ({ service })), "read as by Compose"),
-  ...idle("labels label_file annotations", "no proxy or other tool reads them; for a domain, use the property routes"),
+  extends: carried(
+    orText(needing("service", object({ service: carried(text), file: carried(path) })), (service) => ({
+      service,
+    })),
+    "read as by Compose",
+  ),
+  ...idle(
+    "labels label_file annotations",
+    "no proxy or other tool reads them; for a domain, use the property routes",
+  ),
   ...idle("logging attach", "the output goes to the agent's journal, and to cdktf-mesos logs"),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("init", "Mesos collects ended processes", flag),
   ...idle("develop", "it is for development"),
   ...idle("pull_policy pull_refresh_after", "the tag latest is pulled at each start, and others once"),
-  ...idle("cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset pids_limit blkio_config storage_opt", "a task may use all that is idle"),
-  ...idle("mem_swappiness memswap_limit oom_kill_disable oom_score_adj", "the agent decides about swap, and about tasks that use too much memory"),
+  ...idle(
+    "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset pids_limit blkio_config storage_opt",
+    "a task may use all that is idle",
+  ),
+  ...idle(
+    "mem_swappiness memswap_limit oom_kill_disable oom_score_adj",
+    "the agent decides about swap, and about tasks that use too much memory",
+  ),
   ...idle("mac_address domainname isolation cgroup_parent", "Mesos sets it"),
   ...missed("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
   ...missed("sysctls", "a task has the kernel's defaults"),
@@ -218,6 +326,9 @@ export const SERVICE: Shape = object({
   ...missed("ipc userns_mode cgroup uts", "each task has namespaces of its own"),
   ...refused("privileged use_api_socket", HOST, flag),
   ...refused("pid devices device_cgroup_rules gpus runtime credential_spec", HOST),
-  ...refused("pre_start post_start pre_stop", "tasks have no hooks; put the command into the entrypoint, or into a service that runs once"),
+  ...refused(
+    "pre_start post_start pre_stop",
+    "tasks have no hooks; put the command into the entrypoint, or into a service that runs once",
+  ),
   ...refused("provider models", "it needs a plugin of Docker; run the program as a service with an image"),
 });

@@ -56,7 +56,9 @@ export const text = scalar("a text", (value) => value);
 
 export const number = scalar("a number", (value) => Number(value.trim() || NaN));
 
-export const integer = scalar("a whole number", (value) => (/^[-+]?\d+$/.test(value) ? Number(value) : undefined));
+export const integer = scalar("a whole number", (value) =>
+  /^[-+]?\d+$/.test(value) ? Number(value) : undefined,
+);
 
 export const flag = scalar("true or false", (value) =>
   /^(?:true|y|yes|on|false|n|no|off)$/i.test(value) ? /^(?:t|y|on)/i.test(value) : undefined,
@@ -88,7 +90,8 @@ const SECONDS: Readonly<Record<string, number>> = {
 /** A duration in seconds. */
 export const duration = scalar("a duration like 1m30s", (value) => {
   const parts = [...value.slice(0, 100).matchAll(/([\d.]+)([a-zµ]+)/gy)];
-  if (parts.length === 0 || parts.map(([part]) => part).join("") !== value) return value === "0" ? 0 : undefined;
+  if (parts.length === 0 || parts.map(([part]) => part).join("") !== value)
+    return value === "0" ? 0 : undefined;
   return parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (SECONDS[unit] ?? NaN), 0);
 });
 
@@ -102,7 +105,9 @@ export const path = scalar("a path", resolvePath);
 
 /** Reads a part of a value. One that is unreadable is refused and left out, and one with `!reset` stays for the merge. */
 export function readPart(shape: Shape, tree: Tree, at: Path, reading: Reading): Tree | undefined {
-  return tree.tag === "!reset" ? tree : reading.findings.attempt(tree.at, at, () => shape.read(tree, at, reading));
+  return tree.tag === "!reset"
+    ? tree
+    : reading.findings.attempt(tree.at, at, () => shape.read(tree, at, reading));
 }
 
 /** A list. An entry that is read as a list, like a range of ports, becomes several. */
@@ -120,7 +125,12 @@ export function listOf(each: Shape, identity = (entry: Tree) => JSON.stringify(p
 }
 
 /** A mapping whose members have the shapes that a function gives. Those without a shape are left out. */
-function readMembers(tree: Tree, at: Path, reading: Reading, shapeOf: (name: string, member: Tree) => Shape | undefined): Tree {
+function readMembers(
+  tree: Tree,
+  at: Path,
+  reading: Reading,
+  shapeOf: (name: string, member: Tree) => Shape | undefined,
+): Tree {
   if (tree.value !== null && !isMapping(tree.value)) refuse(tree, "a mapping");
   const members = [...(tree.value ?? [])].flatMap(([name, one]) => {
     const shape = shapeOf(name, one);
@@ -140,7 +150,9 @@ export function object(keys: Keys): Shape {
   const unknown = (name: string): Shape => ({
     read() {
       const near = misspeltName(name.slice(0, 40), Object.keys(keys), 5);
-      throw new Unreadable(`Compose has no such key; ${near ? `did you mean "${near}"?` : "remove it, or check its indentation"}`);
+      throw new Unreadable(
+        `Compose has no such key; ${near ? `did you mean "${near}"?` : "remove it, or check its indentation"}`,
+      );
     },
   });
   const shapeOf = (name: string, { value, tag }: Tree): Shape | undefined => {
@@ -152,8 +164,14 @@ export function object(keys: Keys): Shape {
 }
 
 /** A shape that also has a short form, which `lengthen` turns into the long one. That returns `undefined` for other forms. */
-export function withShortForm(long: Shape, lengthen: (tree: Tree, at: Path, reading: Reading) => Tree | undefined): Shape {
-  return { ...long, read: (tree, at, reading) => long.read(lengthen(tree, at, reading) ?? tree, at, reading) };
+export function withShortForm(
+  long: Shape,
+  lengthen: (tree: Tree, at: Path, reading: Reading) => Tree | undefined,
+): Shape {
+  return {
+    ...long,
+    read: (tree, at, reading) => long.read(lengthen(tree, at, reading) ?? tree, at, reading),
+  };
 }
 
 /** A shape whose short form is a text or number. */

@@ -5,7 +5,8 @@ import { derived, isList, isMapping, type Tree } from "./tree";
 import type { Reading } from "./variables";
 import { splitWords } from "./words";
 
-const PORTS = /^(?:(?:\[?([\d.]*|[\da-f:.]*:[\da-f:.]*?)\]?:)??(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/i;
+const PORTS =
+  /^(?:(?:\[?([\d.]*|[\da-f:.]*:[\da-f:.]*?)\]?:)??(\d+(?:-\d+)?|):)?(\d+(?:-\d+)?)(?:\/(tcp|udp|sctp))?$/i;
 
 /** The long form of each port in a text like `127.0.0.1:8080-8081:80-81/udp`. */
 export function parsePorts(value: string, tree: Tree, { budget }: Reading): object[] {
@@ -29,14 +30,17 @@ export function parsePorts(value: string, tree: Tree, { budget }: Reading): obje
 export function portRange(value: string): number[] {
   const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(value) ?? [];
   const [first, last] = [Number(from), Number(to)];
-  return first >= 1 && last <= 65535 ? Array.from({ length: last - first + 1 }, (_, index) => first + index) : [];
+  return first >= 1 && last <= 65535
+    ? Array.from({ length: last - first + 1 }, (_, index) => first + index)
+    : [];
 }
 
 /** The long form of a mount like `./data:/data:ro`. Options for SELinux and for propagation mean nothing here. */
 export function parseMount(value: string, tree: Tree): object {
   const [drive = ""] = /^[a-z]:(?=[\\/].*:)/i.exec(value) ?? [];
   const parts = value.slice(drive.length).split(":");
-  if (parts.length > 3 || parts.includes("")) refuse(tree, 'a mount like "data:/var/lib/data" or "./app.conf:/etc/app.conf:ro"');
+  if (parts.length > 3 || parts.includes(""))
+    refuse(tree, 'a mount like "data:/var/lib/data" or "./app.conf:/etc/app.conf:ro"');
   const [first = "", target, options = ""] = parts;
   if (target === undefined) return { type: "volume", target: first };
   const source = drive + first;
@@ -70,7 +74,10 @@ export const command: Shape = {
       findings.add("warning", tree.at, at, text);
     }
     const literal = literalWords(tree.template);
-    return { ...tree, value: words.map((word) => derived(literal.has(word) ? { at: tree.at, value } : tree, word)) };
+    return {
+      ...tree,
+      value: words.map((word) => derived(literal.has(word) ? { at: tree.at, value } : tree, word)),
+    };
   },
 };
 
@@ -87,21 +94,32 @@ function literalWords(template = ""): ReadonlySet<string> {
 export const healthTest: Shape = withShortForm(command, (tree) =>
   typeof tree.value === "object"
     ? undefined
-    : { ...tree, value: [{ at: tree.at, value: "CMD-SHELL" }, { ...tree, tag: undefined }] },
+    : {
+        ...tree,
+        value: [
+          { at: tree.at, value: "CMD-SHELL" },
+          { ...tree, tag: undefined },
+        ],
+      },
 );
 
 const hostLine: Shape = {
   ...anything,
   read(tree) {
     const [, name, address] = /^([^=:]+)[=:]\[?(.+?)\]?$/.exec(String(tree.value).slice(0, 400)) ?? [];
-    return name === undefined ? refuse(tree, 'a host like "name=192.0.2.1"') : derived(tree, `${name}=${address}`);
+    return name === undefined
+      ? refuse(tree, 'a host like "name=192.0.2.1"')
+      : derived(tree, `${name}=${address}`);
   },
 };
 
 /** `extra_hosts`, as a list of `NAME=ADDRESS`. */
 export const hosts: Shape = withShortForm(listOf(hostLine), (tree, at, reading) => {
   if (!isMapping(tree.value)) return undefined;
-  const members = mappingOf(oneOrMore(listOf(text))).read(tree, at, reading).value as ReadonlyMap<string, Tree>;
+  const members = mappingOf(oneOrMore(listOf(text))).read(tree, at, reading).value as ReadonlyMap<
+    string,
+    Tree
+  >;
   const lines = [...members].flatMap(([name, { value }]) =>
     (isList(value) ? value : []).map((one) => derived(one, `${name}=${one.value as string}`)),
   );

@@ -20,7 +20,10 @@ const DEEPEST = 40;
 export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | undefined {
   const { at, value } = tree;
   if (isList(value))
-    return { ...tree, value: value.flatMap((one, index) => interpolated(one, [...path, index], reading) ?? []) };
+    return {
+      ...tree,
+      value: value.flatMap((one, index) => interpolated(one, [...path, index], reading) ?? []),
+    };
   if (isMapping(value)) {
     const members = [...value].flatMap(([key, one]) => {
       const member = interpolated(one, [...path, key], reading);
@@ -77,7 +80,10 @@ export class Template {
   private braced(depth: number, isUsed: boolean): string {
     const [name, operator] = [this.take(/[A-Za-z_]\w*/y), this.take(/:?[-+?]|\}/y)];
     if (name === undefined || operator === undefined || depth > DEEPEST)
-      throw new Unreadable("a variable must look like ${NAME} or ${NAME:-default}; for a plain $, write $$", this.at);
+      throw new Unreadable(
+        "a variable must look like ${NAME} or ${NAME:-default}; for a plain $, write $$",
+        this.at,
+      );
     if (operator === "}") return isUsed ? this.valueOf(name) : "";
     const value = this.reading.lookup(name);
     const isSet = operator.startsWith(":") ? Boolean(value) : value !== undefined;
@@ -88,7 +94,10 @@ export class Template {
     if (!takesArgument) return isSet ? this.valueOf(name) : "";
     if (!operator.endsWith("?")) return argument;
     const reason = this.source.slice(start, this.position - 1);
-    throw new Unreadable(`the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`, this.at);
+    throw new Unreadable(
+      `the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`,
+      this.at,
+    );
   }
 
   private valueOf(name: string): string {

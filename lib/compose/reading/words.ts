@@ -17,8 +17,14 @@ export function splitWords(command: string): { words: string[]; operator?: strin
   const all = () => (word === undefined ? words : [...words, word]);
   for (const [, blanks, single, double, escaped, other = ""] of command.matchAll(PART)) {
     if (/^["'\\]$/.test(other)) throw new Unreadable("a quote is never closed, or a backslash is at the end");
-    if (/^[;&|<>]$/.test(other)) return { words: other === ">" && /^\d/.test(word ?? "") ? words : all(), operator: other };
-    if (blanks === undefined) word = (word ?? "") + (single ?? double?.replace(/\\([^])/g, (_, one: string) => unescaped(one)) ?? (escaped === undefined ? other : unescaped(escaped)));
+    if (/^[;&|<>]$/.test(other))
+      return { words: other === ">" && /^\d/.test(word ?? "") ? words : all(), operator: other };
+    if (blanks === undefined)
+      word =
+        (word ?? "") +
+        (single ??
+          double?.replace(/\\([^])/g, (_, one: string) => unescaped(one)) ??
+          (escaped === undefined ? other : unescaped(escaped)));
     else if (word !== undefined) [words[words.length], word] = [word, undefined];
   }
   return { words: all() };

@@ -61,7 +61,8 @@ class Converter {
     const tag = node.tag === "!reset" || node.tag === "!override" ? node.tag : undefined;
     const tree: Tree = { at, tag, value: this.value(node, at, depth + 1) };
     const [values, characters] = [this.size.values - before.values, this.size.characters - before.characters];
-    if (node.anchor) this.anchors.set(node.anchor, { tree, size: { values, characters, depth: this.size.depth - depth } });
+    if (node.anchor)
+      this.anchors.set(node.anchor, { tree, size: { values, characters, depth: this.size.depth - depth } });
     this.size.depth = Math.max(before.depth, this.size.depth);
     return tree;
   }
@@ -91,7 +92,8 @@ class Converter {
       const at = key === null ? outer : this.placeOf(key.range[0]);
       const name = this.tree(key, at, depth).value;
       if (typeof name === "object") throw new Fatal("a key must be a text; put {{ or [ in quotes", at);
-      if (own.has(String(name))) throw new Fatal(`the key ${JSON.stringify(name)} is there twice; remove one`, at);
+      if (own.has(String(name)))
+        throw new Fatal(`the key ${JSON.stringify(name)} is there twice; remove one`, at);
       own.set(String(name), this.tree(value, at, depth));
     }
     const merged = own.get("<<");
@@ -113,7 +115,8 @@ class Converter {
 function plainScalar(text: string): Scalar {
   if (/^(?:|~|null|Null|NULL)$/.test(text)) return null;
   if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(text)) return /^t/i.test(text);
-  const [, sign, digits = ""] = /^([-+]?)([\d.].{0,400})$/.exec(text)?.map((part) => part.replace(/_/g, "")) ?? [];
+  const [, sign, digits = ""] =
+    /^([-+]?)([\d.].{0,400})$/.exec(text)?.map((part) => part.replace(/_/g, "")) ?? [];
   const number = Number(digits.replace(/^0(?=[0-7]+$)/, "0o") || NaN);
   if (!Number.isFinite(number)) return text;
   // A long number may be a key or an id, and must keep its digits.

@@ -59,7 +59,8 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
   const folder = findFolder(scope, source);
   const name = options.name ?? defaultName(source);
   validateTaskName(scope, name, "image.name");
-  const file = options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
+  const file =
+    options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
   const args = buildArguments(options);
   try {
     const dockerfile = options.dockerfileText ?? readText(file);
@@ -84,7 +85,11 @@ function validateOptions(scope: Construct, { folder, options }: ImageFolder): vo
   validateKinds(scope, options, { required: {}, optional: OPTIONS });
   const { buildArgs = {}, exclude = [], ...texts } = options;
   const named = Object.entries(buildArgs).map(([key, value]) => [`buildArgs.${key}`, value] as const);
-  for (const [property, text] of [...Object.entries({ folder, ...texts }), ...named, ...exclude.map((one) => ["exclude", one] as const)]) {
+  for (const [property, text] of [
+    ...Object.entries({ folder, ...texts }),
+    ...named,
+    ...exclude.map((one) => ["exclude", one] as const),
+  ]) {
     if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
       continue;
     const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
@@ -157,7 +162,12 @@ function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions)
 }
 
 /** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
-function listFiles(scope: Construct, folder: string, dockerfile: string, exclude: readonly string[]): ContextEntry[] {
+function listFiles(
+  scope: Construct,
+  folder: string,
+  dockerfile: string,
+  exclude: readonly string[],
+): ContextEntry[] {
   const names = [".dockerignore", ".containerignore"];
   const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
@@ -167,7 +177,10 @@ function listFiles(scope: Construct, folder: string, dockerfile: string, exclude
     const naming = lines.filter(
       (line) => /^\s*!/.test(line) && secret.ignores(line.trim().replace(/^!\s*(?:\.?\/)*/, "")),
     );
-    rules = [new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]), new DockerIgnore([...SECRET, ...naming])];
+    rules = [
+      new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]),
+      new DockerIgnore([...SECRET, ...naming]),
+    ];
   } catch (error) {
     throw new ValidationError(
       scope,

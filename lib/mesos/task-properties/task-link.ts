@@ -79,7 +79,11 @@ export function awaitedBy({
   startAfterJobs = [],
   startAfterTasks = [],
 }: Pick<LinkedTask, "links" | "startAfterJobs" | "startAfterTasks">): string[] {
-  return [...links.filter(startsAfter).map(({ taskName }) => taskName), ...startAfterJobs, ...startAfterTasks];
+  return [
+    ...links.filter(startsAfter).map(({ taskName }) => taskName),
+    ...startAfterJobs,
+    ...startAfterTasks,
+  ];
 }
 
 /** @throws ValidationError if a link has a number that is no port */
@@ -148,7 +152,9 @@ function cycleMessage(cycle: readonly LinkedTask[]): string {
   const [first] = cycle as [LinkedTask];
   const names = [...cycle, first].map(({ taskName }) => taskName).join(" → ");
   const orJobs = cycle.some(({ runsOnDeploy }) => runsOnDeploy) ? ", or a name from 'startAfterJobs'" : "";
-  const orTasks = cycle.some(({ startAfterTasks }) => startAfterTasks?.length) ? ", or one from 'startAfterTasks'" : "";
+  const orTasks = cycle.some(({ startAfterTasks }) => startAfterTasks?.length)
+    ? ", or one from 'startAfterTasks'"
+    : "";
   return (
     `${first.path}: 'links' must not make tasks wait for each other, got ${names}; ` +
     `remove 'startAfter' or 'restartAfter' from one of them${orJobs}${orTasks}`

@@ -104,7 +104,10 @@ export function validateSecrets(
   for (const [name, secret] of Object.entries(secrets)) {
     // Programs such as Elasticsearch have settings with dots in their names.
     if (!/^[A-Za-z_][\w.-]*$/.test(name)) {
-      throw new ValidationError(scope, `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`);
+      throw new ValidationError(
+        scope,
+        `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,
+      );
     }
     validateTaskSecret(scope, `${property}.${name}`, secret);
   }

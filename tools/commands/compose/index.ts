@@ -34,13 +34,20 @@ export const command: Command = new Command("compose")
   .option("--json", "print JSON")
   .addHelpText("after", HELP)
   .action((given: string[], { envFile: envFiles, profile: profiles, json }: Options) => {
-    const { inspectCompose } = require("../../new-project/inspect-compose") as typeof import("../../new-project/inspect-compose");
-    const { applicationName } = require("../../new-project/template-files") as typeof import("../../new-project/template-files");
+    const { inspectCompose } =
+      require("../../new-project/inspect-compose") as typeof import("../../new-project/inspect-compose");
+    const { applicationName } =
+      require("../../new-project/template-files") as typeof import("../../new-project/template-files");
     const { reportLines } = require("./report") as typeof import("./report");
     const files = given.length > 0 ? given : ["."];
     const first = path.resolve(files[0] as string);
     const folder = /\.(?:ya?ml|json)$/i.test(first) ? path.dirname(first) : first;
-    const inspection = inspectCompose({ files, envFiles, profiles, applicationName: applicationName(folder) });
+    const inspection = inspectCompose({
+      files,
+      envFiles,
+      profiles,
+      applicationName: applicationName(folder),
+    });
     print(json ? JSON.stringify(inspection, undefined, 2) : reportLines(inspection, files).join("\n"));
     process.exitCode = inspection.findings.refused.length > 0 ? 1 : 0;
   });

@@ -27,7 +27,9 @@ export function reportLines(inspection: Inspection, files: readonly string[]): s
       ? `It cannot run, for ${plural(findings.refused.length, "reason")}. Change the file, or override it with a second one.`
       : `It can run. To make a project for it: npx ${TOOLS_COMMAND} new FOLDER ${files.map((file) => `--compose ${shellWord(file)}`).join(" ")}`;
   return [
-    ...sections.flatMap(([title, lines]) => (lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""])),
+    ...sections.flatMap(([title, lines]) =>
+      lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],
+    ),
     verdict,
   ].map(printable);
 }
@@ -45,20 +47,31 @@ function runs({ services }: Inspection): string[] {
 function ports({ services, web }: Inspection): string[] {
   const lines = services.flatMap(({ name, taskName, ports: all }) => [
     ...all.slice(0, MOST_PORTS).map(({ port, protocol }) => {
-      const way = protocol === "tcp" ? `you reach it with: npx ${COMMAND} connect ${taskName} ${port}` : "needs publishedPorts";
+      const way =
+        protocol === "tcp"
+          ? `you reach it with: npx ${COMMAND} connect ${taskName} ${port}`
+          : "needs publishedPorts";
       return `${name} ${port}/${protocol}: ${way}`;
     }),
     ...(all.length > MOST_PORTS ? [`${name}: ${all.length - MOST_PORTS} more`] : []),
   ]);
   if (web === undefined) return lines.length > 0 ? lines : ["the file publishes no port"];
-  return [...lines, `for the web page, write in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`];
+  return [
+    ...lines,
+    `for the web page, write in services: ${propertyName(web.service)}: { routes: [{ port: ${web.port} }] }`,
+  ];
 }
 
 function data({ services }: Inspection): string[] {
-  return services.flatMap(({ name, data: folders }) => folders.map(({ path, folder }) => `${name} ${path}, in ${folder}`));
+  return services.flatMap(({ name, data: folders }) =>
+    folders.map(({ path, folder }) => `${name} ${path}, in ${folder}`),
+  );
 }
 
 function secrets({ services }: Inspection): string[] {
-  const shown = (secret: string) => secret.replace(/^CDKTF_MESOS_WORD_([A-Z]+)_\d+$/, (_, key: string) => `a part of ${key.toLowerCase()}`);
-  return services.flatMap(({ name, secrets: names }) => (names.length === 0 ? [] : `${name}: ${[...new Set(names.map(shown))].join(", ")}`));
+  const shown = (secret: string) =>
+    secret.replace(/^CDKTF_MESOS_WORD_([A-Z]+)_\d+$/, (_, key: string) => `a part of ${key.toLowerCase()}`);
+  return services.flatMap(({ name, secrets: names }) =>
+    names.length === 0 ? [] : `${name}: ${[...new Set(names.map(shown))].join(", ")}`,
+  );
 }

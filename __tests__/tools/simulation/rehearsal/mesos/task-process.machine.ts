@@ -151,6 +151,16 @@ describeAsRoot("the process of a task, started by the programs of an agent", () 
     expect((await run("server", props, "healthy.: 1")).said).not.toContain("TASK_KILL");
   });
 
+  it("gets the secret words of its command and its check, but not their variables", async () => {
+    const environment = { CDKTF_MESOS_WORD_1: "a 'b' $c" };
+    const script = 'test "$0" = "a \'b\' \\$c" && ! env | grep WORD';
+    const words = (rest: string) => ["sh", "-c", script + rest, "$(CDKTF_MESOS_WORD_1)"];
+    const healthCheck = HealthCheck.exec(words(""), { intervalSec: 1 });
+    const props = { args: words(" && echo yes && exec busybox sleep 99"), environment, healthCheck };
+
+    expect((await run("server", props, "healthy.: 1")).stdout).toBe("yes\n");
+  });
+
   it("stays when it is unhealthy, if it may, and shows the output of the check", async () => {
     const options = { intervalSec: 1, graceSec: 0, consecutiveFailures: 1, restartWhenUnhealthy: false };
     const healthCheck = HealthCheck.exec(["grep", "CapEff", "/proc/self/status", "/none"], options);

@@ -12,6 +12,14 @@ refuse() {
   exit 1
 }
 
+# Secret words of a command come in variables CDKTF_MESOS_WORD_…, and the command has $(NAME) in their places.
+insert_secret_words() {
+  [[ $info == *'"$(CDKTF_MESOS_WORD_'* ]] || return 0
+  info=$(jq --compact-output '
+    ([.environment.variables[] | select(.name | startswith("CDKTF_MESOS_WORD_")) | {key: "$(\(.name))", value}] | from_entries) as $words
+    | .command |= ((.value, .arguments[]?) |= ($words[.] // .))' <<<"$info")
+}
+
 # Mesos has put the arguments after the entrypoint, or after the first word of the image's command. Without any, it has kept the command.
 replace_command() {
   local given=${settings[ARGS]:-} entrypoint=${settings[IMAGE_ENTRYPOINT]:-}
@@ -74,7 +82,7 @@ stop_signal() {
 
 # Writes for check-task how the task runs, as texts that each end with NUL. Those of the image come last, as they may hold NUL.
 prepare_check() {
-  local words=${settings[IMAGE_CHECK]:-[]} groups=''
+  local words=${settings[IMAGE_CHECK]:-[]} groups='' name
   if [[ ${settings[HEALTH_CHECK]} == image && $words == '[]' ]]; then
     refuse "the image has no HEALTHCHECK; use another 'healthCheck' than HealthCheck.fromImage"
   fi
@@ -87,6 +95,9 @@ prepare_check() {
       | (.bounding_capabilities.capabilities // $all | map(. as $name | $all | index($name) | values | tostring) | join(" ")),
         .working_directory, ($words | length), $words[], (.environment.variables[] | "\(.name)=\(.value)")
       | "\(.)\u0000"' <<<"$MESOS_CONTAINERIZER_LAUNCH_INFO"
+    for name in "${!settings[@]}"; do
+      if [[ $name == WORD_* ]]; then printf '%s\0' "CDKTF_MESOS_$name=${settings[$name]}"; fi
+    done
   } >"$TASK_STATE/settings"
 }
 
