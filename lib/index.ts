@@ -1,6 +1,6 @@
 export { ComposeApplication } from "./compose/compose-application";
 export { ComposeApplicationProps } from "./compose/compose-application-props";
-export { ComposeMount, ComposeServiceOptions } from "./compose/compose-service-options";
+export { ComposeMount, ComposeServiceOptions } from "./compose/planning/compose-service-options";
 export { CostReport, CostReportProps } from "./guard/cost-report";
 export { SecurityCheck } from "./guard/finding";
 export { SecurityGuard } from "./guard/security-guard";

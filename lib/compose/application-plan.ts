@@ -6,7 +6,7 @@ import { originalProject } from "../mesos/images/image-plan";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../private/property-kinds";
 import type { ComposeApplicationProps } from "./compose-application-props";
-import { ComposeMount, type ComposeServiceOptions } from "./compose-service-options";
+import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
 import { type Finding, Findings } from "./reading/findings";
@@ -99,8 +99,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
     found,
   );
-  if (read !== undefined && !found.hasRefusals)
-    validateNames(scope, options, read);
+  if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read);
   const services =
     read === undefined
       ? []

@@ -1,6 +1,6 @@
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import type { IVolume } from "../mesos/volumes/volume";
-import type { ComposeServiceOptions } from "./compose-service-options";
+import type { ComposeServiceOptions } from "./planning/compose-service-options";
 
 /** Properties for `ComposeApplication`. */
 export interface ComposeApplicationProps {

@@ -12,7 +12,7 @@ import { TASK_RULES, type TaskRule } from "../mesos/task-properties/task-rules";
 import type { IVolume } from "../mesos/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
-import { ComposeMount } from "./compose-service-options";
+import { ComposeMount } from "./planning/compose-service-options";
 import type { ComposeService, Properties } from "./planning/service";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";

@@ -4,7 +4,7 @@ import { Construct } from "constructs";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
-import { ComposeMount } from "./compose-service-options";
+import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication, VOLUME_GIB } from "./declaration";
 import type { PlannedService } from "./planning/plan";
 import { findingLines, type Level, pathFrom } from "./reading/findings";

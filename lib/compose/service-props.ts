@@ -2,7 +2,7 @@ import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { TaskFile } from "../mesos/task-properties/task-file";
 import type { TaskVolume } from "../mesos/task-properties/task-volume";
 import type { IVolume } from "../mesos/volumes/volume";
-import { ComposeMount, type ComposeServiceOptions } from "./compose-service-options";
+import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";
 import { replicasOf } from "./planning/resources";

@@ -1,7 +1,7 @@
 /** Decides what becomes of a path of this computer that a service mounts: data, files to upload, or nothing. */
 import * as fs from "node:fs";
 import { basename } from "node:path";
-import { ComposeMount } from "../compose-service-options";
+import { ComposeMount } from "./compose-service-options";
 import { statsOf } from "../reading/budget";
 import type { Level } from "../reading/findings";
 

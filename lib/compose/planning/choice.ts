@@ -1,5 +1,5 @@
 /** Chooses the services and keys that are to run, and reports the keys that are not carried out. */
-import type { ComposeServiceOptions } from "../compose-service-options";
+import type { ComposeServiceOptions } from "./compose-service-options";
 import { FILE } from "../reading/file-keys";
 import { mapServices } from "../reading/files";
 import type { Finding, Findings } from "../reading/findings";

@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
 import type { TaskTmpfs } from "../../mesos/task-properties/mount-options";
-import { ComposeMount } from "../compose-service-options";
+import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";

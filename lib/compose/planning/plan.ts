@@ -1,5 +1,5 @@
 import { sha256 } from "../../private/hash";
-import type { ComposeServiceOptions } from "../compose-service-options";
+import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";

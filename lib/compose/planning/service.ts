@@ -1,6 +1,6 @@
 import type { MesosJobProps } from "../../mesos/jobs/mesos-job-props";
 import type { MesosTaskProps } from "../../mesos/task-properties/mesos-task-props";
-import type { ComposeServiceOptions } from "../compose-service-options";
+import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings, Level } from "../reading/findings";
 import type { Service } from "../reading/model";
 import { find, type Path, plain, type Tree } from "../reading/tree";
