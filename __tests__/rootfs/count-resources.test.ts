@@ -9,6 +9,41 @@ const MIB = Math.floor(
   (Number(/^MemTotal: *(\d+) kB$/m.exec(readFileSync("/proc/meminfo", "utf8"))?.[1]) * 7) / 8 / 1024 - 1024,
 );
 
+describe("the resources of a host that is renewed", () => {
+  let sandbox: NodeSandbox;
+
+  beforeEach(() => {
+    sandbox = new NodeSandbox("agent", "host");
+    sandbox.command("nproc", "echo 4");
+  });
+  afterEach(() => sandbox.remove());
+
+  /** Sets the facts twice, as a second run must change nothing. */
+  async function offered(declared: string, known?: string): Promise<string> {
+    sandbox.write(
+      "etc/cdktf-mesos/node.env",
+      `NODE_ROLE=agent\nHOST_ADDRESS=\nMESOS_RESOURCES="${declared}"\n`,
+    );
+    sandbox.write("etc/cdktf-mesos/facts.env", known === undefined ? "" : `MESOS_RESOURCES="${known}"\n`);
+    const configure = 'node_settings; node_write "$NODE_ETC/facts.env" 0644 place_facts';
+    const script = `${configure}; ${configure}; node_settings; printf %s "$MESOS_RESOURCES"`;
+    return (await sandbox.shell(["node", "place"], script)).stdout;
+  }
+
+  it("are counted if it has offered none", async () => {
+    expect(await offered(`${PORTS};level-1:1`)).toBe(`cpus:4;mem:${MIB};${PORTS};level-1:1`);
+  });
+
+  it.each([
+    ["counted", `${PORTS};level-1:1`],
+    ["declared smaller", "cpus:1;mem:512;ports:[80-80];level-1:1"],
+  ])("get a new level, and none shrinks or goes, if they are %s", async (_, declared) => {
+    const known = `cpus:8;mem:99999;${PORTS};old-level-1:1`;
+
+    expect(await offered(declared, known)).toBe(`${known};level-1:1`);
+  });
+});
+
 describe("count-resources", () => {
   let sandbox: NodeSandbox;
 

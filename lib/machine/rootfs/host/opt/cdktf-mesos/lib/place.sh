@@ -17,8 +17,20 @@ place_facts() {
   # shellcheck disable=SC2153 # of node.env
   address=$HOST_ADDRESS zone=none type=host
   if [[ $NODE_ROLE == agent ]]; then
-    printf 'MESOS_RESOURCES="%s"\n' "$(place_resources "$MESOS_RESOURCES")"
+    printf 'MESOS_RESOURCES="%s"\n' "$(place_offer)"
   fi
+}
+
+# Resources that the agent has offered so far, and the declared ones that it lacks, such as a higher level. None may shrink or go, or
+# Mesos refuses the agent: https://github.com/apache/mesos/blob/1.11.0/docs/agent-recovery.md
+place_offer() {
+  local offer declared resource
+  offer=$(place_resources "$MESOS_RESOURCES")
+  IFS=';' read -ra declared < <(sed -n 's/^MESOS_RESOURCES="\(.*\)"$/\1/p' "$NODE_ETC/node.env")
+  for resource in "${declared[@]}"; do
+    if [[ ";$offer" != *";${resource%%:*}:"* ]]; then offer+=";$resource"; fi
+  done
+  echo "$offer"
 }
 
 # Declared resources, with the CPUs and memory of this host if none are among them.

@@ -7,12 +7,12 @@ RENEWAL=$INVENTORY/renewal
 # A restart of these interrupts Mesos, so they get one only if their definitions have changed.
 RENEWAL_UNITS=(zookeeper mesos-master mesos-dns mesos-agent)
 
-# Prints the checksum of a unit's definition, and its name.
+# Prints the checksum of a unit's definition, with the agent's resources, and its name.
 renewal_checksum() {
   {
     systemctl cat "$1.service" || true
     if [[ $1 == mesos-master || $1 == mesos-agent ]]; then cat "$NODE_ETC/acls.json"; fi
-    if [[ $1 == mesos-agent ]]; then grep --only-matching ';level-[0-9]*' "$NODE_ETC/node.env" || true; fi
+    if [[ $1 == mesos-agent ]]; then grep '^MESOS_RESOURCES=' "$NODE_ETC/facts.env" || true; fi
   } 2>/dev/null | sed '/^#/d' | cksum | sed "s/ .*/ $1/"
 }
 
@@ -32,7 +32,7 @@ renewal_begin() {
   trap inventory_end EXIT
   if [[ ! -e $RENEWAL ]]; then node_write "$RENEWAL" 0644 renewal_checksums; fi
   (node_lock && bash "$1/bin/install-node")
-  # Mesos refuses an agent that comes back with other resources before its next boot.
+  # Mesos refuses an agent that comes back with less memory or fewer CPUs before its next boot.
   touch /run/cdktf-mesos-counted
 }
 
