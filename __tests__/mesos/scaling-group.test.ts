@@ -4,6 +4,7 @@ import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
 import { TerraformVariable } from "cdktf";
 import { MesosTask } from "../../lib/mesos/mesos-task";
+import { leanAgentArchive } from "../../lib/mesos/node/node-files";
 import type { ScalingGroupProps } from "../../lib/mesos/agent-group";
 import { userDataFiles } from "../../tools/stacks/user-data";
 import { testCluster, testStack } from "../support/stacks";
@@ -42,11 +43,16 @@ describe("a group that AWS scales", () => {
     expect(Buffer.from(userData, "base64").length).toBeLessThanOrEqual(15_000);
   });
 
-  it("lets their role read one secret and complete one hook, and masters see which machines exist", () => {
+  it("lets their role read its secrets and complete one hook, and masters see which machines exist", () => {
     const statements = resourcesOf(stack, IamRolePolicy).map(({ role, policy }: Block) => [
       /Masters|Burst/.exec(role)?.[0],
-      ...[...String(policy).matchAll(/"Action":"([^"]+)","Resource":"(.+?)"\}/g)].map(
-        ([, action, resource]) => [action, resource],
+      ...[...String(policy).matchAll(/"Action":"([^"]+)","Resource":(.+?["\]])\}/g)].map(
+        ([, action, resource]) => [
+          action,
+          ...String(resource)
+            .replace(/^\[?"|"\]?$/g, "")
+            .split('","'),
+        ],
       ),
     ]);
 
@@ -56,7 +62,9 @@ describe("a group that AWS scales", () => {
         "Burst",
         [
           "secretsmanager:GetSecretValue",
-          expect.stringMatching(/^\$\{aws_secretsmanager_secret\.\w+\.arn\}$/),
+          ...["Secret", "Files1"].map((id): unknown =>
+            expect.stringMatching(`^\\$\\{aws_secretsmanager_secret\\.\\w+_${id}_\\w+\\.arn\\}$`),
+          ),
         ],
         [
           "autoscaling:CompleteLifecycleAction",
@@ -66,15 +74,35 @@ describe("a group that AWS scales", () => {
     ]);
   });
 
-  it("has room for 15 KB of logins in its secret", () => {
+  // If it needs another one, correct docs/costs.md.
+  it("has its files in one more secret, which machines can read before they look for it", () => {
+    const { aws_secretsmanager_secret: secrets, aws_secretsmanager_secret_version: versions } =
+      configurationOf(stack).resource;
+    const version = (id: string) => Object.entries<Block>(versions).find(([key]) => key.includes(id))?.[1];
+
+    expect(
+      Object.values<Block>(secrets)
+        .map((secret) => secret.name)
+        .sort(),
+    ).toEqual(["demo/agent-burst", "demo/agent-burst/files-1"]);
+    expect(version("FilesValue1")?.secret_string_wo).toBe(leanAgentArchive());
+    expect(version("SecretValue")?.depends_on).toEqual([
+      expect.stringContaining("_Rights_"),
+      expect.stringContaining("_FilesValue1_"),
+    ]);
+  });
+
+  it("has room for 45 KB of logins in its secret", () => {
     const other = testStack();
     const logins = new TerraformVariable(other, "logins", { type: "string" });
     logins.addOverride("ephemeral", true);
     const registryAuth = logins.stringValue;
     testCluster(other, { registryAuth }).addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 3 });
-    const [{ lifecycle }] = resourcesOf(other, SecretsmanagerSecretVersion) as [Block];
+    const { lifecycle } = resourcesOf(other, SecretsmanagerSecretVersion).find(
+      (one: Block) => one.lifecycle,
+    ) as Block;
 
-    expect(Number(/(\d+) bytes/.exec(lifecycle.precondition[0].error_message)?.[1])).toBeGreaterThan(15_000);
+    expect(Number(/(\d+) bytes/.exec(lifecycle.precondition[0].error_message)?.[1])).toBeGreaterThan(45_000);
   });
 
   it("finds its image when that is deprecated", () => {
@@ -84,13 +112,11 @@ describe("a group that AWS scales", () => {
   });
 
   it("hands the secret over in an argument that no state contains", () => {
-    const [version] = resourcesOf(stack, SecretsmanagerSecretVersion) as [Block];
+    const keys = resourcesOf(stack, SecretsmanagerSecretVersion).flatMap((one: Block) => Object.keys(one));
 
-    expect(Object.keys(version).filter((key) => key.startsWith("secret_"))).toEqual([
-      "secret_id",
-      "secret_string_wo",
-      "secret_string_wo_version",
-    ]);
+    expect(new Set(keys.filter((key) => key.startsWith("secret_")))).toEqual(
+      new Set(["secret_id", "secret_string_wo", "secret_string_wo_version"]),
+    );
   });
 
   it("may have more agents than Terraform knows", () => {

@@ -34,6 +34,7 @@ describe("scripts", () => {
         const [role, ...folder] = part.split("/");
         return ["lib/machine/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
       }),
+      "lib/mesos/cluster/node",
       "lib/mesos/hosts/node",
       "lib/mesos/launcher",
       "lib/mesos/routes/node",

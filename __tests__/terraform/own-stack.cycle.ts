@@ -70,8 +70,8 @@ describeTerraform("a cluster on AWS in a stack of your own", () => {
     const withLogin = (length: number) =>
       `-var=logins=${JSON.stringify({ auths: { "registry.example": { auth: btoa(`me:${"a".repeat(0.75 * length)}`) } } })}`;
 
-    expect(await refusal(stack, withLogin(14_000))).toBe("none");
-    expect(await refusal(stack, withLogin(17_000))).toMatch(/'registryAuth' must have at most 1\d{4} bytes/);
+    expect(await refusal(stack, withLogin(45_000))).toBe("none");
+    expect(await refusal(stack, withLogin(49_000))).toMatch(/'registryAuth' must have at most 4\d{4} bytes/);
   });
 
   it("keeps its region, also if an earlier release has not recorded it", async () => {

@@ -15,7 +15,7 @@ export interface ScalingGroupConfig extends Omit<NodeGroupProps, "typeRefusal"> 
   readonly subnetIds: string[];
   /** Gives the user-data once all tasks are declared, and something of the same size before. */
   readonly userData: () => CloudConfig;
-  /** Name in AWS of the secret with the machines' passwords and files. */
+  /** Name in AWS of the secret with the machines' passwords. The names of those with their files begin with it. */
   readonly secretName: string;
   /** Terraform expression for the passwords, as lines `NAME="value"`. */
   readonly passwords: string;

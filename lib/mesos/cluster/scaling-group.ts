@@ -7,6 +7,7 @@ import { Fn, type ITerraformDependable, TerraformLocal, type TerraformResourceLi
 import { Construct } from "constructs";
 import { sha256 } from "../../private/hash";
 import { tags } from "../../private/tags";
+import { archiveParts, fetcherArchive, SECRET_CHARACTERS } from "./group-files";
 import { NodeInstanceProfile } from "./instance-profile";
 import { createTemplate, outdatedInGroup } from "./launch-template";
 import { explainKeyGrant } from "./volume-key-grant";
@@ -16,7 +17,8 @@ import type { ScalingGroupConfig } from "./scaling-group-config";
  * Agents whose number AWS changes, so no Terraform gives them their secrets. They read them with a role that has no other right,
  * except to tell the group that they have left the cluster, and to write to `taskLogs`.
  *
- * Terraform sends the secrets to AWS in a write-only argument, which neither a plan nor the state contains.
+ * Terraform sends the passwords to AWS in a write-only argument, which neither a plan nor the state contains. The machines' files take
+ * as many more secrets as they need.
  *
  * A changed template applies to machines that AWS starts later. Without `instance_refresh`, Terraform replaces none.
  */
@@ -33,21 +35,17 @@ export class ScalingGroup extends Construct {
   ) {
     super(scope, id);
     if (config.volumeKeyArn !== undefined) explainKeyGrant(this, config.volumeKeyArn);
-    const secret = new AwsSecret(this, "Secret", {
-      name: config.secretName,
-      description: `Passwords and files with which agents of ${config.groupName} join their cluster`,
-      // Otherwise the name stays taken for a month after a destroy.
-      recoveryWindowInDays: 0,
-      tags: this.tags,
-    });
-    const value = this.storeSecret(secret);
+    const secret = this.createSecret("Secret", config.secretName, "Passwords");
+    const parts = archiveParts(config.files).map((text, index) => this.storePart(index + 1, text));
     const profile = new NodeInstanceProfile(this, "InstanceProfile", {
       owner: config.owner,
       part: config.part,
       description: `Agents of ${config.groupName}; may read what they need to join, and say that they have left`,
     });
     this.roleArn = profile.roleArn;
-    const rights = this.grantRights(profile, secret);
+    const rights = this.grantRights(profile, secret, parts);
+    // Machines look for the parts as soon as they have read this value.
+    const value = this.storePasswords(secret, [rights, ...parts.map((part) => part.value)]);
     config.taskLogs?.allow(profile, profile.roleArn);
     this.letMastersLook();
     const template = createTemplate(this, config, profile.instanceProfileName);
@@ -59,22 +57,44 @@ export class ScalingGroup extends Construct {
     return tags(this.config.owner, this.config.part);
   }
 
-  private storeSecret(secret: AwsSecret): AwsSecretVersion {
-    const { passwords, files, registryAuth } = this.config;
+  private createSecret(id: string, name: string, content: string): AwsSecret {
+    return new AwsSecret(this, id, {
+      name,
+      description: `${content} with which agents of ${this.config.groupName} join their cluster`,
+      // Otherwise the name stays taken for a month after a destroy.
+      recoveryWindowInDays: 0,
+      tags: this.tags,
+    });
+  }
+
+  /** The files are not confidential. The write-only argument only keeps the state small. */
+  private storePart(number: number, text: string): StoredPart {
+    const secret = this.createSecret(`Files${number}`, `${this.config.secretName}/files-${number}`, "Files");
+    const value = new AwsSecretVersion(this, `FilesValue${number}`, {
+      secretId: secret.id,
+      secretStringWo: text,
+      secretStringWoVersion: versionOf(text),
+    });
+    return { secret, value };
+  }
+
+  private storePasswords(secret: AwsSecret, dependsOn: ITerraformDependable[]): AwsSecretVersion {
+    const { passwords, files, registryAuth, secretsVersion = "" } = this.config;
     const secrets = new TerraformLocal(this, "Passwords", passwords).asString;
+    const fetcher = fetcherArchive();
     return new AwsSecretVersion(this, "SecretValue", {
       secretId: secret.id,
-      secretStringWo: Fn.jsonencode({ secrets, files }),
-      // Terraform sends the value again when this number changes. It depends on the files and a given version, because nothing
-      // that is derived from a password may be in the state.
-      secretStringWoVersion: parseInt(sha256(files + (this.config.secretsVersion ?? "")).slice(0, 7), 16),
+      secretStringWo: Fn.jsonencode({ secrets, files: fetcher }),
+      // Nothing that is derived from a password may be in the state. Other files may need other passwords.
+      secretStringWoVersion: versionOf(fetcher + files + secretsVersion),
       lifecycle: registryAuth === undefined ? undefined : this.roomFor(registryAuth),
+      dependsOn,
     });
   }
 
   /** Stops a plan with logins that do not fit into the secret. Only Terraform knows them. */
   private roomFor(registryAuth: string): TerraformResourceLifecycle {
-    const characters = SECRET_CHARACTERS - PASSWORD_CHARACTERS - JSON.stringify(this.config.files).length;
+    const characters = SECRET_CHARACTERS - PASSWORD_CHARACTERS - fetcherArchive().length;
     const bytes = 3 * Math.floor(characters / 4);
     const logins = new TerraformLocal(this, "Logins", Fn.base64encode(registryAuth));
     const errorMessage =
@@ -84,17 +104,22 @@ export class ScalingGroup extends Construct {
     return { precondition: [{ condition, errorMessage }] };
   }
 
-  private grantRights(profile: NodeInstanceProfile, secret: AwsSecret): AwsRolePolicy {
+  private grantRights(
+    profile: NodeInstanceProfile,
+    secret: AwsSecret,
+    parts: readonly StoredPart[],
+  ): AwsRolePolicy {
     const [partition, region, account] = [1, 3, 4].map((index) =>
       Token.asString(Fn.element(Fn.split(":", secret.arn), index)),
     );
     const groups = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*`;
+    const secrets = [secret.arn, ...parts.map((part) => part.secret.arn)];
     return new AwsRolePolicy(this, "Rights", {
       role: Fn.basename(profile.roleArn),
       policy: JSON.stringify({
         Version: "2012-10-17",
         Statement: [
-          { Effect: "Allow", Action: "secretsmanager:GetSecretValue", Resource: secret.arn },
+          { Effect: "Allow", Action: "secretsmanager:GetSecretValue", Resource: secrets },
           {
             Effect: "Allow",
             Action: "autoscaling:CompleteLifecycleAction",
@@ -139,8 +164,16 @@ export class ScalingGroup extends Construct {
   }
 }
 
-/** @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
-const SECRET_CHARACTERS = 65_536;
+/** A secret with a part of the machines' files. */
+interface StoredPart {
+  readonly secret: AwsSecret;
+  readonly value: AwsSecretVersion;
+}
+
+/** Terraform sends a write-only value again when this number changes. */
+function versionOf(text: string): number {
+  return parseInt(sha256(text).slice(0, 7), 16);
+}
 
 /** Enough for the passwords of agents, with their names and the JSON around them. */
 const PASSWORD_CHARACTERS = 1000;

@@ -102,7 +102,7 @@ export function nodeArchive(role: NodeRole): string {
   return archive;
 }
 
-/** The files of an agent as in `nodeArchive`, but without comments: the secret in which a group gets them holds only 64 KiB. */
+/** The files of an agent as in `nodeArchive`, but without comments: a group gets them in secrets, and pays for each 64 KiB. */
 export function leanAgentArchive(): string {
   return archiveOf(nodeFiles("agent").map(lean));
 }

@@ -132,14 +132,15 @@ export class AwsServices {
     return policies
       .flatMap(({ policy }) => (JSON.parse(String(policy)) as { Statement: Statement[] }).Statement)
       .some(
-        (statement) => [statement.Action].flat().includes(action) && matches(statement.Resource, resource),
+        ({ Action, Resource }) =>
+          [Action].flat().includes(action) && [Resource].flat().some((one) => matches(one, resource)),
       );
   }
 }
 
 interface Statement {
   readonly Action: string | readonly string[];
-  readonly Resource: string;
+  readonly Resource: string | readonly string[];
 }
 
 function groupAccess(body: string): Access {
