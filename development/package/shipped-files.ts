@@ -14,9 +14,10 @@ export function checkScripts(source: string, installed: string): void {
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
 }
 
-/** Makes sure that the folder `lib` of an installed package has the launcher's bundle, which only a build creates. */
-export function checkLauncher(installed: string): void {
-  accessSync(join(installed, "mesos/launcher/launcher.js"));
+/** Makes sure that the installed library has what only a build puts there: the launcher's bundle, and its own copy of `yaml`. */
+export function checkBundled(installed: string): void {
+  accessSync(join(installed, "lib/mesos/launcher/launcher.js"));
+  accessSync(join(installed, "node_modules/yaml/dist/index.js"));
 }
 
 /**

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commandsBelow } from "./documented";
 import { checkTypes, readmeProgram, readPage, REPOSITORY, runCommands, synthesize } from "./project";
-import { checkLauncher, checkScripts } from "./shipped-files";
+import { checkBundled, checkScripts } from "./shipped-files";
 
 /**
  * Installs the library from git, as from a repository on a server, and synthesizes the README's program, as an ES module here and
@@ -20,5 +20,5 @@ export function tryGit(project: string): void {
   checkTypes(project, { program });
   synthesize(project, program, "installed from git, an ES module");
   checkScripts(join(REPOSITORY, "lib"), join(project, "node_modules/cdktf-mesos/lib"));
-  checkLauncher(join(project, "node_modules/cdktf-mesos/lib"));
+  checkBundled(join(project, "node_modules/cdktf-mesos"));
 }

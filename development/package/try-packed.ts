@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { programs } from "./documented";
 import { checkTypes, readmeProgram, readPage, REPOSITORY, synthesize } from "./project";
-import { checkLauncher, checkScripts, checkWhole } from "./shipped-files";
+import { checkBundled, checkScripts, checkWhole } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
 
 const TOOLS = join(REPOSITORY, "tools");
@@ -39,7 +39,7 @@ function tryEsModule(project: string): void {
 
 function checkInstalled(modules: string): void {
   checkScripts(join(REPOSITORY, "lib"), join(modules, "cdktf-mesos/lib"));
-  checkLauncher(join(modules, "cdktf-mesos/lib"));
+  checkBundled(join(modules, "cdktf-mesos"));
   const installed = join(modules, "cdktf-mesos-tools");
   const folders = readdirSync(TOOLS, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && entry.name !== "node_modules")

@@ -11,7 +11,7 @@ import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
 import { type Finding, Findings } from "./reading/findings";
 import { type ReadProject, readProject } from "./reading/project";
-import { entriesOf, find, membersOf } from "./reading/tree";
+import { entriesOf, find, membersOf, own } from "./reading/tree";
 
 /** What follows from the files and the properties of an application. */
 export interface ApplicationPlan {
@@ -114,8 +114,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
 
 function shell(name: string): string | undefined {
   // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
-  const { env } = process;
-  return Object.hasOwn(env, name) && !DEPLOYERS_OWN.test(name) ? env[name] : undefined;
+  return DEPLOYERS_OWN.test(name) ? undefined : own(process.env, name);
 }
 
 function validateProps(scope: Construct, props: ComposeApplicationProps): void {

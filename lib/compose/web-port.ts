@@ -1,4 +1,5 @@
 import type { PlannedService } from "./planning/plan";
+import { own } from "./reading/tree";
 
 /** Ports of well-known programs that serve no web page: SSH, mail, DNS, databases, queues, games and debuggers. */
 const NOT_WEB = new Set([
@@ -19,7 +20,7 @@ export function webPortOf(
   services: readonly PlannedService[],
 ): { service: string; port: number } | undefined {
   const isNeeded = (name: string) =>
-    services.some(({ service }) => Object.hasOwn(service.keys.depends_on ?? {}, name));
+    services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
   const candidates = services.flatMap(({ service: { name, keys }, isJob }) =>
     (isJob ? [] : (keys.ports ?? []))
       .filter(({ target, protocol }) => protocol === "tcp" && !NOT_WEB.has(target))

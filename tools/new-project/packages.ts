@@ -96,6 +96,7 @@ async function pack(folders: readonly string[], vendor: string, signal: AbortSig
 /** Prepares both packages. jsii would take minutes, and only languages other than TypeScript need what it adds. */
 async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string[]> {
   const [library, tools] = [path.join(stage, "library"), path.join(stage, "tools")];
+  fs.symlinkSync(path.join(clone, "node_modules"), path.join(stage, "node_modules"));
   stageLibrary(clone, library);
   stageTools(clone, tools);
   const compilerOptions = {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
@@ -14,7 +14,7 @@ const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
  * tsx and jest would run that output instead of the sources.
  *
  * @param repository this repository
- * @param stage the folder; it is deleted first
+ * @param stage the folder; it is deleted first. Compilers find the packages that are not bundled in a `node_modules` above it
  */
 export function stageLibrary(repository: string, stage: string): void {
   stageDocuments(repository, stage);
@@ -24,7 +24,10 @@ export function stageLibrary(repository: string, stage: string): void {
   if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
   writeFileSync(join(stage, "package.json"), publishedManifest(manifest, stageReleasedPaths(stage)));
-  symlinkSync(join(repository, "node_modules"), join(stage, "node_modules"));
+  // npm packs a bundled package only from the library's own node_modules, and not through a link.
+  const { bundleDependencies = [] } = JSON.parse(manifest) as { bundleDependencies?: string[] };
+  for (const name of bundleDependencies.map((bundled) => join("node_modules", bundled)))
+    cpSync(join(repository, name), join(stage, name), { recursive: true, dereference: true });
 }
 
 /**

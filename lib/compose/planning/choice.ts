@@ -4,8 +4,7 @@ import { FILE } from "../reading/file-keys";
 import { mapServices } from "../reading/files";
 import type { Finding, Findings } from "../reading/findings";
 import { anything, keyOf, type Shape } from "../reading/shapes";
-import { entriesOf, find, membersOf, type Path, type Tree, withMember } from "../reading/tree";
-import { own } from "./service";
+import { entriesOf, find, membersOf, own, type Path, type Tree, withMember } from "../reading/tree";
 
 type Options = Readonly<Record<string, ComposeServiceOptions>>;
 

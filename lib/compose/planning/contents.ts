@@ -5,9 +5,9 @@ import { LARGEST_FILE_KIB, readBytes, statsOf } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";
 import type { ReadProject } from "../reading/project";
-import { find, plain } from "../reading/tree";
+import { find, own, plain } from "../reading/tree";
 import type { ServiceSecrets } from "./secrets";
-import { type ComposeService, own } from "./service";
+import type { ComposeService } from "./service";
 
 /** The content of a file in a task: a secret, a plain text, or a path on this computer. */
 export type PlannedContent =

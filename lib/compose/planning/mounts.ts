@@ -8,7 +8,8 @@ import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
 import { isWithin, judgeBind, type Verdict } from "./bind-mounts";
 import { mebibytes } from "./resources";
-import { type ComposeService, own } from "./service";
+import type { ComposeService } from "./service";
+import { own } from "../reading/tree";
 
 /** A mount that is carried out. */
 export interface PlannedMount {

@@ -2,7 +2,8 @@
 import { isIP } from "node:net";
 import type { Project } from "../reading/model";
 import { portRange } from "../reading/short-forms";
-import { type ComposeService, own, type Properties } from "./service";
+import type { ComposeService, Properties } from "./service";
+import { own } from "../reading/tree";
 
 /** A task lists at most these ports. Others can reach the rest too. */
 const MOST_PORTS = 32;

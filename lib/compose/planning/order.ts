@@ -2,7 +2,8 @@
 import type { TaskLink } from "../../mesos/task-properties/task-link";
 import type { Path } from "../reading/tree";
 import { listeningPorts } from "./network";
-import { type ComposeService, own, type Properties } from "./service";
+import type { ComposeService, Properties } from "./service";
+import { own } from "../reading/tree";
 
 /** Names of services that prepare something and end. */
 const RUNS_ONCE =

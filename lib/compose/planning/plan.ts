@@ -3,7 +3,7 @@ import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
-import { find, membersOf, plain } from "../reading/tree";
+import { find, membersOf, own, plain } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { grantedFiles, type PlannedFile } from "./contents";
 import { ServiceImages } from "./images";
@@ -13,7 +13,7 @@ import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
 import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
 import { ServiceSecrets } from "./secrets";
-import { ComposeService, defined, own, type Properties } from "./service";
+import { ComposeService, defined, type Properties } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
 export interface PlannedService {

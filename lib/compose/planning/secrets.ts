@@ -1,7 +1,7 @@
 /** Tells secrets from plain values. */
 import { WORD_VARIABLE, wordReference } from "../../mesos/task-definitions/definition-format";
-import { entriesOf, find, membersOf, type Path, type Tree } from "../reading/tree";
-import { type ComposeService, own } from "./service";
+import { entriesOf, find, membersOf, own, type Path, type Tree } from "../reading/tree";
+import type { ComposeService } from "./service";
 
 /** Names of variables and options that hold passwords. Others end in words like these, but hold something else. */
 const SECRET_NAME =

@@ -43,11 +43,3 @@ export class ComposeService {
 export function defined<Members extends object>(members: Members): Members {
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Members;
 }
-
-/** The member of an object whose names come from a file, and so may be `constructor`. */
-export function own<Value>(
-  members: Readonly<Record<string, Value>> | undefined,
-  name: string,
-): Value | undefined {
-  return members !== undefined && Object.hasOwn(members, name) ? members[name] : undefined;
-}

@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { misspeltName } from "../../private/misspelt-key";
 import { type Level, Unreadable } from "./findings";
-import { derived, entriesOf, isList, isMapping, type Path, plain, shown, type Tree } from "./tree";
+import { derived, entriesOf, isList, isMapping, own, type Path, plain, shown, type Tree } from "./tree";
 import type { Reading } from "./variables";
 
 /** How to read a value, and how to merge it with that of an earlier file. */
@@ -33,7 +33,7 @@ export type Keys = Readonly<Record<string, Key>>;
 
 /** The description of a key, if it is known. */
 export function keyOf(keys: Keys | undefined, name: string): Key | undefined {
-  return keys !== undefined && Object.hasOwn(keys, name) ? keys[name] : undefined;
+  return own(keys, name);
 }
 
 export function refuse(tree: Tree, form: string): never {

@@ -85,3 +85,13 @@ export function shown({ value, variables = [] }: Tree): string {
   if (value === null) return "nothing";
   return typeof value === "string" && /[=@]/.test(value) ? "a text" : JSON.stringify(value).slice(0, 80);
 }
+
+/** The member of an object whose names come from a file, and so may be `constructor`. */
+export function own<Value>(
+  members: Readonly<Record<string, Value>> | undefined,
+  name: string,
+): Value | undefined {
+  return members !== undefined && Object.prototype.hasOwnProperty.call(members, name)
+    ? members[name]
+    : undefined;
+}
