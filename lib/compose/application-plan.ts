@@ -19,6 +19,8 @@ export interface ApplicationPlan {
   /** Folder from which messages name files. */
   readonly folder: string;
   readonly services: readonly PlannedService[];
+  /** Whether a service has data, or the file declares a volume, whose service may come back. */
+  readonly keepsData: boolean;
   /** Those about what is not left out, including any that are reported later. */
   findings(): Finding[];
 }
@@ -108,6 +110,9 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     applicationName,
     folder,
     services,
+    keepsData:
+      membersOf(find(read?.tree, "volumes")).size > 0 ||
+      services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME)),
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
 }

@@ -29,7 +29,7 @@ export interface ComposeApplicationProps {
   /**
    * The volume that keeps all its data, with a folder for each volume of the file.
    *
-   * @default - `APPLICATION-data` on the first agent, if a service keeps data; on AWS a disk of 20 GiB
+   * @default - `APPLICATION-data` on the first agent, if a service keeps data or the file declares a volume; on AWS a disk of 20 GiB
    */
   readonly volume?: IVolume;
   /**

@@ -19,7 +19,7 @@ import { findingLines, type Level } from "./reading/findings";
 export class ComposeApplication extends Construct {
   /** Name of the application, with which the names of its tasks begin. */
   public readonly applicationName: string;
-  /** The volume with its data, for a `VolumeBackup`; none if no service keeps any. */
+  /** The volume with its data, for a `VolumeBackup`; none if it keeps no data. */
   public readonly volume?: IVolume;
   private readonly services: Declaration["services"];
 

@@ -12,7 +12,6 @@ import { TASK_RULES, type TaskRule } from "../mesos/task-properties/task-rules";
 import type { IVolume } from "../mesos/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
-import { ComposeMount } from "./planning/compose-service-options";
 import type { ComposeService, Properties } from "./planning/service";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
@@ -55,11 +54,8 @@ export function declareApplication(
   plan: ApplicationPlan,
 ): Declaration {
   const { cluster } = props;
-  const keepsData = plan.services.some(({ mounts }) =>
-    mounts.some(({ kind }) => kind === ComposeMount.VOLUME),
-  );
   const volume =
-    props.volume ?? (keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
+    props.volume ?? (plan.keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;
