@@ -90,6 +90,10 @@ describe("data", () => {
     ).toBe(2);
   });
 
+  it("keeps its volume while the file declares one that no service uses", () => {
+    expect(declare(web("", "volumes: { db: }")).application.volume?.volumeName).toMatch(/-data$/);
+  });
+
   it("needs no volume if there is none", () => {
     expect(declare(web("")).application.volume).toBeUndefined();
   });

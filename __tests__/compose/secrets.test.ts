@@ -13,10 +13,10 @@ function synthesized({ stack }: Declared): { configuration: string; secrets: str
     .map((file) => join(folder, "secrets", file))
     .filter((file) => fs.statSync(file).isFile());
   expect(paths.map((file) => fs.statSync(file).mode & 0o777)).toEqual(paths.map(() => 0o600));
-  return {
-    configuration: fs.readFileSync(join(folder, "cdk.tf.json"), "utf8"),
-    secrets: paths.map((file) => fs.readFileSync(file, "latin1")).sort(),
-  };
+  const configuration = fs.readFileSync(join(folder, "cdk.tf.json"), "utf8");
+  const read = [...configuration.matchAll(/filebase64\(\\"([^"]*secrets[^"]*)\\"\)/g)];
+  expect(new Set(read.map(([, file = ""]) => join(folder, file)))).toEqual(new Set(paths));
+  return { configuration, secrets: paths.map((file) => fs.readFileSync(file, "latin1")).sort() };
 }
 
 afterEach(() => {

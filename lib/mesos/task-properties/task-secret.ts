@@ -62,11 +62,11 @@ export class TaskSecret {
   /**
    * The bytes of a file, which Terraform reads when it uploads them.
    *
-   * @param path from the stack's folder
+   * @param path from the stack's folder, in which Terraform runs
    * @internal
    */
   public static _fromFile(path: string): TaskSecret {
-    return new TaskSecret(Fn.filebase64(`\${path.module}/${path}`), undefined, true);
+    return new TaskSecret(Fn.filebase64(path), undefined, true);
   }
 
   private constructor(
