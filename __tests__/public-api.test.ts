@@ -179,6 +179,8 @@ describe("the public API", () => {
 
     expect(values.map(([name]) => name).sort()).toEqual([
       "ArtifactSource",
+      "ComposeApplication",
+      "ComposeMount",
       "CostReport",
       "DefaultsVersion",
       "FlowLogs",
@@ -195,11 +197,13 @@ describe("the public API", () => {
       "Network",
       "NetworkLoadBalancer",
       "OutboundProtocol",
+      "PortProtocol",
       "RouteCertificate",
       "SecurityCheck",
       "SecurityGuard",
       "ServiceCheck",
       "SockShop",
+      "TaskFile",
       "TaskImage",
       "TaskSecret",
       "UpdateStrategy",

@@ -51,22 +51,10 @@ import {
 } from "../../lib";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { importedCluster, testCluster, testNetwork, testStack } from "../support/stacks";
+import type { Case } from "./case";
+import { COMPOSE_NUMBERS, COMPOSE_TEXTS } from "./compose-cases";
 
-/** One way of a value into the library. */
-export interface Case<Value> {
-  /** Values that are taken, beside which hostile ones are made; the first stands nowhere else in what is synthesized. */
-  readonly like: readonly Value[];
-  /** Puts a value there. */
-  readonly put: (stack: TerraformStack, value: Value) => void;
-  /** What the refusal names, where it is not the last part of the case's name. */
-  readonly named?: string;
-  /** How a refusal tells the value, where it is read in another form. */
-  readonly told?: (value: Value) => string;
-  /** Whether it is refused before a construct is known, and so by a plain error. */
-  readonly nowhere?: true;
-  /** Whether the value must not be told, as it is a secret or a whole file. */
-  readonly secret?: true;
-}
+export type { Case };
 
 type Places<Value> = Record<string, Case<Value>>;
 
@@ -242,6 +230,7 @@ const backup = (stack: TerraformStack, props: Partial<VolumeBackupProps>) =>
 
 /** Every way of a text. */
 export const TEXTS: Places<string> = {
+  ...COMPOSE_TEXTS,
   "AgentGroupProps.agentType": {
     like: ["c5.large"],
     put: (stack, agentType) => group(stack, "Big", { agentType }),
@@ -661,6 +650,24 @@ export const TEXTS: Places<string> = {
       new MesosJob(stack, "Job", { cluster, jobName: "migrate7", image: "nginx" });
       new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterJobs: [name] });
     },
+  },
+  "ContainerOptions.startAfterTasks": {
+    like: ["first7"],
+    put: (stack, name) => {
+      const cluster = importedCluster(stack);
+      new MesosTask(stack, "First", { cluster, taskName: "first7", image: "nginx" });
+      new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterTasks: [name] });
+    },
+  },
+  "FolderImageOptions.dockerfileText": {
+    like: ["FROM base7"],
+    named: "image",
+    put: (stack, dockerfileText) => built(stack, { dockerfileText }),
+  },
+  "FolderImageOptions.exclude": {
+    like: ["other7"],
+    named: "image",
+    put: (stack, pattern) => built(stack, { exclude: [pattern] }),
   },
   "TaskImage.fromFolder.folder": {
     like: [FOLDER],
@@ -1089,6 +1096,7 @@ export const TEXTS: Places<string> = {
 
 /** Every way of a number. */
 export const NUMBERS: Places<number> = {
+  ...COMPOSE_NUMBERS,
   "MountOptions.sharedMemoryMiB": {
     like: [64],
     put: (stack, sharedMemoryMiB) => task(stack, { sharedMemoryMiB }),

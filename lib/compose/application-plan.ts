@@ -9,6 +9,7 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
+import { statsOf } from "./reading/budget";
 import { type Finding, Findings } from "./reading/findings";
 import { type ReadProject, readProject } from "./reading/project";
 import { entriesOf, find, membersOf, own } from "./reading/tree";
@@ -96,6 +97,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   // The copy of a project that a rehearsal makes has no .env.
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
+  validateFiles(scope, { files, envFiles }, absolute);
   const found = new Findings();
   const read = readProject(
     { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
@@ -146,6 +148,21 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
     throw new ValidationError(
       scope,
       `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`,
+    );
+  }
+}
+
+function validateFiles(
+  scope: Construct,
+  lists: Record<string, readonly string[] | undefined>,
+  absolute: (file: string) => string,
+): void {
+  for (const [property, files = []] of Object.entries(lists)) {
+    const missing = files.find((file) => statsOf(absolute(file)) === undefined);
+    if (missing === undefined) continue;
+    throw new ValidationError(
+      scope,
+      `'${property}' must name files, got ${JSON.stringify(missing)}; there is none at ${JSON.stringify(absolute(missing))}`,
     );
   }
 }

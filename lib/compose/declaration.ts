@@ -48,6 +48,7 @@ const ORIGINS: Readonly<Record<string, readonly string[]>> = {
 /** Stands in for an image that is refused, so that the rest of its service is still checked. */
 const NO_IMAGE = "refused";
 
+/** Creates the volume of an application, and a task or a job for each service that is not refused. */
 export function declareApplication(
   scope: Construct,
   props: ComposeApplicationProps,

@@ -22,6 +22,7 @@ export interface Inspection {
   readonly findings: Readonly<Record<Level, readonly string[]>>;
 }
 
+/** What would become of one service. */
 export interface InspectedService {
   readonly name: string;
   readonly taskName: string;

@@ -12,9 +12,13 @@ type Library = typeof import("../../lib/compose/inspection");
 /**
  * Asks the library what would become of a Compose file.
  *
- * @throws Error if the library is not installed
+ * @throws Error if a file is missing, or the library is not installed
  */
 export function inspectCompose(options: Parameters<Library["inspectCompose"]>[0]): Inspection {
+  const missing = [...(options.files ?? []), ...(options.envFiles ?? [])].find(
+    (file) => !fs.existsSync(file),
+  );
+  if (missing !== undefined) throw new Error(`there is no file ${JSON.stringify(missing)}; correct the path`);
   const load = createRequire(path.join(findOrigin().library, "package.json"));
   const outdir = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
   try {

@@ -35,6 +35,7 @@ const CONFIGURATION =
   /^\/etc\/|initdb|\.d$|(?:^|[/._-])(?:conf|config|certs?|ssl|templates|provisioning)(?:$|[/._-])/i;
 const DATABASE_FILE = /\.(?:db|sqlite3?)$|^acme\.json$/i;
 
+/** Whether a path is that folder, or lies in it. */
 export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
 }

@@ -13,12 +13,14 @@ import type { ComposeService } from "./service";
 export type PlannedContent =
   { readonly secret: Buffer } | { readonly text: string } | { readonly source: string };
 
+/** A secret or a config, as a file in a task. */
 export interface PlannedFile {
   readonly path: string;
   readonly content: PlannedContent;
   readonly options: TaskFileOptions;
 }
 
+/** The files for the secrets and configs of a service. Those that the user replaces are left out. */
 export function grantedFiles(
   service: ComposeService,
   secrets: ServiceSecrets,

@@ -11,6 +11,7 @@ const MOST_PORTS = 32;
 /** Variables that name a mail server. */
 const MAIL_SERVER = /smtp.{0,20}(?:host|server|url|uri|addr)|mail.{0,10}(?:host|server|dsn|url)/i;
 
+/** The names that Docker would give a service, also by the `links` of others. */
 export function namesOf(service: ComposeService, all: readonly ComposeService[]): Properties {
   const { container_name, hostname, networks = {} } = service.keys;
   const links = all.flatMap(({ keys }) => keys.links ?? []).map((link) => link.split(":"));

@@ -22,10 +22,12 @@ const DISPENSABLE = [
   "DAC_READ_SEARCH",
 ];
 
+/** A size in whole MiB. For Compose, 0 and -1 mean that there is none. */
 export function mebibytes(bytes: number | undefined): number | undefined {
   return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
 }
 
+/** What a service reserves, and its limits. */
 export function sizeOf({ keys, options }: ComposeService): Properties {
   const { limits, reservations } = keys.deploy?.resources ?? {};
   const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);
@@ -47,6 +49,7 @@ export function replicasOf({ keys }: ComposeService): number {
   return keys.deploy?.replicas ?? keys.scale ?? 1;
 }
 
+/** The replicas of a task, and how they are updated. */
 export function scalingOf(service: ComposeService): Properties {
   const { mode, update_config } = service.keys.deploy ?? {};
   if (mode === "global")
@@ -63,6 +66,7 @@ export function scalingOf(service: ComposeService): Properties {
   };
 }
 
+/** The capabilities that a service keeps, and whether its root is read-only. It reports what a task cannot get. */
 export function rightsOf(service: ComposeService): Properties {
   const { cap_add = [], cap_drop = [], security_opt = [], read_only, platform } = service.keys;
   const names = (list: readonly string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ""));

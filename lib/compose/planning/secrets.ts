@@ -24,6 +24,7 @@ const SHORTEST_PASSWORD = 4;
 /** Each value is compared with each password. */
 const MOST_VARIABLES = 1000;
 
+/** Whether a variable or an option of this name probably holds a password. */
 export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name) && !HARMLESS_NAME.test(name);
 }

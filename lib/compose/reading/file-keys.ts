@@ -41,6 +41,7 @@ const include = orText(
   (file) => ({ path: file }),
 );
 
+/** The shape of a whole file. */
 export const FILE: Shape = object({
   services: carried(mappingOf(SERVICE), "tasks and jobs"),
   volumes: carried(mappingOf(volume), "[folders of a volume](compose.md#data-and-files)"),

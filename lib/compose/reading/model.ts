@@ -16,6 +16,7 @@ export interface Content {
   readonly content?: string;
 }
 
+/** The keys of a service. */
 export interface Service {
   readonly image?: string;
   readonly build?: Build;
@@ -63,6 +64,7 @@ export interface Service {
   readonly profiles?: readonly string[];
 }
 
+/** The key `build`, with an absolute context unless that is a URL. */
 export interface Build {
   readonly context: string;
   readonly dockerfile?: string;
@@ -80,6 +82,7 @@ export interface Grant {
   readonly mode?: number;
 }
 
+/** An entry of `volumes`. */
 export interface Mount {
   readonly type: string;
   /** The name of a volume, or an absolute path. */
@@ -92,6 +95,7 @@ export interface Mount {
   readonly tmpfs?: { readonly size?: number; readonly mode?: number };
 }
 
+/** An entry of `ports`. */
 export interface Port {
   readonly target: number;
   readonly published?: string;
@@ -99,11 +103,13 @@ export interface Port {
   readonly protocol: string;
 }
 
+/** A member of `depends_on`. */
 export interface Dependency {
   readonly condition: "service_started" | "service_healthy" | "service_completed_successfully";
   readonly required: boolean;
 }
 
+/** The key `healthcheck`. */
 export interface Healthcheck {
   readonly test?: readonly string[];
   readonly disable?: boolean;
@@ -113,6 +119,7 @@ export interface Healthcheck {
   readonly start_period?: number;
 }
 
+/** The key `deploy`. */
 export interface Deploy {
   readonly replicas?: number;
   readonly mode?: string;

@@ -241,6 +241,7 @@ const envFile = orText(
 
 const HOST = "a task gets nothing of its agent; remove it, or run this service elsewhere";
 
+/** The shape of a service. */
 export const SERVICE: Shape = object({
   image: carried(text, "`image`"),
   build: carried(

@@ -29,6 +29,7 @@ export interface Key {
   readonly text: string;
 }
 
+/** The keys of a mapping, by their names. */
 export type Keys = Readonly<Record<string, Key>>;
 
 /** The description of a key, if it is known. */
@@ -36,6 +37,7 @@ export function keyOf(keys: Keys | undefined, name: string): Key | undefined {
   return own(keys, name);
 }
 
+/** @throws Unreadable that says which form the value must have */
 export function refuse(tree: Tree, form: string): never {
   throw new Unreadable(`must be ${form}, got ${shown(tree)}`);
 }
@@ -50,16 +52,21 @@ export function scalar(form: string, parse: (text: string, reading: Reading, tre
   };
 }
 
+/** A value that is not looked at. */
 export const anything: Shape = { read: (tree) => tree, replaces: true };
 
+/** A text. A number or a boolean counts as one. */
 export const text = scalar("a text", (value) => value);
 
+/** A number, also in quotes. */
 export const number = scalar("a number", (value) => Number(value.trim() || NaN));
 
+/** A whole number, also in quotes. */
 export const integer = scalar("a whole number", (value) =>
   /^[-+]?\d+$/.test(value) ? Number(value) : undefined,
 );
 
+/** A boolean, also in the words of YAML 1.1. */
 export const flag = scalar("true or false", (value) =>
   /^(?:true|y|yes|on|false|n|no|off)$/i.test(value) ? /^(?:t|y|on)/i.test(value) : undefined,
 );
@@ -70,6 +77,7 @@ export const mode = scalar("permissions like 0440", (value, _, tree) => {
   return /^(?:0o)?[0-7]{1,5}$/.test(value) ? parseInt(value.replace("0o", ""), 8) : undefined;
 });
 
+/** One of these words. */
 export function oneOf(...words: string[]): Shape {
   return scalar(`one of ${words.join(", ")}`, (value) => (words.includes(value) ? value : undefined));
 }
@@ -80,6 +88,7 @@ export function parseBytes(value: string): number {
   return Math.floor(Number(amount) * 1024 ** (unit === "" ? 0 : "kmgtp".indexOf(unit.toLowerCase()) + 1));
 }
 
+/** A size with or without a unit, in bytes. */
 export const bytes = scalar("a size like 512m", parseBytes);
 
 const SECONDS: Readonly<Record<string, number>> = {
@@ -101,6 +110,7 @@ export function resolvePath(value: string, { folder }: Pick<Reading, "folder">):
   return resolve(folder, value.replace(/^~(?=\/|$)/, homedir));
 }
 
+/** A path on this computer, which becomes absolute. */
 export const path = scalar("a path", resolvePath);
 
 /** Reads a part of a value. One that is unreadable is refused and left out, and one with `!reset` stays for the merge. */

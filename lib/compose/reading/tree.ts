@@ -23,10 +23,12 @@ export interface Tree {
 /** Keys and list positions that lead to a value, like `["services", "web", "ports", 0]`. */
 export type Path = readonly (string | number)[];
 
+/** Whether a value has entries. */
 export function isList(value: Tree["value"] | undefined): value is readonly Tree[] {
   return Array.isArray(value);
 }
 
+/** Whether a value has members. */
 export function isMapping(value: Tree["value"] | undefined): value is ReadonlyMap<string, Tree> {
   return value instanceof Map;
 }

@@ -1,0 +1,7 @@
+services:
+  web7:
+    image: nginx
+    volumes: [./folder/Dockerfile:/file7]
+  migrate7:
+    image: nginx
+    profiles: [jobs]
