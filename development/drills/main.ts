@@ -9,6 +9,7 @@ import { withResults } from "../results/results-page";
 import { REACHED_HOSTS } from "./access/part";
 import { SENT_ALERTS } from "./alerts/part";
 import { CHANGED_MACHINES } from "./changes/part";
+import { COMPOSE_FILES } from "./compose/part";
 import { APPLICATIONS } from "./images/part";
 import { DEPLOYED_CLUSTER, keepCluster } from "./cluster/part";
 import { MISSED_FILES } from "./files/part";
@@ -36,6 +37,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   access: REACHED_HOSTS,
   images: APPLICATIONS,
   volumes: KEPT_DATA,
+  compose: COMPOSE_FILES,
   routes: SERVED_ROUTES,
   jobs: COUNTED_RUNS,
   soak: SOAK,
@@ -62,6 +64,7 @@ Parts, each in a lab of its own:
   access    reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
   images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
   volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
+  compose   runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
   routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
   jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
   soak      leaves a cluster with routes and a job running, and checks that what its machines use stays level

@@ -1,5 +1,6 @@
 import { inEmptyProject, installPackages } from "./project";
 import { tryCdktn } from "./try-cdktn";
+import { tryCompose } from "./try-compose";
 import { tryExamples } from "./try-examples";
 import { tryGit } from "./try-git";
 import { tryNew } from "./try-new";
@@ -9,7 +10,7 @@ import { tryPython } from "./try-python";
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
 /** These share a project, in which the README's command has installed both packages. The last one moves it to cdktn. */
-const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, cdktn: tryCdktn };
+const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, compose: tryCompose, cdktn: tryCdktn };
 
 /** Each of these begins in an empty folder. */
 const OTHERS: Trials = { new: tryNew, git: tryGit, python: tryPython };

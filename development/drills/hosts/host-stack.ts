@@ -18,7 +18,7 @@ export interface HostAddresses {
 export function addHostCluster(
   app: App,
   addresses: HostAddresses,
-  props: Pick<HostClusterProps, "clusterName" | "router">,
+  props: Pick<HostClusterProps, "clusterName" | "router" | "agentResources" | "defaultsVersion">,
 ): HostCluster {
   const stack = new TerraformStack(app, "mesos");
   const hostOf = (host: string) => ({ host, instanceId: host === addresses.renewed ? "renewed" : undefined });
@@ -30,11 +30,11 @@ export function addHostCluster(
   new NullProvider(stack, "Null");
   const cluster = new HostCluster(stack, "Cluster", {
     ...artifacts,
+    defaultsVersion: DefaultsVersion.V3,
     ...props,
     masters: addresses.masters.map(hostOf),
     agents: addresses.agents.map(hostOf),
     ssh: { user: "admin", privateKeyFile: variables.privateKeyFile, port: variables.sshPort },
-    defaultsVersion: DefaultsVersion.V3,
   });
   const [masters, agents] = [cluster.masters, cluster.agents].map((hosts) =>
     hosts.map(({ host, instanceId }) => ({ host, instance_id: instanceId })),

@@ -42,7 +42,7 @@ export const APP_IMAGES: readonly AppImage[] = [
     settings: {
       Entrypoint: ENTRYPOINT,
       Cmd: ["postgres"],
-      Env: [`PATH=${PATH}:/usr/lib/postgresql/15/bin`, "PGDATA=/var/lib/postgresql/data"],
+      Env: [`PATH=/usr/lib/postgresql/15/bin:${PATH}`, "PGDATA=/var/lib/postgresql/data"],
     },
     environment: { POSTGRES_PASSWORD: "secret" },
     port: 5432,

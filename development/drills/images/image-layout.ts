@@ -22,8 +22,11 @@ const [CONFIG, LAYER] = [
 /** Registry in the lab from which machines pull these images. */
 const REGISTRY = "registry.example/apps";
 
+/** The properties from which an image is built. */
+export type BuiltImage = Pick<AppImage, "image" | "packages" | "files" | "settings">;
+
 /** Name by which a task pulls an image. */
-export function pullName({ image }: AppImage): string {
+export function pullName({ image }: BuiltImage): string {
   return `${REGISTRY}/${image}`;
 }
 
@@ -32,13 +35,15 @@ export function pullName({ image }: AppImage): string {
  * built.
  *
  * @param source folder of the project
+ * @param nameOf gives the full name of an image
  * @returns the folder, for the option `images` of a lab
  * @see https://github.com/opencontainers/image-spec/blob/v1.1.1/image-layout.md
  */
 export async function buildImages(
-  images: readonly AppImage[],
+  images: readonly BuiltImage[],
   source: string,
   print: (line: string) => void,
+  nameOf = pullName,
 ): Promise<[string]> {
   prepareHost(print);
   const directory = path.join(source, ".lab/images");
@@ -47,7 +52,7 @@ export async function buildImages(
   const entries = [];
   for (const image of images) {
     const digest = await layout.add(image, await packageLayer(image.packages, print));
-    const annotations = { "io.containerd.image.name": pullName(image) };
+    const annotations = { "io.containerd.image.name": nameOf(image) };
     entries.push({ mediaType: FORMATS.ociIndex, ...digest, annotations });
   }
   const index = { schemaVersion: 2, mediaType: FORMATS.ociIndex, manifests: entries };
@@ -71,7 +76,7 @@ class ImageLayout {
   }
 
   /** Adds an image, and returns its index. */
-  public async add(image: AppImage, packages: PackageLayer): Promise<Reference> {
+  public async add(image: BuiltImage, packages: PackageLayer): Promise<Reference> {
     const files = await this.ownFiles(image);
     const layers = [this.link(packages), this.put(files.content)].map((layer) => ({
       mediaType: LAYER,
@@ -98,7 +103,7 @@ class ImageLayout {
     return { mediaType, ...this.put(JSON.stringify(text)) };
   }
 
-  private async ownFiles({ files }: AppImage): Promise<Blob> {
+  private async ownFiles({ files }: BuiltImage): Promise<Blob> {
     const root = path.join(this.directory, "root");
     fs.mkdirSync(root);
     for (const folder of files) fs.cpSync(path.join(FILES, folder), root, { recursive: true });

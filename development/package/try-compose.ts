@@ -1,0 +1,22 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { command } from "./command";
+import { REPOSITORY } from "./project";
+import { rehearse } from "./rehearse";
+
+const PASSWORD = "password-of-the-trial";
+
+/** Has the installed tools create a project for a Compose file, inside the application's folder, and rehearses it unchanged. */
+export function tryCompose(project: string): void {
+  const application = join(project, "blog");
+  for (const name of ["compose.yaml", "nginx.conf"])
+    cpSync(join(REPOSITORY, "examples/compose", name), join(application, name));
+  writeFileSync(join(application, ".env"), `DB_PASSWORD=${PASSWORD}\n`);
+  const cluster = join(application, "cluster");
+  const run = (folder: string, ...args: string[]) => command(folder, "npx", "--no-install", ...args);
+  run(application, "cdktf-mesos", "new", "cluster", "--hosts", "--compose", "compose.yaml");
+  run(cluster, "cdktf-mesos", "synth");
+  if (readFileSync(join(cluster, "cdktf.out/stacks/cluster/cdk.tf.json"), "utf8").includes(PASSWORD))
+    throw new Error("cdk.tf.json must have no value of .env, got DB_PASSWORD");
+  rehearse(cluster, []);
+}
