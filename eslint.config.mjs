@@ -207,6 +207,19 @@ export default tseslint.config(
     },
   },
   {
+    files: ["tools/**/*.ts"],
+    rules: {
+      "no-restricted-syntax": [
+        "error",
+        {
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(lib|launcher)(\x2f|$)/]`,
+          message:
+            "the tools are published without lib and launcher, so they may import only types from them",
+        },
+      ],
+    },
+  },
+  {
     files: ["__tests__/**/*.ts"],
     rules: { "max-lines-per-function": "off" },
   },

@@ -45,7 +45,10 @@ function numbered(role: string, hosts: readonly string[]): (readonly [string, st
   return hosts.map((host, index) => [host, `${role}-${index + 1}`]);
 }
 
+/** Domain of the tasks' names in DNS. */
+export const TASK_DOMAIN = "mesos-executeinstance.weave.local";
+
 /** Name of a service inside the cluster. */
 export function serviceHost(service: string): string {
-  return `${service}.mesos-executeinstance.weave.local`;
+  return `${service}.${TASK_DOMAIN}`;
 }

@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { ALIAS_NETWORK_NAME } from "../../../../lib/mesos/task-definitions/definition-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
@@ -21,7 +20,7 @@ import { type OwnImages, OwnTask } from "./own-images";
 export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 
 /** CNI networks that every agent has. */
-const NETWORKS = ["weave", ALIAS_NETWORK_NAME];
+const NETWORKS = ["weave", "weave-aliases"];
 
 /** A task that an agent launches. */
 export interface Launch {

@@ -1,15 +1,18 @@
 import * as fs from "node:fs";
-import { labelIn } from "../../../../launcher/model/definition";
-import { pathsOf } from "../../../../launcher/model/paths";
-import { tableFile } from "../../../../launcher/names/name-files";
-import { EVERY_APPLICATION } from "../../../../launcher/names/name-table";
 import type { Records } from "../../mesos/dns/records";
 import type { TaskInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 
+/** The launchers' table. After its version, each line has an application, a name and its addresses. */
+const TABLE = "/run/cdktf-mesos/names";
+
+/** In the place of an application: the name of a task, which all applications see. */
+const EVERY_APPLICATION = "*";
+
 /** The application of a task and then its aliases, or nothing. */
 export function namesOf({ container }: TaskInfo): readonly string[] {
-  return labelIn(container?.network_infos?.[0]?.labels?.labels, "names")?.split(" ") ?? [];
+  const labels = container?.network_infos?.[0]?.labels?.labels;
+  return labels?.find(({ key }) => key === "cdktf-mesos:names")?.value?.split(" ") ?? [];
 }
 
 /** Stands in for the dnsmasq of each task in an application, and answers from the same table of the launchers. */
@@ -38,7 +41,7 @@ export class ApplicationNames {
 
   private newestTable(): readonly string[] {
     for (const machine of this.machines()) {
-      const file = machine.locate(tableFile(pathsOf("")));
+      const file = machine.locate(TABLE);
       const lines = fs.existsSync(file) ? fs.readFileSync(file, "utf8").split("\n") : [];
       if (Number(lines[0]) >= Number(this.table[0] ?? 0)) this.table = lines;
     }

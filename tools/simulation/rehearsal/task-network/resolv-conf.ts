@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../../../../lib/mesos/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../cluster-client/nodes";
 import type { TaskInfo } from "../../mesos/task-info";
 import { namesOf } from "./application-names";
 
