@@ -59,7 +59,8 @@ async function connect({ cluster, project }: ComposeStack): Promise<void> {
   for (const machine of cluster.all) {
     const socket = await machine.connect(POSTGRES_PORT).catch(() => undefined);
     socket?.destroy();
-    if (socket) throw new Error(`port ${POSTGRES_PORT} of ${machine.address} must be closed, got a connection`);
+    if (socket)
+      throw new Error(`port ${POSTGRES_PORT} of ${machine.address} must be closed, got a connection`);
   }
   const port = await freePort();
   let child: ChildProcess | undefined;

@@ -106,7 +106,12 @@ function programOf(launch: Launch, image: RunnableImage | undefined, sandbox: st
   return { ...program, env: { STAND_IN_ADDRESS: address, ...program.env } };
 }
 
-function startOnMachine({ machine }: Launch, { sandbox, program, mounts }: Provisioned): MachineCommand {
+async function startOnMachine(
+  { machine }: Launch,
+  { sandbox, program, mounts }: Provisioned,
+): Promise<MachineCommand> {
+  // the task that fills volumes uses the agent's scripts for the mounts that the agent's own program makes
+  if (program.argv.includes("wrapper")) await installRealStart(machine);
   const first = mounts.length === 0 ? [] : ["unshare", "--mount", ...mounts.flatMap(mountFirst)];
   const command = machine.start([...first, ...program.argv], { env: program.env, cwd: program.workdir });
   for (const stream of ["stdout", "stderr"] as const) {
