@@ -14,6 +14,8 @@ export interface MesosTaskState {
   readonly name: string;
   readonly slave_id: string;
   readonly state: string;
+  readonly resources?: { readonly mem: number };
+  readonly limits?: { readonly mem?: number };
   readonly statuses: readonly {
     readonly state: string;
     readonly healthy?: boolean;

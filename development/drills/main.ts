@@ -12,6 +12,7 @@ import { CHANGED_MACHINES } from "./changes/part";
 import { COMPOSE_FILES } from "./compose/part";
 import { APPLICATIONS } from "./images/part";
 import { DEPLOYED_CLUSTER, keepCluster } from "./cluster/part";
+import { ORDINARY_CONTAINERS } from "./containers/part";
 import { MISSED_FILES } from "./files/part";
 import { OWNERS_FIREWALLS } from "./firewalls/part";
 import { outcomeLine } from "./outcome";
@@ -36,6 +37,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   hosts: OWN_HOSTS,
   access: REACHED_HOSTS,
   images: APPLICATIONS,
+  containers: ORDINARY_CONTAINERS,
   volumes: KEPT_DATA,
   compose: COMPOSE_FILES,
   routes: SERVED_ROUTES,
@@ -56,21 +58,22 @@ const FORMER_NAMES: Readonly<Record<string, string>> = {
 
 const HELP = `
 Parts, each in a lab of its own:
-  drills    deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
-  refusals  boots machines under faults that must stop them from joining, and checks that they report the cause
-  files     deletes or changes each of our files on a machine, and checks that this is reported
-  changes   adds, removes, replaces and reboots machines, while customers use a service with two replicas
-  hosts     makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
-  access    reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
-  images    builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
-  volumes   runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
-  compose   runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
-  routes    updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
-  jobs      runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
-  soak      leaves a cluster with routes and a job running, and checks that what its machines use stays level
-  alerts    stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
-  upgrades  takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
-  firewalls deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
+  drills     deploys both stacks with cdktf, injects failures, and checks that the cluster recovers
+  refusals   boots machines under faults that must stop them from joining, and checks that they report the cause
+  files      deletes or changes each of our files on a machine, and checks that this is reported
+  changes    adds, removes, replaces and reboots machines, while customers use a service with two replicas
+  hosts      makes plain machines in two networks a cluster, plays the drills there, and removes everything from them
+  access     reaches hosts through a jump host and with logins of their own, puts them behind an HTTP proxy, and changes their addresses
+  images     builds images like PostgreSQL's, Redis' and Keycloak's, and checks that each does its work as a task
+  containers runs nginx, PostgreSQL and Redis with files, limits, short names, published ports and a shared volume
+  volumes    runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
+  compose    runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
+  routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests
+  jobs       runs jobs on schedules, in deploys and by hand while masters and agents fail, and counts the runs on the agents
+  soak       leaves a cluster with routes and a job running, and checks that what its machines use stays level
+  alerts     stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
+  upgrades   takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
+  firewalls  deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
 
 Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.

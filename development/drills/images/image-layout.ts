@@ -23,7 +23,10 @@ const [CONFIG, LAYER] = [
 const REGISTRY = "registry.example/apps";
 
 /** The properties from which an image is built. */
-export type BuiltImage = Pick<AppImage, "image" | "packages" | "files" | "settings">;
+export interface BuiltImage extends Pick<AppImage, "image" | "packages" | "files" | "settings"> {
+  /** Targets of symbolic links, by their paths in the image. */
+  readonly links?: Readonly<Record<string, string>>;
+}
 
 /** Name by which a task pulls an image. */
 export function pullName({ image }: BuiltImage): string {
@@ -103,10 +106,14 @@ class ImageLayout {
     return { mediaType, ...this.put(JSON.stringify(text)) };
   }
 
-  private async ownFiles({ files }: BuiltImage): Promise<Blob> {
+  private async ownFiles({ files, links = {} }: BuiltImage): Promise<Blob> {
     const root = path.join(this.directory, "root");
     fs.mkdirSync(root);
     for (const folder of files) fs.cpSync(path.join(FILES, folder), root, { recursive: true });
+    for (const [link, target] of Object.entries(links)) {
+      fs.mkdirSync(path.dirname(path.join(root, link)), { recursive: true });
+      fs.symlinkSync(target, path.join(root, link));
+    }
     const layer = await packLayer(root);
     fs.rmSync(root, { recursive: true });
     return layer;

@@ -36,6 +36,8 @@ export interface ImageSettings {
   readonly Env?: readonly string[];
   readonly WorkingDir?: string;
   readonly User?: string;
+  readonly StopSignal?: string;
+  readonly Healthcheck?: { readonly Test: readonly string[] };
 }
 
 /**
