@@ -23,6 +23,9 @@ const OVER: Outcome = { kind: "over", pauseSec: 0 };
 /** The executor of a task that has just ended is gone within moments. Its agent is asked again after each of these pauses, in seconds. */
 const SOON = { tries: 30, seconds: 0.1 };
 
+/** The same for the task that fills volumes. Its executor is listed until the agent has deleted its image, which is slow under load. */
+const CLEANUP = { tries: 120, seconds: 1 };
+
 /** One try to start a task: its volumes are checked and filled, its secrets are fetched, and `mesos-execute` submits it. */
 export class Attempt {
   private hasBegun = false;
@@ -87,7 +90,13 @@ export class Attempt {
       if (tasks.every(({ framework }) => framework !== result.update.framework)) break;
       await host.clock.sleep(SOON.seconds);
     }
-    const after = await this.volumesObstacle(use, SOON.tries);
+    let after = await this.volumesObstacle(use, SOON.tries);
+    // Another attempt would fill the volumes again, and then find the same obstacle.
+    for (let looks = 0; looks < CLEANUP.tries && after === notEnded(fillId(task)); looks++) {
+      await host.clock.sleep(CLEANUP.seconds);
+      if (!this.isStillWanted()) return this.miss({ kind: "cancelled" });
+      after = await this.volumesObstacle(use, 1);
+    }
     return after === undefined ? undefined : { kind: "blocked", why: after };
   }
 

@@ -455,6 +455,18 @@ describe("a task with a volume", () => {
     expect(host.started).toEqual([WEB, FILL, DB]);
   });
 
+  it("is not filled again if its agent is slow to clean up after the task that has filled it", async () => {
+    await host.start(5);
+    executors = [{ id: FILL }];
+    host.update(host.last, "TASK_FINISHED");
+    await host.pass(40);
+    expect(host.started).not.toContain(DB);
+
+    executors = [];
+    await host.pass(5);
+    expect(host.started.filter((task) => task !== WEB)).toEqual([FILL, DB]);
+  });
+
   it("goes before all others", async () => {
     await host.start(10);
 
