@@ -98,7 +98,8 @@ export class ContainerStack {
   public async get(path: string, status = 200): Promise<string> {
     const connect = () => (this.cluster.agents.at(-1) as LabMachine).connect(80);
     const reply = await request(`http://web.example.com${path}`, { connect, timeoutMs: 60_000 });
-    if (reply.status !== status) throw new Error(`${path} must have the status ${status}, got ${reply.status}`);
+    if (reply.status !== status)
+      throw new Error(`${path} must have the status ${status}, got ${reply.status}`);
     return reply.body.trim();
   }
 
@@ -109,7 +110,9 @@ export class ContainerStack {
 
   /** Logs in to PostgreSQL at its published port. */
   public openSession(): Promise<PostgresSession> {
-    return within(60, "PostgreSQL", async () => PostgresSession.open(await this.agent.connect(PORTS.postgres)));
+    return within(60, "PostgreSQL", async () =>
+      PostgresSession.open(await this.agent.connect(PORTS.postgres)),
+    );
   }
 
   /** Prints a detail of an event. */

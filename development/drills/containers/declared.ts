@@ -39,7 +39,7 @@ export const OVERLAP_FILE = "/var/lib/postgresql/overlap";
 export const ASK_DB = "timeout 2 redis-cli -h db CONFIG GET dbfilename | tail -n 1";
 
 const PACKAGES = ["curl", "libnginx-mod-stream", "nginx-light", "redis-server"];
-const Env = ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", "IMAGE_VARIABLE=set"];
+const Env = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "IMAGE_VARIABLE=set"];
 
 /** The images. The signals and the links are those of the official ones. */
 export const IMAGES = {

@@ -60,5 +60,9 @@ export async function runJobs(stack: ContainerStack): Promise<void> {
   const report = await stack.get("/proxy/uploads/shared/report");
   requireText("its report", report, new RegExp(`^shop-db\\n[\\d.]+ +reporter.*\\n${hash} `));
   const ask = ["redis-cli", "-h", "db", "CONFIG", "GET", "dbfilename"];
-  requireText("the answer of `db`", await stack.sockShop("run", pullName(IMAGES.redis), "--", ...ask), /^db$/m);
+  requireText(
+    "the answer of `db`",
+    await stack.sockShop("run", pullName(IMAGES.redis), "--", ...ask),
+    /^db$/m,
+  );
 }

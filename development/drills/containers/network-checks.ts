@@ -47,7 +47,14 @@ export function checkNameServers({ cluster }: ContainerStack): Promise<void> {
   return within(30, "the units mesos-aliases@", async () => {
     const tasks = (await cluster.tasks()).filter(({ name }) => WITH_APPLICATION.includes(name));
     for (const agent of cluster.agents) {
-      const units = await mustSucceed(agent, "systemctl", "list-units", "--all", "--no-legend", "mesos-aliases@*");
+      const units = await mustSucceed(
+        agent,
+        "systemctl",
+        "list-units",
+        "--all",
+        "--no-legend",
+        "mesos-aliases@*",
+      );
       const count = tasks.filter(({ machine }) => machine === agent).length;
       requireText(`those of ${agent.address}`, units, new RegExp(`^(?:.* running .*\\n){${count}}$`));
     }
@@ -70,12 +77,16 @@ export async function killDatabases(stack: ContainerStack): Promise<void> {
     const lines = (await output).split("\n");
     const answered = lines.filter((line) => line !== "answer=");
     requireText(`the answers in ${task}`, [...new Set(answered)].join(), `answer=${OWN_DB[task]}`);
-    stack.print(`${task} reached ${OWN_DB[task]} ${answered.length} times, and none ${lines.length - answered.length} times`);
+    stack.print(
+      `${task} reached ${OWN_DB[task]} ${answered.length} times, and none ${lines.length - answered.length} times`,
+    );
   }
   await checkNameServers(stack);
 }
 
 /** Runs a command in the network between the machines, and returns its output. */
 function inLabNetwork({ project }: ContainerStack, ...argv: string[]): Promise<string> {
-  return text(project.account.network.start(argv, { stdio: ["ignore", "pipe", "inherit"] }).stdout as Readable);
+  return text(
+    project.account.network.start(argv, { stdio: ["ignore", "pipe", "inherit"] }).stdout as Readable,
+  );
 }

@@ -20,7 +20,10 @@ export async function checkProcesses(stack: ContainerStack): Promise<void> {
 /** The process of nginx has the declared limits, and Mesos has its memory limit beside the reservation. */
 export async function checkLimits(stack: ContainerStack): Promise<void> {
   const script = `cat ${MAIN}/{limits,status}; df -m --output=size,target /dev/shm /var/cache/nginx`;
-  const output = await stack.exec("web", `${script}; echo "memory.max=$(cat /sys/fs/cgroup/memory.max 2>&-)"`);
+  const output = await stack.exec(
+    "web",
+    `${script}; echo "memory.max=$(cat /sys/fs/cgroup/memory.max 2>&-)"`,
+  );
   requireText("the ulimits", output, /^Max open files +1000 +2000 /m);
   requireText("the capabilities", output, /^CapEff:\s0+400\nCapBnd:\s0+400$/m);
   requireText("the sizes", output, /^ *16 \/dev\/shm\n *8 \/var\/cache\/nginx$/m);
@@ -28,7 +31,9 @@ export async function checkLimits(stack: ContainerStack): Promise<void> {
   requireText("the memory in Mesos", `${resources?.mem} to ${limits?.mem}`, "128 to 512");
   const [, bytes] = /^memory\.max=(\d+)$/m.exec(output) ?? [];
   if (bytes === undefined)
-    stack.print("Mesos has the memory limit, but this host has no memory controller in cgroup v2 to enforce it");
+    stack.print(
+      "Mesos has the memory limit, but this host has no memory controller in cgroup v2 to enforce it",
+    );
   // Mesos adds 32 MiB for the executor.
   else if (Math.abs(Number(bytes) / 2 ** 20 - 512) > 32)
     throw new Error(`the task must see a limit of about 512 MiB, got ${bytes} bytes`);

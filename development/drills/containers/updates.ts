@@ -13,7 +13,9 @@ export async function updateUnderDownloads(stack: ContainerStack): Promise<void>
   const download = () => stack.get("/download").then(({ length }) => `${length} bytes`, String);
   await stack.untilServed("/version", stack.declared.version);
   const timer = setInterval(() => downloads.push(download()), DOWNLOAD_EVERY_MS);
-  const ended = await stack.cluster.endedBy(() => stack.deploy({ version })).finally(() => clearInterval(timer));
+  const ended = await stack.cluster
+    .endedBy(() => stack.deploy({ version }))
+    .finally(() => clearInterval(timer));
   requireText("the downloads", [...new Set(await Promise.all(downloads))].join(), `${DOWNLOAD_BYTES} bytes`);
   requireText("the restarted tasks", ended.map(({ name }) => name).join(), "web");
   await stack.untilServed("/version", version);
@@ -35,7 +37,11 @@ export async function failUpdate(stack: ContainerStack): Promise<void> {
 export async function stopDatabase(stack: ContainerStack): Promise<void> {
   const { database } = stack.declared;
   await withClient(stack, () => stack.sockShop("restart", database));
-  await untilLogged(stack, database, /received fast shutdown request[^]*due to administrator command[^]*is shut down/);
+  await untilLogged(
+    stack,
+    database,
+    /received fast shutdown request[^]*due to administrator command[^]*is shut down/,
+  );
 }
 
 /** The old task has a client, so it stops only when its grace period ends. The new one must wait for that. */
@@ -44,7 +50,10 @@ export async function renameDatabase(stack: ContainerStack): Promise<void> {
   const database = `${before}-renamed`;
   await stack.deploy({ stopsSlowly: true });
   await withClient(stack, () => stack.deploy({ database }));
-  const found = await stack.exec(database, `ls ${OVERLAP_FILE}; psql -h 127.0.0.1 -U postgres -Atc 'TABLE notes'`);
+  const found = await stack.exec(
+    database,
+    `ls ${OVERLAP_FILE}; psql -h 127.0.0.1 -U postgres -Atc 'TABLE notes'`,
+  );
   requireText("the mark of an overlap, and the notes", found, /No such file or directory\nfrom initdb\.d$/);
   // It was killed, which shows that it had waited for its client.
   await untilLogged(stack, database, /was not properly shut down/);
