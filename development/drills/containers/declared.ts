@@ -1,4 +1,4 @@
-import type { PackageImage } from "../images/app-images";
+import type { BuiltImage } from "../images/image-layout";
 import { POSTGRES } from "../volumes/declared";
 
 /** `context.labContainers` in the cdktf.json of the lab's copy of the project. */
@@ -57,4 +57,4 @@ export const IMAGES = {
     settings: { Env, User: "redis", Cmd: ["bash"], WorkingDir: "/data" },
   },
   postgres: { ...POSTGRES, settings: { ...POSTGRES.settings, StopSignal: "SIGINT" } },
-} satisfies Record<string, PackageImage>;
+} satisfies Record<string, BuiltImage>;
