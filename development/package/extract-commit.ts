@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 
@@ -22,7 +22,10 @@ export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.js
  * @throws Error when the commit is not in this clone, as in a shallow one
  */
 export function checkOutRelease(directory: string, release = FIRST_RELEASE): void {
-  extractCommit(REPOSITORY, release, APP, directory);
+  // only later commits have it
+  const hasLauncher =
+    spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${release}:launcher`]).status === 0;
+  extractCommit(REPOSITORY, release, hasLauncher ? [...APP, "launcher"] : APP, directory);
   symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
 }
 

@@ -8,6 +8,9 @@ import { checkOutRelease } from "../../package/extract-commit";
 /** The last commit whose nodes run Weave in Docker. */
 export const LAST_WITH_DOCKER = "602a229d";
 
+/** A commit whose agents offer no level, and whose groups that AWS scales have a single secret. */
+export const BEFORE_LEVELS = "c4a5093d";
+
 /**
  * Makes the app of an earlier commit the project of a lab. Nothing is deployed yet.
  *

@@ -3,7 +3,9 @@ import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part
 import { earlierCloud } from "./earlier-cloud";
 import { earlierHosts } from "./earlier-hosts";
 import { LAST_WITH_DOCKER } from "./earlier-release";
+import { newProperties } from "./new-properties";
 import { ownDocker } from "./own-docker";
+import { scaledGroup } from "./scaled-group";
 import type { Upgrade } from "./steps";
 
 const DRILLS: readonly Upgrade[] = [
@@ -13,6 +15,16 @@ const DRILLS: readonly Upgrade[] = [
     title: `hosts that ${commit} has set up with Docker change in place`,
     start: (place) => earlierHosts(commit, place),
   })),
+  {
+    name: "new-properties",
+    title: "tasks keep running while their hosts are renewed for properties that old agents would ignore",
+    start: newProperties,
+  },
+  {
+    name: "scaled-group",
+    title: "a group that AWS scales keeps its machine, and those of the old and the new template join",
+    start: scaledGroup,
+  },
   {
     name: "own-docker",
     title: "a host's own Docker is the same before a deploy, after it, and after a destroy",
