@@ -4,6 +4,7 @@ import * as fs from "node:fs";
 import * as net from "node:net";
 import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { reboot } from "../cluster/recoveries";
 import { runScript } from "../lab-cluster";
@@ -56,12 +57,14 @@ const COUNT_DATABASES = "ps -C postgres -o mntns= | grep '[0-9]' | sort -u | wc 
 const SSL_REQUEST = Buffer.from("0000000804d2162f", "hex");
 
 async function connect({ cluster, project }: ComposeStack): Promise<void> {
-  for (const machine of cluster.all) {
-    const socket = await machine.connect(POSTGRES_PORT).catch(() => undefined);
-    socket?.destroy();
-    if (socket)
-      throw new Error(`port ${POSTGRES_PORT} of ${machine.address} must be closed, got a connection`);
-  }
+  const isOpen = (machine: LabMachine) =>
+    machine.connect(POSTGRES_PORT).then(
+      (socket) => Boolean(socket.destroy()),
+      () => false,
+    );
+  // the firewall drops the packets, so no refusal comes
+  const open = await Promise.all(cluster.all.map((one) => Promise.race([isOpen(one), sleep(10_000, false)])));
+  if (open.includes(true)) throw new Error(`port ${POSTGRES_PORT} must be closed, got a connection`);
   const port = await freePort();
   let child: ChildProcess | undefined;
   const lines: string[] = [];

@@ -76,7 +76,7 @@ export async function launchTask(launch: Launch): Promise<MachineCommand | OwnTa
     const provisioned = { folder, sandbox, mounts, program: programOf(launch, image, sandbox) };
     const command = image
       ? await startInImage(launch, image, provisioned)
-      : startOnMachine(launch, provisioned);
+      : await startOnMachine(launch, provisioned);
     void command.untilGone().then(remove);
     return image ? new OwnTask(command, image.isWhole === true, machine.mode) : command;
   } catch (error) {
