@@ -20,8 +20,9 @@ that is left.
 Your stacks need no changes: keys, ports and bastions in their connections are replaced. Terraform and the scripts it runs
 reach only the machines of the rehearsal, never your own computer or your hosts. Any other connection is refused by name.
 
-Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which may use the network. As root, they also
-run, together with the images of the other tasks. Without a builder, or with --no-build, they are simulated.
+Images of TaskImage.fromFolder are built with your Docker, podman or buildah, which may use the network. As root, or with
+the package uidmap, they also run, together with the images of the other tasks. Without a builder, or with --no-build, they
+are simulated.
 
 With --fault, the stacks are first deployed with that failure. Then it is removed, and they are deployed again and destroyed.
 The failures are written for this project's own stacks, mesos and sock-shop, on AWS.
