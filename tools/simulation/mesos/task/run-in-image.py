@@ -9,6 +9,7 @@ import errno
 import json
 import os
 import pwd
+import resource
 import signal
 import sys
 import warnings  # noqa: F401 # for os.execvpe, which would look for it in the image
@@ -18,6 +19,8 @@ CAPABILITIES = """CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID S
 NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE
 SYS_RESOURCE SYS_TIME SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM
 BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE""".split()
+# https://github.com/torvalds/linux/blob/v6.12/include/uapi/asm-generic/resource.h
+RLIMITS = "CPU FSIZE DATA STACK CORE RSS NPROC NOFILE MEMLOCK AS LOCKS SIGPENDING MSGQUEUE NICE RTPRIO RTTIME".split()
 PR_SET_KEEPCAPS, PR_CAPBSET_READ, PR_CAPBSET_DROP, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE = 8, 23, 24, 47, 2
 VERSION_3 = 0x20080522
 CLONE_NEWUSER = 0x10000000
@@ -67,6 +70,17 @@ def limit_rights(task):
         call(libc.prctl, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, number, 0, 0)
 
 
+def set_limit(limit):
+    """Sets a limit, or the highest that this computer allows: a rehearsal may lack the right to raise it."""
+    kind = RLIMITS.index(limit["type"][len("RLMT_") :])
+    wanted = (limit["soft"], limit["hard"])
+    try:
+        resource.setrlimit(kind, wanted)
+    except ValueError:
+        most = resource.getrlimit(kind)[1]
+        resource.setrlimit(kind, [value if 0 <= value < most else most for value in wanted])
+
+
 def find(program, folder):
     """A program in the working directory comes before those in PATH, and so does a folder."""
     here = os.path.join(folder, program)
@@ -105,6 +119,8 @@ def main():
     groups = os.getgrouplist(user.pw_name, user.pw_gid)
     folder = task["working_directory"]
 
+    for limit in task.get("rlimits", {}).get("rlimits", []):
+        set_limit(limit)
     changes_user = user.pw_uid != os.geteuid()
     if changes_user and has_one_user():
         changes_user = False

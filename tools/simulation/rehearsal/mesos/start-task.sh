@@ -32,6 +32,11 @@ route_to_machine() {
   ip -n "$link" route add "$target" via "$MACHINE" dev eth0 onlink src "$address" table local
 }
 
+# Makes a program of the machine succeed without doing anything.
+disable() {
+  mount --bind "$(type -P true)" "$(type -P "$1")"
+}
+
 main() {
   local address=$1 dns=$2 users=$3 link enter=()
   shift 3
@@ -44,7 +49,9 @@ main() {
     enter=(nsenter "--net=/run/netns/$link")
   fi
   # The agent's programs give files to the task's user, who will be this one.
-  if [[ $users == one ]]; then mount --bind "$(type -P true)" "$(type -P chown)"; fi
+  if [[ $users == one ]]; then disable chown; fi
+  # They would refuse limits above those of this computer, which an agent allows.
+  if [[ -n ${CDKTF_MESOS_ULIMITS:-} ]]; then disable prlimit; fi
   exec "${enter[@]}" "$@"
 }
 
