@@ -34,7 +34,6 @@ const WRONG: [service: string, start: Start, told: string, code: number][] = [
   ["front-end", { shell: true, value: "npm start --" }, "the flag --domain is missing", 1],
   ["edge-router", {}, "backend front-end:8079: no such host", 1],
   ["carts-db", { arguments: ["mongo"] }, "exec: mongo: not found", 127],
-  ["session-db", { arguments: ["--port=1"] }, "exec: --port=1: not found", 127],
 ];
 
 function program(...argv: string[]): Start {
@@ -96,11 +95,15 @@ describe("the stand-in images", () => {
 
   it("show what reached them", async () => {
     await run("router", "edge-router", definitionOf("edge-router").command, "3secs");
+    await run("options", "session-db", { shell: false, arguments: ["--save", "1"] }, "1secs");
+    await run("shell", "session-db", { shell: false, arguments: ["sh", "-c", "redis-server -x"] }, "1secs");
     await run("cart", "carts", definitionOf("carts").command, "3secs");
 
     expect(await read("router", "stdout")).toBe(
       `Server configuration reloaded, backend front-end.${DOMAIN}:8079\n`,
     );
+    expect(await read("options", "stdout")).toBe("redis-server --save 1: ready for connections\n");
+    expect(await read("shell", "stdout")).toBe("redis-server -x: ready for connections\n");
     expect(await read("cart", "stdout")).toMatch(/^Started with -Xms64m -Xmx128m /);
   });
 });

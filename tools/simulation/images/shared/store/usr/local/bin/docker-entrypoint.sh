@@ -5,11 +5,10 @@ set -euo pipefail
 source /usr/local/lib/serve.sh
 
 main() {
-  if [[ ${1-} != "$STAND_IN_SERVER" ]]; then
-    echo "docker-entrypoint.sh: exec: ${1-}: not found" >&2
-    exit 127
-  fi
-  if [[ -n ${STAND_IN_DATA-} ]]; then mkdir -p "$STAND_IN_DATA"; fi
+  if [[ ${1-} == -* ]]; then set -- "$STAND_IN_SERVER" "$@"; fi
+  if [[ ${1-} != "$STAND_IN_SERVER" ]]; then exec "$@"; fi
+  # the real image has this folder, also for another user or with a read-only root
+  if [[ -n ${STAND_IN_DATA-} ]]; then mkdir -p "$STAND_IN_DATA" 2>/dev/null || true; fi
   echo "$*: ready for connections"
   serve "$STAND_IN_PORT" store
 }
