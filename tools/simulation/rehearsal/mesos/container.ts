@@ -22,6 +22,9 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 /** CNI networks that every agent has. */
 const NETWORKS = ["weave", "weave-aliases"];
 
+/** Settings of nearly all tasks that make no difference to a simulated image: it ends at any signal, and its health is not checked. */
+const WITHOUT_EFFECT = ["CDKTF_MESOS_DEFAULTS_VERSION", "CDKTF_MESOS_HEALTH_CHECK"];
+
 /** A task that an agent launches. */
 export interface Launch {
   readonly machine: Machine;
@@ -157,6 +160,6 @@ async function startInImage(
 /** Whether the agent's own program would change how a task of a simulated image starts. */
 function hasSettings(task: TaskInfo): boolean {
   return Object.entries(taskEnvironment(task)).some(([name, value]) =>
-    name === USER_VARIABLE ? value !== "" : name.startsWith("CDKTF_MESOS_"),
+    name === USER_VARIABLE ? value !== "" : name.startsWith("CDKTF_MESOS_") && !WITHOUT_EFFECT.includes(name),
   );
 }
