@@ -4,19 +4,23 @@ import { join } from "node:path";
 import { describeTerraform } from "../support/terraform";
 import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { boxImage } from "./containers/box-image";
+import { describeContainers } from "./containers/describe-containers";
 
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";
 
 describeTerraform("a rehearsal of the template for hosts of your own", () => {
   const { directory, remove } = temporaryDirectory();
+  const images = temporaryDirectory();
   let kept: KeptProject;
   beforeAll(async () => {
     writeHostsProject(directory);
-    kept = await KeptProject.start("rehearse", directory);
+    kept = await KeptProject.start("rehearse", directory, "--image", await boxImage(images.directory));
   });
   afterAll(async () => {
     await kept.end();
     remove();
+    images.remove();
   });
 
   /** Changes the program of the rehearsal's copy. */
@@ -108,6 +112,8 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
       expect.stringMatching(/stopping scan[^]*stopping database[^]*stopping reader[^]*is restored/),
     ]);
   });
+
+  describeContainers(() => kept, edit);
 
   it("destroys everything, and leaves nothing", async () => {
     const { code, output } = await kept.end();

@@ -8,7 +8,7 @@ const TOOLS = join(__dirname, "../../../tools");
 
 /** Writes the project of `cdktf-mesos new --hosts` into a folder, with the packages of this repository. */
 export function writeHostsProject(folder: string): void {
-  for (const part of ["common", "hosts"])
+  for (const part of ["common", "example", "hosts"])
     fs.cpSync(join(TOOLS, "new-project/template", part), folder, { recursive: true });
   linkModules(join(folder, "node_modules"));
 }
@@ -16,8 +16,12 @@ export function writeHostsProject(folder: string): void {
 /** A rehearsal or a lab with `--keep`, used as its instructions say. */
 export class KeptProject {
   /** Runs the command in a project, and waits until it has printed the URL, or has ended. */
-  public static async start(command: "rehearse" | "lab", project: string): Promise<KeptProject> {
-    const args = [join(TOOLS, "bin/cdktf-mesos.js"), command, "--keep", "--no-build"];
+  public static async start(
+    command: "rehearse" | "lab",
+    project: string,
+    ...options: string[]
+  ): Promise<KeptProject> {
+    const args = [join(TOOLS, "bin/cdktf-mesos.js"), command, "--keep", "--no-build", ...options];
     const child = spawn(process.execPath, args, { cwd: project, stdio: ["ignore", "pipe", "pipe"] });
     const lines: string[] = [];
     let ended!: Promise<CommandRun>;
@@ -25,18 +29,22 @@ export class KeptProject {
       ended = outputOf(child, (line) => lines.push(line) && URL.test(line) && resolve(undefined));
       ended.then(resolve, resolve);
     });
-    return new KeptProject(lines.join("\n"), () => {
+    return new KeptProject(lines, () => {
       child.kill("SIGINT");
       return ended;
     });
   }
 
   private constructor(
-    /** Its output up to the URL. */
-    public readonly output: string,
+    private readonly lines: readonly string[],
     /** Presses Ctrl-C, and waits for the end. */
     public readonly end: () => Promise<CommandRun>,
   ) {}
+
+  /** Its output so far. */
+  public get output(): string {
+    return this.lines.join("\n");
+  }
 
   public get url(): string {
     return this.printed(URL);
@@ -48,7 +56,8 @@ export class KeptProject {
     return outputOf(spawn("bash", ["-c", script], { stdio: ["ignore", "pipe", "pipe"] }));
   }
 
-  private printed(pattern: RegExp): string {
+  /** The first group of a pattern in its output. */
+  public printed(pattern: RegExp): string {
     const [, found] = pattern.exec(this.output) ?? [];
     if (found === undefined) throw new Error(`it must print ${String(pattern)}, got:\n${this.output}`);
     return found;

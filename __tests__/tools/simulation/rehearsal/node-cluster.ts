@@ -16,6 +16,8 @@ export interface NodeClusterOptions extends ClusterOptions {
   readonly agents: number;
   /** What each agent has, as Mesos' flag says it. */
   readonly resources: string;
+  /** Its kind of namespaces; by default the best that this host allows. */
+  readonly mode?: NamespaceMode;
 }
 
 /** Masters and agents of one cluster: machines of a rehearsal, without Terraform. */
@@ -35,7 +37,7 @@ export class NodeCluster {
 
   /** Boots all of them. */
   public async boot(): Promise<void> {
-    this.mode = await namespaceMode();
+    this.mode = this.options.mode ?? (await namespaceMode());
     const agents = Array.from({ length: this.options.agents }, () => this.nextAgent());
     await Promise.all([...this.masters, ...agents].map((address) => this.powerOn(address)));
   }

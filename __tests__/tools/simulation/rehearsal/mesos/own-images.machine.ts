@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
+import { modesFor } from "../../../../../tools/simulation/aws/account/namespace";
 import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
 import { within } from "../../../../../tools/simulation/lab/within";
 import { addImageArchive } from "../../../../../tools/simulation/mesos/registry/image-archive";
@@ -8,15 +9,16 @@ import { OWN_IMAGE_SAYS, ownImage } from "../../mesos/own-image";
 import { NodeCluster } from "../node-cluster";
 import { temporaryDirectory } from "../support";
 
-/** Other users of the image need user ids that a user namespace does not have. */
+/** Only root can make this image, whose files have several owners. */
 const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
 
 const ARCHIVE = "/opt/cdktf-mesos/received.tar.gz";
 const MESOS = "/var/lib/mesos/agent";
 
-describeAsRoot("an image that a rehearsal was given", () => {
+describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name", (mode) => {
   const { directory, remove } = temporaryDirectory();
   let cluster: NodeCluster;
+  let images: OwnImages;
   let master: string;
   let agents: readonly string[];
 
@@ -24,8 +26,8 @@ describeAsRoot("an image that a rehearsal was given", () => {
     const registries = path.join(directory, "registries");
     fs.mkdirSync(registries);
     await addImageArchive(await ownImage(directory), registries, "registry.example/me/web:1");
-    const images = new OwnImages(registries);
-    const options = { masters: 1, agents: 2, resources: "cpus:1;mem:1024", connected: true, images };
+    images = new OwnImages(registries);
+    const options = { masters: 1, agents: 2, resources: "cpus:1;mem:1024", connected: true, images, mode };
     cluster = new NodeCluster(options);
     await cluster.boot();
     master = cluster.masters[0] ?? "";
@@ -88,7 +90,10 @@ describeAsRoot("an image that a rehearsal was given", () => {
 
     expect(seen).toEqual(["of an image", "of an image"]);
     const output = await onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/stdout || true`);
-    expect(output.join("")).toBe(OWN_IMAGE_SAYS);
+    expect(output.join("")).toBe(mode.hasAllUsers ? OWN_IMAGE_SAYS : OWN_IMAGE_SAYS.replace("33", "82"));
+    expect(images.advice?.split(",")[0]).toBe(
+      mode.hasAllUsers ? undefined : "All files of a task belonged to its user",
+    );
     const left = `ip -oneline link | grep --invert-match ' lo:' || true; ls ${MESOS}/provisioner/containers || true`;
     await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
   });
@@ -158,8 +163,8 @@ describe("a rehearsal without an image", () => {
     expect(new OwnImages("/nowhere", undefined, ["team/other:1.2"]).advice).toBe(
       "No task has this image that you have given: team/other:1.2.",
     );
-    expect(new OwnImages(undefined, "root; use sudo", ["app.tar"]).advice).toBe(
-      "The images that you have given do not run: this needs root; use sudo.",
+    expect(new OwnImages(undefined, "an x86 processor", ["app.tar"]).advice).toBe(
+      "The images that you have given do not run: this needs an x86 processor.",
     );
   });
 });

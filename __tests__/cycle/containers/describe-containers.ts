@@ -1,0 +1,75 @@
+import { join } from "node:path";
+import { within } from "../../../tools/simulation/lab/within";
+import type { KeptProject } from "../../tools/simulation/kept-project";
+
+/**
+ * Deploys the tasks of `tasks.ts` into a kept rehearsal of the template, which was given `boxImage`, and looks at them as a user does.
+ *
+ * @param edit changes the project's program
+ */
+export function describeContainers(
+  kept: () => KeptProject,
+  edit: (text: string, replacement: string) => Promise<void>,
+): void {
+  const command = async (line: string) =>
+    (await kept().shell(`node_modules/.bin/cdktf-mesos ${line}`)).output;
+  const exec = (task: string, script: string) => command(`exec ${task} -- /bin/sh -c '${script}'`);
+
+  describe("with ordinary containers", () => {
+    it("deploys them, and all become healthy", async () => {
+      const tasks = JSON.stringify(join(__dirname, "tasks.ts"));
+      await edit("app.synth();", `require(${tasks}).addContainers(cluster, password);\napp.synth();`);
+
+      const { code, output } = await kept().shell("npx cdktf-mesos deploy --auto-approve");
+
+      expect({ code, output }).toMatchObject({ code: 0 });
+    });
+
+    it.each([
+      ["box", "app"],
+      ["unknown", "www-data"],
+    ])("gives %s its user, files, mounts, limits and working directory", async (task, user) => {
+      const script = `PATH=/bin
+        id -un; pwd; ulimit -Sn; ulimit -Hn
+        cat /usr/share/nginx/html/greeting
+        [ "$(cat /run/secrets/password)" = "\${PASSWORD:?}" ] && echo the secret
+        stat -f -c "%T %b" /scratch
+        touch /scratch/new /tmp/new /usr/share/nginx/html/greeting 2>&1 | grep -c Read-only`;
+
+      expect((await exec(task, script)).split("\n")).toEqual([
+        ...[user, "/usr/src/app", "123", "456"],
+        ...["hello", "the secret", "tmpfs 2048", "2"],
+      ]);
+    });
+
+    it("checks their health as the image's user, with its variables", async () => {
+      expect(await exec("box", "cat /scratch/checked")).toBe("app blue");
+      expect(await exec("peer", "grep Uid /scratch/checked")).toBe("Uid:\t82\t82\t82\t82");
+    });
+
+    it("keeps all that they write to /dev/stdout", async () => {
+      expect(await command("logs box")).toMatch(/first line\n.*second line\n.*third line/);
+    });
+
+    it("lets them reach each other by short names, and 'args' replace the image's command", async () => {
+      expect(await exec("peer", "wget -qO- http://db:8080; wget -qO- http://cache:8080")).toMatch(
+        /^of the task\nThis is the task unknown-/,
+      );
+    });
+
+    it("forwards a published port", async () => {
+      const address = await within(20, "the published port", () =>
+        kept().printed(/^Published port tcp 7070 of box: (\S+)$/m),
+      );
+
+      expect(await (await fetch(`http://${address}`)).text()).toBe("of the task\n");
+    });
+
+    it("stops each by its signal, which they note in their shared volume", async () => {
+      await command("restart box");
+      await command("restart peer");
+
+      expect(await exec("peer", "cat /shared/box.signal /shared/peer.signal")).toBe("QUIT\nUSR1");
+    });
+  });
+}

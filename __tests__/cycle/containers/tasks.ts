@@ -1,0 +1,41 @@
+import { TerraformStack } from "cdktf";
+import { HealthCheck, type HostCluster, MesosTask, TaskFile, type TaskSecret } from "../../../lib";
+
+/** Name of the image that `boxImage` makes. */
+export const BOX = "registry.example/test/box:1";
+
+/** Adds tasks that use all that an ordinary container expects: `box` and `peer` in a real image, and `unknown` in a placeholder. */
+export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
+  const stack = TerraformStack.of(cluster);
+  const volume = cluster.addVolume("shared");
+  const often = { intervalSec: 1 };
+  const common = { cluster, application: "blog", ports: [8080], tmpfs: [{ path: "/scratch", sizeMiB: 8 }] };
+  const settings = {
+    ...{
+      workingDirectory: "/usr/src/app",
+      readOnlyRoot: true,
+      ulimits: { nofile: { soft: 123, hard: 456 }, memlock: { soft: -1 } },
+    },
+    files: {
+      "/usr/share/nginx/html/greeting": TaskFile.fromText("hello\n"),
+      "/run/secrets/password": TaskFile.fromSecret(secret),
+    },
+    secrets: { PASSWORD: secret },
+    args: ["serve", "of the task"],
+    healthCheck: HealthCheck.fromImage(often),
+  };
+  new MesosTask(stack, "Box", {
+    ...{ ...common, ...settings, taskName: "box", image: BOX, aliases: ["db"] },
+    volumes: [{ volume, path: "/shared" }],
+    publishedPorts: [{ port: 7070, taskPort: 8080, cidrs: ["0.0.0.0/0"] }],
+  });
+  new MesosTask(stack, "Peer", {
+    ...{ ...common, taskName: "peer", image: BOX, command: ["serve"], stopSignal: "SIGUSR1" },
+    volumes: [{ volume, path: "/shared" }],
+    healthCheck: HealthCheck.exec(["dd", "if=/proc/self/status", "of=/scratch/checked"], often),
+  });
+  new MesosTask(stack, "Unknown", {
+    ...{ ...common, ...settings, taskName: "unknown", image: "unknown:1", aliases: ["cache"] },
+    ...{ user: "www-data:www-data", environment: { PATH: "/opt/bin" } },
+  });
+}
