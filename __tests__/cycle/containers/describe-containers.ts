@@ -26,9 +26,10 @@ export function describeContainers(
     });
 
     it.each([
-      ["box", "app"],
-      ["unknown", "www-data"],
-    ])("gives %s its user, files, mounts, limits and working directory", async (task, user) => {
+      ["box", "app", "123"],
+      // Node raises its soft limit
+      ["unknown", "www-data", "456"],
+    ])("gives %s its user, files, mounts, limits and working directory", async (task, user, soft) => {
       const script = `PATH=/bin
         id -un; pwd; ulimit -Sn; ulimit -Hn
         cat /usr/share/nginx/html/greeting
@@ -37,7 +38,7 @@ export function describeContainers(
         touch /scratch/new /tmp/new /usr/share/nginx/html/greeting 2>&1 | grep -c Read-only`;
 
       expect((await exec(task, script)).split("\n")).toEqual([
-        ...[user, "/usr/src/app", "123", "456"],
+        ...[user, "/usr/src/app", soft, "456"],
         ...["hello", "the secret", "tmpfs 2048", "2"],
       ]);
     });

@@ -246,7 +246,7 @@ describe("Machine.powerOff", () => {
 describe("Machine.boot", () => {
   it("fails with what the holder said", async () => {
     const { directory, remove } = temporaryDirectory();
-    const mode = { name: "broken", unshare: ["--no-such-option"], nsenter: [], network: [] };
+    const mode = { ...(await namespaceMode()), unshare: ["--no-such-option"] };
 
     await expect(Machine.boot({ directory, name: "i-test", mode })).rejects.toThrow(
       /^machine "i-test" did not boot: ended with 1, its holder said "unshare: unrecognized option '--no-such-option'/,

@@ -30,10 +30,11 @@ export async function unpackLayer(archive: string, directory: string, asRoot: As
  * @see https://github.com/apache/mesos/blob/1.11.0/src/slave/containerizer/mesos/provisioner/backends/copy.cpp
  */
 export async function copyLayers(layers: readonly string[], root: string, asRoot: AsRoot): Promise<void> {
-  const remove = async (names: readonly string[]) => {
-    const paths = names.map((name) => `${path.join(root, name)}\0`).join("");
-    if (paths !== "") await run([...asRoot, "xargs", "--null", "rm", "-rf", "--"], paths);
-  };
+  const remove = (names: readonly string[]) =>
+    removeFiles(
+      names.map((name) => path.join(root, name)),
+      asRoot,
+    );
   fs.mkdirSync(root, { recursive: true });
   for (const layer of layers) {
     const [own, below] = await Promise.all([entriesOf(layer, asRoot), entriesOf(root, asRoot)]);
@@ -41,6 +42,11 @@ export async function copyLayers(layers: readonly string[], root: string, asRoot
     await run([...asRoot, "cp", "-aT", layer, root]);
     await remove([...own.keys()].filter((name) => path.basename(name).startsWith(WHITEOUT)));
   }
+}
+
+/** Removes files and folders of images. */
+export async function removeFiles(files: readonly string[], asRoot: AsRoot): Promise<void> {
+  if (files.length > 0) await run([...asRoot, "xargs", "--null", "rm", "-rf", "--"], files.join("\0"));
 }
 
 /** Types of files, as `find` prints them, by their paths in a folder. */

@@ -1,11 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { removeTree } from "../../aws/account/remove-tree";
 import type { ImageManifest } from "../image";
 import type { DockerFetcher, ImageParts } from "./docker-fetcher";
 import { partsOf } from "./docker-fetcher";
 import { type ImageName } from "./image-name";
-import { type AsRoot, copyLayers, unpackLayer } from "./layers";
+import { type AsRoot, copyLayers, removeFiles, unpackLayer } from "./layers";
 
 /** The configuration of an image, limited to what Mesos reads. */
 interface Configuration {
@@ -48,7 +47,7 @@ export class LayerStore {
       missing.forEach((layer) => removeArchive(`${archive(layer)}-archive`));
       fs.renameSync(archive(parts.config), path.join(this.layers, parts.config));
     } finally {
-      removeTree(staging);
+      await removeFiles([staging], this.asRoot);
     }
     return parts;
   }

@@ -10,7 +10,7 @@ import { isFolderImage, parseImageName } from "../../mesos/registry/image-name";
 import { standInFor } from "../../mesos/task/container";
 import { probeHealth } from "../../mesos/task/health-probe";
 import { outcomeOf } from "../../mesos/task/launch-info";
-import { createStandInRoot } from "../../mesos/task/stand-in-root";
+import { createStandInRoot } from "../../aws/account/stand-in-root";
 import type { TaskProcess } from "../../mesos/task/task-run";
 import type { HealthCheck, TaskInfo, VolumeInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";

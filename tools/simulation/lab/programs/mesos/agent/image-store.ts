@@ -12,7 +12,7 @@ import {
 import { LayerStore } from "../../../../mesos/registry/pulled-image";
 import { runProgram } from "../../../../mesos/run-program";
 import { standInFor } from "../../../../mesos/task/container";
-import { createStandInRoot } from "../../../../mesos/task/stand-in-root";
+import { createStandInRoot } from "../../../../aws/account/stand-in-root";
 import type { TaskInfo } from "../../../../mesos/task-info";
 import type { AgentFlags, ImageGcConfig } from "./agent-flags";
 

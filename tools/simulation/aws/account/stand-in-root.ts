@@ -1,9 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { createMachineRoot } from "../../aws/account/machine-root";
-import { type Image, unpackImage } from "../image";
-import type { TaskInfo } from "../task-info";
-import { taskEnvironment, USER_VARIABLE } from "./task-command";
+import { type Image, unpackImage } from "../../mesos/image";
+import type { TaskInfo } from "../../mesos/task-info";
+import { taskEnvironment, USER_VARIABLE } from "../../mesos/task/task-command";
+import { createMachineRoot } from "./machine-root";
 
 /** Number of a user or group that a task names. */
 const ID = 1000;
