@@ -71,7 +71,10 @@ describe("configure-node", () => {
       hairpinMode: true,
       dns: { nameservers: ["10.0.1.7"], search: ["mesos-executeinstance.weave.local"] },
     });
-    expect(Object.keys(sandbox.snapshot("etc/cdktf-mesos/cni"))).toEqual(["etc/cdktf-mesos/cni/weave.conf"]);
+    expect(Object.keys(sandbox.snapshot("etc/cdktf-mesos/cni"))).toEqual([
+      "etc/cdktf-mesos/cni/weave-aliases.conf",
+      "etc/cdktf-mesos/cni/weave.conf",
+    ]);
     expect(sandbox.mode("opt/cni/bin")).toBe("755");
   });
 
