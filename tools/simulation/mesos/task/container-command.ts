@@ -2,7 +2,7 @@ import * as path from "node:path";
 import type { ImageKind } from "../image";
 import type { TaskInfo } from "../task-info";
 import type { ContainerProgram } from "./container";
-import { launchInfo } from "./launch-info";
+import { environmentOf, launchInfo } from "./launch-info";
 import { type Argv, taskEnvironment } from "./task-command";
 import { type Mount, mountFirst } from "./volumes";
 
@@ -31,6 +31,11 @@ export interface Container {
   readonly isolators: readonly string[];
   /** All capabilities that its processes may have. */
   readonly capabilities?: readonly string[];
+  /**
+   * Whether its first process has all variables in an argument, like a real executor. `exec` reads them there if the program has
+   * overwritten its own, as nginx does.
+   */
+  readonly showsVariables?: boolean;
 }
 
 /** Folders on the agent that the start of a container needs. */
@@ -54,13 +59,16 @@ export function containerCommand(
 ): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
   const { root, kind = "", sandbox, program, isolators, network, hostname } = container;
   const own = (name: string) => path.posix.join(programs, name);
+  const shown = container.showsVariables
+    ? [`--task_environment=${JSON.stringify(environmentOf(program))}`]
+    : [];
   const setUp: Argv = [
     "unshare",
     "--mount",
     "--uts",
     // without a PID namespace of its own, a container sees its host's processes
     ...(isolators.includes("namespaces/pid")
-      ? ["--pid", "--fork", "--kill-child=SIGKILL", own("first-process.sh")]
+      ? ["--pid", "--fork", "--kill-child=SIGKILL", own("first-process.sh"), ...shown]
       : []),
     ...(isolators.includes("linux/nnp") ? ["setpriv", "--no-new-privs"] : []),
     ...container.mounts.flatMap(mountFirst),

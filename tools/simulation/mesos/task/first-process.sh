@@ -23,6 +23,9 @@ signal_tree() {
   kill -TERM "${!reached[@]}"
 }
 
+# This argument is only there to be read.
+if [[ $1 == --task_environment=* ]]; then shift; fi
+
 mount -t proc proc /proc
 setsid "$@" &
 task=$!

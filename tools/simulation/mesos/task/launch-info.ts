@@ -18,10 +18,15 @@ export function launchInfo(
     command: { shell: false, value: argv[0], arguments: argv },
     rootfs: root,
     working_directory: workdir,
-    environment: { variables: Object.entries(env).map(([name, value]) => ({ name, type: "VALUE", value })) },
+    environment: environmentOf({ env }),
     bounding_capabilities: capabilities && { capabilities },
   };
   return JSON.stringify(info);
+}
+
+/** The variables of a program, as Mesos' message `Environment`. */
+export function environmentOf({ env }: Pick<ContainerProgram, "env">): object {
+  return { variables: Object.entries(env).map(([name, value]) => ({ name, type: "VALUE", value })) };
 }
 
 /** Exit code or signal of a command. The shells that start it report a signal as an exit code: 128 plus its number. */

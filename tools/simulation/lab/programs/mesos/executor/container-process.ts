@@ -20,7 +20,10 @@ export class ContainerProcess implements TaskProcess {
   constructor(settings: ExecutorSettings, files: string) {
     const { sandbox, cgroup, isolators, launcherDir } = settings;
     this.hasOwnPids = isolators.includes("namespaces/pid");
-    const { argv, env } = containerCommand(settings, { programs: __dirname, files, launcherDir });
+    const { argv, env } = containerCommand(
+      { ...settings, showsVariables: true },
+      { programs: __dirname, files, launcherDir },
+    );
     const join = cgroup === undefined ? "" : `echo $$ >${cgroup}; `;
     this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...argv], {
       env,
