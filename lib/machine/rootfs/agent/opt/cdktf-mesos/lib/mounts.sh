@@ -36,7 +36,8 @@ mount_for_task() ( # ROOT OWNER
   done <<<"$CDKTF_MESOS_MOUNTS"
 
   # This makes all files read-only. It comes last, because one may lie in the folder of another.
-  mount --options remount,ro "$stage"
+  # With a source, mount does not repeat the old options, whose owner a user namespace would refuse.
+  mount --options remount,ro,nosuid,nodev files "$stage"
   umount --lazy "$stage"
   rmdir "$stage"
 )
