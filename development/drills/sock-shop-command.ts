@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { renameSync } from "node:fs";
 import * as path from "node:path";
 import type { Lab } from "../../tools/simulation/lab";
 import { type CommandRun, outputOf } from "../../tools/simulation/project/command-run";
@@ -41,7 +42,9 @@ export async function trySockShop(
   { env, print }: SockShopOptions = {},
 ): Promise<CommandRun> {
   const environment = path.join(project.project, "..", "environment");
-  project.writeEnvironment(environment, env);
+  // The shell of another command may be reading it.
+  project.writeEnvironment(`${environment}.new`, env);
+  renameSync(`${environment}.new`, environment);
   const script = 'source "$1"; shift; exec node "$@"';
   const child = spawn("bash", ["-c", script, "bash", environment, COMMAND, ...args], {
     cwd: project.project,
