@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { command } from "./command";
@@ -21,7 +21,10 @@ function generate(library: string): string {
   const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-reference-"));
   try {
     const page = join(directory, "API.md");
-    command(library, process.execPath, require.resolve("jsii-docgen/bin/jsii-docgen"), "--output", page);
+    // jsii-docgen looks for the assemblies of dependencies only below its folder
+    for (const name of ["package.json", ".jsii"]) cpSync(join(library, name), join(directory, name));
+    symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
+    command(directory, process.execPath, require.resolve("jsii-docgen/bin/jsii-docgen"), "--output", page);
     return withContents(readFileSync(page, "utf8"));
   } finally {
     rmSync(directory, { recursive: true });

@@ -73,7 +73,7 @@ async function connect({ cluster, project }: ComposeStack): Promise<void> {
     onLine: (line) => lines.push(line),
   });
   try {
-    await within(60, "connect", async () => {
+    await within(180, "connect", async () => {
       const socket = net.connect(port, "localhost");
       socket.write(SSL_REQUEST);
       const answer = await once(socket, "data", { signal: AbortSignal.timeout(10_000) }).catch(String);
