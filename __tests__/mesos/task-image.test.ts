@@ -88,6 +88,17 @@ describe("TaskImage.fromFolder", () => {
     expect(warningsOf(stack)).toEqual([expect.stringMatching(/\/a\.sh" and of 1 more ends in CR/)]);
   });
 
+  it("warns of a .env that the build gets", () => {
+    const warnings = (ignored: string) => {
+      const stack = testStack();
+      declare(stack, TaskImage.fromFolder(folderWith({ ...APP, ".env": "A=b", ".dockerignore": ignored })));
+      return warningsOf(stack);
+    };
+
+    expect(warnings("")).toEqual([expect.stringMatching(/\/\.env", so the image may keep its secrets/)]);
+    expect(warnings(".env")).toEqual([]);
+  });
+
   it("finds a folder beside the project from the copy that a rehearsal makes", () => {
     const folder = folderWith(APP);
     const context = { "cdktf-mesos:originalProject": join(folder, "../infrastructure") };

@@ -66,6 +66,7 @@ export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
     const dockerfile = options.dockerfileText ?? readText(file);
     const entries = listFiles(scope, folder, file, options.exclude ?? []);
     warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
+    if (entries.some(({ path }) => path === ".env")) warnOfEnvFile(scope, source.folder);
     const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
     return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
   } catch (error) {
@@ -196,6 +197,13 @@ function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: read
     `the first line of ${JSON.stringify(join(folder, first))}${more.length === 0 ? "" : ` and of ${more.length} more`} ends in CR, ` +
       'as Windows saves it, so Linux cannot start the script: "No such file or directory". Save it with LF; ' +
       'for git, add "* text=auto eol=lf" to .gitattributes',
+  );
+}
+
+function warnOfEnvFile(scope: Construct, folder: string): void {
+  Annotations.of(scope).addWarning(
+    `the build gets ${JSON.stringify(join(folder, ".env"))}, so the image may keep its secrets, and each change of it builds again. ` +
+      "Unless the build needs it, list it in .dockerignore",
   );
 }
 
