@@ -16,6 +16,11 @@ export async function checkFiles(stack: ContainerStack): Promise<void> {
   const output = await stack.exec("web", `stat -c '%U %a' /run/secrets/token; touch ${paths.join(" ")}`);
   const refusals = paths.slice(0, -1).map((path) => `touch: cannot touch '${path}': Read-only file system`);
   requireText("the attempts to write", output, ["nginx 400", ...refusals].join("\n"));
+  await checkNotes(stack);
+}
+
+/** PostgreSQL answers at its published port, with the row of `initdb.d`. */
+export async function checkNotes(stack: ContainerStack): Promise<void> {
   const session = await stack.openSession();
   const notes = await session.query("SELECT note FROM notes");
   session.close();

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "../../../tools/simulation/lab/within";
 import { type ContainerStack, requireText } from "./container-stack";
 import { DOWNLOAD_BYTES, OVERLAP_FILE } from "./declared";
+import { checkNotes } from "./file-checks";
 
 /** Time between the starts of two downloads, each of which takes 16 seconds. So some are open whenever nginx gets its signal. */
 const DOWNLOAD_EVERY_MS = 2000;
@@ -50,11 +51,8 @@ export async function renameDatabase(stack: ContainerStack): Promise<void> {
   const database = `${before}-renamed`;
   await stack.deploy({ stopsSlowly: true });
   await withClient(stack, () => stack.deploy({ database }));
-  const found = await stack.exec(
-    database,
-    `ls ${OVERLAP_FILE}; psql -h 127.0.0.1 -U postgres -Atc 'TABLE notes'`,
-  );
-  requireText("the mark of an overlap, and the notes", found, /No such file or directory\nfrom initdb\.d$/);
+  requireText("the mark of an overlap", await stack.exec(database, `ls ${OVERLAP_FILE}`), /No such file/);
+  await checkNotes(stack);
   // It was killed, which shows that it had waited for its client.
   await untilLogged(stack, database, /was not properly shut down/);
 }
