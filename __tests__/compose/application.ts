@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { TerraformStack } from "cdktf";
 import { ComposeApplication, type ComposeApplicationProps } from "../../lib";
 import { inspectCompose, type Inspection } from "../../lib/compose/inspection";
@@ -38,9 +38,8 @@ export function inspect(yaml: string | Buffer, files: Files = {}, props: Props =
     { files: [folder], applicationName: "blog", ...props },
     join(folder, "../out"),
   );
-  return JSON.parse(
-    JSON.stringify(found).replace(new RegExp(`(?:/|(?:\\.\\./)+)${folder.slice(1)}/`, "g"), ""),
-  ) as Inspection;
+  const text = JSON.stringify(found).split(`${relative(process.cwd(), folder)}/`).join("");
+  return JSON.parse(text.split(`${folder}/`).join("")) as Inspection;
 }
 
 /** A file with one service `web`, which has these keys beside its image. They begin in line 4. */

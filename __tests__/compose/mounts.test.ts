@@ -6,6 +6,11 @@ import type { Files } from "./projects";
 const FILES: Files = {
   ...{ Dockerfile: "FROM scratch", "nginx.conf": "", "src/main.js": "", "init/1.sql": "", "data/local": "" },
   ...{ "conf.d/a.conf": "", "empty/.gitkeep": "", "app.sqlite": "" },
+  ...{
+    "instance/app.db": "SQLite format 3\0",
+    "src/dev.db": "SQLite format 3\0",
+    "conf.d/zone.db": "$TTL 60",
+  },
 };
 
 describe("a mount of a service that is built", () => {
@@ -19,6 +24,7 @@ describe("a mount of a service that is built", () => {
     ["/app/node_modules", "decided", "/app/node_modules is left out"],
     ["./pg:/var/lib/postgresql/18", "decided", "./pg is data"],
     ["./empty:/app/state", "decided", "./empty is empty or missing"],
+    ["./instance:/app/instance", "warning", "./instance has a database, so it is kept in the volume"],
     ["./data:/data", "warning", "what is in it on this computer is not uploaded"],
     [
       "/srv/photos:/photos",
@@ -75,6 +81,48 @@ describe("data", () => {
     expect(allResources(stack).filter(({ type }) => type === "aws_ebs_volume")).toMatchObject([
       { block: { size: 20 } },
     ]);
+  });
+
+  it.each([
+    ["./db/init.sql:/docker-entrypoint-initdb.d/init.sql:ro", "decided", "./db/init.sql is uploaded"],
+    ["./db/init:/docker-entrypoint-initdb.d:ro", "decided", "./db/init is uploaded"],
+    ["./db/my.cnf:/etc/my.cnf:ro", "refused", "./db/my.cnf is missing"],
+    ["./db/certs:/etc/nginx/certs:ro", "warning", "./db/certs is in the volume"],
+    ["./db/dumps:/dumps:ro", "decided", "./db/dumps is in the volume"],
+    ["./db/init:/www", "warning", "./db/init is in the volume"],
+  ] as const)("in ./db makes %s %s: %s", (mount, level, text) => {
+    const { findings } = inspect(web(`volumes: [./db:/var/lib/mysql, "${mount}"]`), {
+      "db/init.sql": "",
+      "db/init/1.sql": "",
+      "db/certs/a.pem": "",
+    });
+
+    expect(findings[level]).toContainEqual(expect.stringContaining(text));
+  });
+
+  it("may be in /config, so uploading that gets a warning", () => {
+    const { findings } = inspect(web("volumes: [./app:/config]"), { "app/config.xml": "" });
+
+    expect(findings.warning).toEqual([expect.stringContaining("the task cannot write there")]);
+  });
+
+  it("below ${PWD} is beside the file, wherever the command runs", () => {
+    const { findings, services } = inspect(web('volumes: ["${PWD}/data:/data"]'));
+
+    expect(findings.refused).toEqual([]);
+    expect(services[0]?.data).toMatchObject([{ folder: "folders/data" }]);
+  });
+
+  it.each([
+    ["image: postgres:16", 1],
+    ["image: docker.io/library/mysql, command: --skip-name-resolve", 1],
+    ["image: postgres:16, volumes: [./pg:/var/lib/postgresql/data]", 0],
+    ["image: postgres:16, tmpfs: /var/lib/postgresql/data", 0],
+    ["image: postgres:16, command: sh backup.sh", 0],
+  ])("of a database with %s gets %i warnings that it is lost", (keys, count) => {
+    const { warning } = inspect(`services: { db: { ${keys} } }`).findings;
+
+    expect(warning.filter((line) => line.includes("loses its data"))).toHaveLength(count);
   });
 
   it("has several writers only if the file or the user says so", () => {

@@ -1,6 +1,6 @@
 /** Decides what becomes of a path of this computer that a service mounts: data, files to upload, or nothing. */
 import * as fs from "node:fs";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { ComposeMount } from "./compose-service-options";
 import { statsOf } from "../reading/budget";
 import type { Level } from "../reading/findings";
@@ -33,6 +33,9 @@ const DATA =
   /(?:^|[/._-])(?:(?:app|pg|db|es)?data(?:base)?|db|storage|uploads?|media|logs?|backups?|volumes?|cache|letsencrypt|acme)(?:$|[/._-])/i;
 const CONFIGURATION =
   /^\/etc\/|initdb|\.d$|(?:^|[/._-])(?:conf|config|certs?|ssl|templates|provisioning)(?:$|[/._-])/i;
+const CERTIFICATES = /letsencrypt|acme|cert|ssl|tls/i;
+const CODE_FILE = /\.(?:py|[cm]?js|ts|rb|php|go)$|^(?:package\.json|Gemfile)$/;
+const SQLITE_HEADER = "SQLite format 3\0";
 const DATABASE_FILE = /\.(?:db|sqlite3?)$|^acme\.json$/i;
 
 /** Whether a path is that folder, or lies in it. */
@@ -60,13 +63,41 @@ export function judgeBind(bind: Bind): Verdict {
     return stats === undefined ? refusal("is missing; create it") : files("decided", "is uploaded");
   if (!hasContent)
     return { ...volume("decided", "is empty or missing, so it is kept in the volume"), isFragile: true };
-  if (CONFIGURATION.test(target)) return files("decided", "is uploaded, read-only");
+  if (holdsDatabase(source))
+    return {
+      ...volume(
+        "warning",
+        "has a database, so it is kept in the volume; what is in it on this computer is not uploaded",
+      ),
+      isFragile: true,
+    };
+  // Many images keep all their state in /config.
+  if (target !== "/config" && CONFIGURATION.test(target)) return files("decided", "is uploaded, read-only");
   if (context !== undefined && isWithin(source, context))
     return leftOut("is code, mounted for development; the image should have it");
   return files(
     "warning",
-    "has files, so it is uploaded, and the task cannot write there; add :ro if that is right",
+    "has files, so it is uploaded, and the task cannot write there; add :ro if that is right, or else use a named volume",
   );
+}
+
+/**
+ * Judges a path that a mount keeps in the volume, or that lies within such a path. It is shared with that mount, unless it is a file or
+ * configuration, as in `./db/init.sql` beside `./db`.
+ *
+ * @param alone the verdict without the other mount
+ * @param kept the other mount's source
+ */
+export function judgeShared(bind: Bind, alone: Verdict, kept: string): Verdict {
+  const { source, target, isReadOnly } = bind;
+  if (alone.kind === ComposeMount.VOLUME || (alone.kind === ComposeMount.NONE && !isReadOnly)) return alone;
+  const stats = bind.isOwn ? statsOf(source) : undefined;
+  if (source !== kept && (stats === undefined ? looksLikeFile(bind) : !stats.isDirectory())) return alone;
+  const text = "is in the volume, as another mount keeps data there";
+  if (source === kept || stats === undefined || !hasFiles(source)) return volume("decided", text);
+  if (CONFIGURATION.test(target) && !CERTIFICATES.test(`${source.slice(kept.length)} ${target}`))
+    return alone;
+  return volume("warning", `${text}; what is in it on this computer is not uploaded`);
 }
 
 function judgeForeign(bind: Bind): Verdict {
@@ -109,6 +140,31 @@ function isData({ source, target }: Bind): boolean {
     DATA.test(basename(source)) ||
     /^\/(?:var\/lib|var\/log|data|bitnami)\//.test(target)
   );
+}
+
+/** Whether a folder has a SQLite database and no code, whose database would be for development. */
+function holdsDatabase(folder: string): boolean {
+  try {
+    const names = fs.readdirSync(folder);
+    return (
+      !names.some((name) => CODE_FILE.test(name)) &&
+      names.some((name) => DATABASE_FILE.test(name) && isSqlite(join(folder, name)))
+    );
+  } catch {
+    return false;
+  }
+}
+
+function isSqlite(path: string): boolean {
+  if (!statsOf(path)?.isFile()) return false;
+  const header = Buffer.alloc(SQLITE_HEADER.length);
+  const file = fs.openSync(path, "r");
+  try {
+    fs.readSync(file, header);
+  } finally {
+    fs.closeSync(file);
+  }
+  return header.toString() === SQLITE_HEADER;
 }
 
 /** A folder that cannot be read was probably written by a container. */

@@ -6,10 +6,18 @@ import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
-import { isWithin, judgeBind, type Verdict } from "./bind-mounts";
+import { type Bind, isWithin, judgeBind, judgeShared, type Verdict } from "./bind-mounts";
 import { mebibytes } from "./resources";
 import type { ComposeService } from "./service";
 import { own } from "../reading/tree";
+
+/** Where the images of well-known databases keep their data. */
+const DATABASE_FOLDERS: Readonly<Record<string, string>> = {
+  postgres: "/var/lib/postgresql/data, or from version 18 at /var/lib/postgresql",
+  mysql: "/var/lib/mysql",
+  mariadb: "/var/lib/mysql",
+  mongo: "/data/db",
+};
 
 /** A mount that is carried out. */
 export interface PlannedMount {
@@ -37,21 +45,21 @@ export class ServiceMounts {
     private readonly folder: string,
     contextOf: (service: ComposeService) => string | undefined,
   ) {
+    const binds: [Mount, Bind, Verdict][] = [];
     for (const service of services) {
       for (const mount of service.keys.volumes ?? []) {
         const { type, source = "", target, read_only: isReadOnly = false } = mount;
         if (type !== "bind") continue;
-        const verdict = judgeBind({
-          source,
-          target,
-          isReadOnly,
-          isOwn: this.isOwn(mount),
-          context: contextOf(service),
-        });
-        this.verdicts.set(mount, verdict);
+        const bind = { source, target, isReadOnly, isOwn: this.isOwn(mount), context: contextOf(service) };
+        const verdict = judgeBind(bind);
+        binds.push([mount, bind, verdict]);
         if ((own(service.options.mounts, target) ?? verdict.kind) === ComposeMount.VOLUME)
           this.kept.add(source);
       }
+    }
+    for (const [mount, bind, verdict] of binds) {
+      const kept = this.keptAround(bind.source);
+      this.verdicts.set(mount, kept === undefined ? verdict : judgeShared(bind, verdict, kept));
     }
   }
 
@@ -104,10 +112,8 @@ export class ServiceMounts {
       });
       return undefined;
     }
-    const isShared = verdict.kind !== ComposeMount.VOLUME && isReadOnly && this.isKept(source);
-    const kind = given ?? (isShared ? ComposeMount.VOLUME : verdict.kind);
-    if (given === undefined && !isShared)
-      report({ ...verdict, text: `${this.shown(mount, source)} ${verdict.text}` });
+    const kind = given ?? verdict.kind;
+    if (given === undefined) report({ ...verdict, text: `${this.shown(mount, source)} ${verdict.text}` });
     if (kind === ComposeMount.NONE) return undefined;
     const isFragile = given === undefined && verdict.isFragile;
     return {
@@ -141,10 +147,11 @@ export class ServiceMounts {
     return isRelative === true || isWithin(source, this.folder);
   }
 
-  private isKept(source: string): boolean {
+  /** The nearest kept path that is this one, or contains it. */
+  private keptAround(source: string): string | undefined {
     for (let path = source; path.startsWith("/") && path !== "/"; path = posix.dirname(path))
-      if (this.kept.has(path)) return true;
-    return false;
+      if (this.kept.has(path)) return path;
+    return undefined;
   }
 
   /** The same on every computer, wherever the project is. */
@@ -180,6 +187,25 @@ function anonymous(service: ComposeService, path: string, report: Report): strin
     text: `${path} is kept under the name of the service; name the volume, or it starts empty after a renaming`,
   });
   return posix.join("services", service.name, path);
+}
+
+/** Warns of a database without a volume. Docker would give it one, because its image declares `VOLUME`. */
+export function reportLostData(service: ComposeService, mounts: readonly PlannedMount[]): void {
+  const { keys, options } = service;
+  const name = posix.basename((options.image ?? keys.image ?? "").replace(/@.*/, "")).replace(/:.*/, "");
+  const folder = own(DATABASE_FOLDERS, name);
+  // With another program, the image is only a client.
+  const program = (options.command ?? keys.entrypoint ?? options.args ?? keys.command)?.[0] ?? "-";
+  if (folder === undefined || !/^(?:-|(?:postgres|mysqld|mariadbd|mongod)$)/.test(program)) return;
+  const hasPlace =
+    mounts.some(({ kind }) => kind === ComposeMount.VOLUME) ||
+    [options.volumes, options.tmpfs, tmpfsOf(service)].some((list) => list?.length);
+  if (!hasPlace)
+    service.report(
+      "warning",
+      [],
+      `it has no volume, so it loses its data at each restart; mount one at ${folder}`,
+    );
 }
 
 /** Folders in memory, from `tmpfs` and from mounts of that type. */

@@ -7,7 +7,7 @@ import { find, membersOf, own, plain } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { grantedFiles, type PlannedFile } from "./contents";
 import { ServiceImages } from "./images";
-import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
+import { type PlannedMount, reportLostData, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
@@ -90,6 +90,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"))),
     });
+    if (!isJob) reportLostData(service, mounts.of(service));
     const files = grantedFiles(service, secrets, read);
     return { service, isJob, properties, secrets: secrets.values, mounts: mounts.of(service), files };
   });

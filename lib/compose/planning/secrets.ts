@@ -18,6 +18,9 @@ const OPTION = /(?:^|\s)--?([\w-]{2,80})\s+["']?(?![-$"'\s])/g;
 const SHORT_OPTION =
   /(?:mysql|mariadb).{0,300}\s-p["']?[^\s$"']|-cli\s.{0,300}(?<=\s)-a\s+["']?[^\s$"']|sqlcmd.{0,300}\s-P\s*["']?[^\s$"']|\s-u\s+[^\s:]{1,100}:/s;
 
+/** Variables that follow from the place of the Compose file. */
+const OWN_VARIABLES = ["COMPOSE_PROJECT_NAME", "PWD"];
+
 /** A shorter password is a part of too many other words. */
 const SHORTEST_PASSWORD = 4;
 
@@ -139,7 +142,7 @@ export class ServiceSecrets {
 
   private foreignVariables({ variables = [] }: Tree): string[] {
     return variables.filter(
-      (name) => name !== "COMPOSE_PROJECT_NAME" && !this.service.options.plainVariables?.includes(name),
+      (name) => !OWN_VARIABLES.includes(name) && !this.service.options.plainVariables?.includes(name),
     );
   }
 }

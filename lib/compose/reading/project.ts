@@ -52,10 +52,9 @@ export function readProject(source: ProjectSource, findings: Findings): ReadProj
 function read(source: ProjectSource, findings: Findings): ReadProject {
   const files = source.files.flatMap((path) => (statsOf(path)?.isDirectory() ? filesIn(path) : [path]));
   const folder = dirname(files[0] as string);
-  const known = withEnvFiles(
-    { findings, budget: new Budget(), lookup: source.shell, folder },
-    source.envFiles,
-  );
+  // People run Compose in the file's folder, but deploy from that of the project.
+  const shell: Lookup = (name) => (name === "PWD" ? folder : source.shell(name));
+  const known = withEnvFiles({ findings, budget: new Budget(), lookup: shell, folder }, source.envFiles);
   const ownName = basename(folder)
     .toLowerCase()
     .replace(/^[^a-z0-9]+|[^\w-]/g, "");
