@@ -241,3 +241,9 @@ describe("the properties of an application", () => {
     );
   });
 });
+
+it("a service without a size reserves its Java heap", () => {
+  const { spec } = declare(web("environment: { JAVA_OPTS: -Xms1g -Xmx4g }"));
+
+  expect(spec("web")).toMatchObject({ memoryMiB: 4096, memoryLimitMiB: 8192 });
+});

@@ -2,6 +2,7 @@
 import { neededMiB } from "../../mesos/task-properties/image-memory";
 import { DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
 import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
+import { parseBytes } from "../reading/shapes";
 import type { ComposeService, Properties } from "./service";
 
 /** Hardly any service declares its size, so it gets little for certain, and may grow. */
@@ -27,12 +28,20 @@ export function mebibytes(bytes: number | undefined): number | undefined {
   return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
 }
 
+/** The largest heap that a service's variables give to Java, as in `-Xmx4g`, or 0. */
+function heapMiB({ environment = {} }: ComposeService["keys"]): number {
+  const heaps = Object.values(environment).map(
+    (value) => /(?:^|\s)-Xmx(\d{1,6}[mMgG])\b/.exec(value ?? "")?.[1],
+  );
+  return heaps.reduce((most, heap) => Math.max(most, mebibytes(parseBytes(heap ?? "")) ?? 0), 0);
+}
+
 /** What a service reserves, and its limits. */
 export function sizeOf({ keys, options }: ComposeService): Properties {
   const { limits, reservations } = keys.deploy?.resources ?? {};
   const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);
   const limit = options.memoryLimitMiB ?? atLeast(mebibytes(limits?.memory ?? keys.mem_limit));
-  const usual = Math.max(RESERVED.memoryMiB, neededMiB(options.image ?? keys.image ?? ""));
+  const usual = Math.max(RESERVED.memoryMiB, neededMiB(options.image ?? keys.image ?? ""), heapMiB(keys));
   const declared = atLeast(mebibytes(reservations?.memory ?? keys.mem_reservation));
   const memoryMiB = options.memoryMiB ?? Math.min(declared ?? usual, limit ?? Infinity);
   return {
