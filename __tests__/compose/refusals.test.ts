@@ -176,3 +176,9 @@ it("any value at any place of a file gives findings, and no crash", () => {
     { seed: 20261229, numRuns: 60 },
   );
 });
+
+it("an image whose variable is missing is refused only once", () => {
+  expect(inspect('services: { web: { image: "app:${NO_SUCH_TAG:?}" } }').findings.refused).toEqual([
+    expect.stringContaining("NO_SUCH_TAG needs a value"),
+  ]);
+});

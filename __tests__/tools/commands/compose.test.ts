@@ -22,6 +22,17 @@ describe("compose", () => {
     expect(status).toBe(0);
   });
 
+  it("says how a project gets the profiles and variables of its options", () => {
+    const folder = writeProject({
+      "compose.yaml": "services: { a: { image: a, profiles: [w] } }",
+      "prod.env": "",
+    });
+
+    const { stdout } = run(folder, "compose", "--profile", "w", "--env-file", "prod.env");
+
+    expect(stdout).toMatch(/new has no --env-file: .*\n.*put COMPOSE_PROFILES=w into \.env/);
+  });
+
   it("exits with 1 if something is refused, and new then creates nothing", () => {
     const folder = writeProject({
       "compose.yaml": "services:\n  vpn:\n    image: vpn\n    privileged: true",

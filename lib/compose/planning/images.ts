@@ -27,7 +27,7 @@ export class ServiceImages {
   public imageOf(service: ComposeService): string | undefined {
     const builder = this.builderOf(service);
     const image = builder === undefined ? (service.options.image ?? service.keys.image) : this.build(builder);
-    if (builder === undefined && !image)
+    if (builder === undefined && !image && !service.isRefused("image") && !service.isRefused("build"))
       service.report("refused", [], "has neither image nor build; add one");
     return image || undefined;
   }

@@ -29,6 +29,14 @@ export class ComposeService {
     this.findings.add(level, at, ["services", this.name, ...path], text);
   }
 
+  /** Whether one of its keys has been refused, and may be missing for that reason. */
+  public isRefused(key: string): boolean {
+    return this.findings.all.some(
+      ({ level, path }) =>
+        level === "refused" && path[0] === "services" && path[1] === this.name && path[2] === key,
+    );
+  }
+
   /** Runs a step for one of its keys. If that finds something unreadable, the key is refused. */
   public attempt<Result>(path: Path, step: () => Result): Result | undefined {
     return this.findings.attempt(

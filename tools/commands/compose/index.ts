@@ -48,6 +48,10 @@ export const command: Command = new Command("compose")
       profiles,
       applicationName: applicationName(folder),
     });
-    print(json ? JSON.stringify(inspection, undefined, 2) : reportLines(inspection, files).join("\n"));
+    print(
+      json
+        ? JSON.stringify(inspection, undefined, 2)
+        : reportLines(inspection, files, { envFiles, profiles }).join("\n"),
+    );
     process.exitCode = inspection.findings.refused.length > 0 ? 1 : 0;
   });

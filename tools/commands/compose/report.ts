@@ -9,8 +9,18 @@ import { textTable } from "../../terminal/text-table";
 /** A range may have thousands. */
 const MOST_PORTS = 8;
 
+/** The options of the command that `new` lacks. */
+interface Choices {
+  readonly envFiles?: readonly string[];
+  readonly profiles?: readonly string[];
+}
+
 /** What would become of Compose files, for people. What is refused comes last, where they look first. */
-export function reportLines(inspection: Inspection, files: readonly string[]): string[] {
+export function reportLines(
+  inspection: Inspection,
+  files: readonly string[],
+  choices: Choices = {},
+): string[] {
   const { findings } = inspection;
   const sections: [string, readonly string[]][] = [
     ["Runs", runs(inspection)],
@@ -31,7 +41,19 @@ export function reportLines(inspection: Inspection, files: readonly string[]): s
       lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`), ""],
     ),
     verdict,
+    ...(findings.refused.length > 0 ? [] : choiceLines(choices)),
   ].map(printable);
+}
+
+function choiceLines({ envFiles, profiles }: Choices): string[] {
+  return [
+    ...(envFiles ? ["new has no --env-file: put those variables into .env beside the Compose file."] : []),
+    ...(profiles
+      ? [
+          `new has no --profile: put COMPOSE_PROFILES=${profiles.join(",")} into .env beside the Compose file.`,
+        ]
+      : []),
+  ];
 }
 
 function runs({ services }: Inspection): string[] {
