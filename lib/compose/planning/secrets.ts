@@ -5,18 +5,21 @@ import type { ComposeService } from "./service";
 
 /** Names of variables and options that hold passwords. Others end in words like these, but hold something else. */
 const SECRET_NAME =
-  /pass(?!enger|ive|port|through)|secret|token|credential|api_?key|(?:^|[^a-z])(?:pwd?|psk|keys?|salts?|auth|pepper|cookie|dsn|webhook)(?:$|[^a-z])/i;
+  /pass(?!enger|ive|port|through)|secret|token|credential|api_?key|masterauth|authorization|(?:^|[^a-z])(?:pwd?|psk|keys?|salts?|auth|pepper|cookie|dsn|webhook)(?:$|[^a-z])/i;
 const HARMLESS_NAME = /[_.-](?:file|path|dir|enabled?|mode|type|method|name|length|ttl|plugin|port|host)$/i;
 const HARMLESS_VALUE = /^(?:true|false|yes|no|on|off|0|1|\/run\/secrets\/[\w.-]+)$/i;
 
 /** `user:password@` in an address, and a name like `password` before `=` or `:`, as in a query or a connection string. */
 const CREDENTIALS = /:[^\s:/@]{1,300}@(?!sha256:)|:\/\/[^\s/@]{16,300}@/;
-const ASSIGNMENT = /([\w.-]{2,80})["']?\s{0,3}[=:]\s{0,3}["']?(?![$"'\s]|\/run\/secrets\/)/g;
+const ASSIGNMENT = /([\w.-]{2,80})["']?\]?\s{0,3}[=:]\s{0,3}["']?(?![$"'\s]|\/run\/secrets\/)/g;
 
 /** Options whose value is a password, in a command for a shell: `--requirepass x`, `mysql -px`, `redis-cli -a x`, `curl -u a:x`. */
 const OPTION = /(?:^|\s)--?([\w-]{2,80})\s+["']?(?![-$"'\s])/g;
 const SHORT_OPTION =
   /(?:mysql|mariadb).{0,300}\s-p["']?[^\s$"']|-cli\s.{0,300}(?<=\s)-a\s+["']?[^\s$"']|sqlcmd.{0,300}\s-P\s*["']?[^\s$"']|\s-u\s+[^\s:]{1,100}:/s;
+
+/** A variable with a default, as in `${DB_PASSWORD:-changeme}`. */
+const DEFAULT = /\$\{(\w{1,80}):?-([^${}]{1,300})\}/g;
 
 /** Variables that follow from the place of the Compose file. */
 const OWN_VARIABLES = ["COMPOSE_PROJECT_NAME", "PWD"];
@@ -49,6 +52,8 @@ export class ServiceSecrets {
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
   private readonly passwords: readonly string[];
+  /** By template, which all words of a command share. */
+  private readonly defaults = new Map<string, readonly string[]>();
 
   constructor(private readonly service: ComposeService) {
     const { environment, secrets, plainVariables = [] } = service.options;
@@ -95,7 +100,7 @@ export class ServiceSecrets {
     return (
       this.foreignVariables(tree).length > 0 ||
       hasPassword(text) ||
-      this.passwords.some((one) => text.includes(one))
+      [this.passwords, this.defaultPasswords(tree)].some((list) => list.some((one) => text.includes(one)))
     );
   }
 
@@ -138,6 +143,22 @@ export class ServiceSecrets {
           );
       }
     }
+  }
+
+  private defaultPasswords({ template = "" }: Tree): readonly string[] {
+    const passwords =
+      this.defaults.get(template) ??
+      [...template.matchAll(DEFAULT)]
+        .slice(0, MOST_VARIABLES)
+        .flatMap(([, name = "", value = ""]) =>
+          isSecretName(name) &&
+          !HARMLESS_VALUE.test(value) &&
+          !this.service.options.plainVariables?.includes(name)
+            ? value
+            : [],
+        );
+    this.defaults.set(template, passwords);
+    return passwords;
   }
 
   private foreignVariables({ variables = [] }: Tree): string[] {
