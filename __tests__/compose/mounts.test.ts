@@ -1,3 +1,4 @@
+import { tmpdir } from "node:os";
 import { ComposeMount } from "../../lib";
 import { allResources } from "../support/template";
 import { declare, inspect, web } from "./application";
@@ -98,6 +99,12 @@ describe("data", () => {
     });
 
     expect(findings[level]).toContainEqual(expect.stringContaining(text));
+  });
+
+  it("in a folder of the host does not take in a project that lies there", () => {
+    const { findings } = inspect(web(`volumes: ["${tmpdir()}:/scratch", ./src:/www:ro]`), FILES);
+
+    expect(findings.decided).toEqual([expect.stringContaining("./src is uploaded")]);
   });
 
   it("may be in /config, so uploading that gets a warning", () => {

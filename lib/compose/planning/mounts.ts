@@ -35,8 +35,8 @@ export interface PlannedMount {
 export class ServiceMounts {
   private readonly verdicts = new Map<Mount, Verdict>();
   private readonly planned = new Map<ComposeService, PlannedMount[]>();
-  /** Paths of this computer that have become folders of the volume. */
-  private readonly kept = new Set<string>();
+  /** Paths of this computer that have become folders of the volume, and whether each is the application's own. */
+  private readonly kept = new Map<string, boolean>();
 
   /** @param folder of the first Compose file */
   constructor(
@@ -54,11 +54,11 @@ export class ServiceMounts {
         const verdict = judgeBind(bind);
         binds.push([mount, bind, verdict]);
         if ((own(service.options.mounts, target) ?? verdict.kind) === ComposeMount.VOLUME)
-          this.kept.add(source);
+          this.kept.set(source, bind.isOwn);
       }
     }
     for (const [mount, bind, verdict] of binds) {
-      const kept = this.keptAround(bind.source);
+      const kept = this.keptAround(bind);
       this.verdicts.set(mount, kept === undefined ? verdict : judgeShared(bind, verdict, kept));
     }
   }
@@ -147,10 +147,10 @@ export class ServiceMounts {
     return isRelative === true || isWithin(source, this.folder);
   }
 
-  /** The nearest kept path that is this one, or contains it. */
-  private keptAround(source: string): string | undefined {
+  /** The nearest kept path that is this one, or contains it. The application's paths are kept apart from the host's. */
+  private keptAround({ source, isOwn }: Bind): string | undefined {
     for (let path = source; path.startsWith("/") && path !== "/"; path = posix.dirname(path))
-      if (this.kept.has(path)) return path;
+      if (this.kept.get(path) === isOwn) return path;
     return undefined;
   }
 

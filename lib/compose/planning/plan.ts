@@ -3,7 +3,7 @@ import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
-import { find, membersOf, own, plain } from "../reading/tree";
+import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { grantedFiles, type PlannedFile } from "./contents";
 import { ServiceImages } from "./images";
@@ -66,13 +66,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     read.folder,
     (one) => images.builderOf(one)?.keys.build?.context,
   );
-  if (separates(services))
-    findings.add(
-      "warning",
-      find(tree, "networks")?.at ?? tree.at,
-      ["networks"],
-      "they keep no services apart: every task of the cluster reaches every other one",
-    );
+  if (separates(services)) warnOfNetworks(tree, findings);
   return services.map((service) => {
     const [secrets, isJob] = [new ServiceSecrets(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
@@ -94,6 +88,15 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     const files = grantedFiles(service, secrets, read);
     return { service, isJob, properties, secrets: secrets.values, mounts: mounts.of(service), files };
   });
+}
+
+function warnOfNetworks(tree: Tree, findings: Findings): void {
+  findings.add(
+    "warning",
+    find(tree, "networks")?.at ?? tree.at,
+    ["networks"],
+    "they keep no services apart: every task of the cluster reaches every other one",
+  );
 }
 
 function servicesOf(
