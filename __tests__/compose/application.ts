@@ -38,7 +38,9 @@ export function inspect(yaml: string | Buffer, files: Files = {}, props: Props =
     { files: [folder], applicationName: "blog", ...props },
     join(folder, "../out"),
   );
-  const text = JSON.stringify(found).split(`${relative(process.cwd(), folder)}/`).join("");
+  const text = JSON.stringify(found)
+    .split(`${relative(process.cwd(), folder)}/`)
+    .join("");
   return JSON.parse(text.split(`${folder}/`).join("")) as Inspection;
 }
 

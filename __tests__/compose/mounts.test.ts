@@ -32,6 +32,8 @@ describe("a mount of a service that is built", () => {
       "warning",
       "/srv/photos is on the host, so a folder in the volume takes its place",
     ],
+    ["/usr/local/mysql/data:/var/lib/mysql", "warning", "a folder in the volume takes its place"],
+    ["./example.com:/www/example.com", "decided", "./example.com is empty or missing"],
     ["/var/lib/mysql", "warning", "name the volume"],
     ["/etc/localtime:/etc/localtime:ro", "no effect", "set the variable TZ"],
     ["./missing.conf:/etc/app.conf", "refused", "./missing.conf is missing"],

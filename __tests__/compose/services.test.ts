@@ -109,6 +109,10 @@ deploy:
     });
   });
 
+  it("with the image's user if the variables for another one are not set", () => {
+    expect(declare(web("user: ${NO_UID}:${NO_GID}")).spec("web").user).toBeUndefined();
+  });
+
   it("that other tasks can link to", () => {
     const { application } = declare(web("expose: [80]"));
 

@@ -27,7 +27,7 @@ export interface Verdict {
 }
 
 const SYSTEM =
-  /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
+  /^\/(?:(?:dev|proc|sys|run|boot|lib|lib64|usr(?!\/local\/(?!s?bin|lib|share|etc))|bin|sbin|etc|tmp\/\.X11-unix|var\/run|var\/lib\/docker)(?:\/|$)|(?:var|var\/log|var\/lib|home|root)?$)/;
 const CLOCK = /^\/(?:etc\/(?:localtime|timezone)$|usr\/share\/zoneinfo)/;
 const DATA =
   /(?:^|[/._-])(?:(?:app|pg|db|es)?data(?:base)?|db|storage|uploads?|media|logs?|backups?|volumes?|cache|letsencrypt|acme)(?:$|[/._-])/i;
@@ -128,9 +128,11 @@ function judgeFile({ source, isReadOnly }: Bind, stats: fs.Stats | undefined): V
   return files("decided", isReadOnly ? "is uploaded" : "is uploaded, read-only");
 }
 
-/** `nginx.conf` and `Caddyfile`, but not `conf.d` or `.n8n`. */
+/** `nginx.conf` and `Caddyfile`, but not `conf.d`, `example.com` or `.n8n`. */
 function looksLikeFile({ source, target }: Bind): boolean {
-  return [source, target].every((path) => /[^/.]\.(?!d$)[a-z]\w{0,9}$|\/[A-Z]\w+file$/.test(path));
+  return [source, target].every((path) =>
+    /[^/.]\.(?!(?:d|data|com|org|net)$)[a-z]\w{0,9}$|\/[A-Z]\w+file$/.test(path),
+  );
 }
 
 function isData({ source, target }: Bind): boolean {

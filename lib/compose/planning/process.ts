@@ -15,7 +15,8 @@ export function processOf(service: ComposeService, secrets: ServiceSecrets): Pro
   const { user, working_dir, stop_signal, stop_grace_period } = service.keys;
   return {
     ...programOf(service, secrets),
-    user: user || undefined,
+    // `${UID}:${GID}` leaves a colon if they are not set.
+    user: user?.replace(/:$/, "") || undefined,
     workingDirectory: working_dir || undefined,
     stopSignal: stop_signal || undefined,
     killGraceSec: stop_grace_period === undefined ? undefined : Math.ceil(stop_grace_period),
