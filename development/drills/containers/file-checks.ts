@@ -39,10 +39,11 @@ export async function checkSecret(stack: ContainerStack): Promise<void> {
     const found = await bash(machine, `${search} --exclude-dir=layers /var/lib/mesos /var/log`);
     requireText(`the files with the secret on ${machine.address}`, found.stdout, "");
   }
+  const rootsOfProcesses = "/proc/[0-9]*/root";
   // This task is root, and on the agent of the task `reader`.
   const reached = await stack.exec(
     "writer",
-    `${search} --no-messages /run /mnt /tmp /dev/shm /proc/[0-9]*/root/run/secrets; id -un`,
+    `${search} --no-messages /run /mnt /tmp /dev/shm ${rootsOfProcesses}/run/secrets; id -un`,
   );
   requireText("what another task finds", reached, "root");
 }

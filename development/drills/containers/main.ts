@@ -121,9 +121,9 @@ function nginx(cluster: MesosCluster, version: string, token: TaskFile) {
 function redis(cluster: MesosCluster, taskName: string) {
   const settings = ["protected-mode no", 'save ""', `pidfile ${PID_FILE}`, `dbfilename ${taskName}`];
   return {
-    ...{ cluster, taskName, image: pullName(IMAGES.redis), ports: [6379], workingDirectory: "/work" },
+    ...{ cluster, taskName, image: pullName(IMAGES.redis), ports: [6379], workingDirectory: "/task" },
     args: ["redis-server", "redis-server/redis.conf"],
-    files: { "/work/redis-server/redis.conf": TaskFile.fromText(settings.join("\n")) },
+    files: { "/task/redis-server/redis.conf": TaskFile.fromText(settings.join("\n")) },
     healthCheck: HealthCheck.exec(["sh", "-c", `${RECORD_CHECK} && redis-cli PING`], CHECKS),
   };
 }
