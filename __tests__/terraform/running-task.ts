@@ -49,7 +49,12 @@ export function taskArguments(machine: Machine, task: string): Promise<string[]>
   return kernelList(machine, task, "cmdline");
 }
 
+/** Reads a file of the task's own program. The processes before it start the container, and stay as its parents. */
 async function kernelList(machine: Machine, task: string, file: string): Promise<string[]> {
-  const text = await bash(machine, 'cat "/proc/$1/$2"', await taskPid(machine, task), file);
+  const read = `for found in $(grep -lzEx -- "MESOS_EXECUTOR_ID=$1-[0-9]{14}" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n); do
+    grep -qF /run/cdktf-mesos-programs/ "\${found%/*}/cmdline" || exec cat "\${found%/*}/$2"
+  done
+  exit 1`;
+  const text = await bash(machine, read, task, file);
   return text.split("\0").slice(0, -1);
 }
