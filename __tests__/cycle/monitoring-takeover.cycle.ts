@@ -25,7 +25,7 @@ describe(`a cluster with the real Prometheus, made by release ${SECOND_RELEASE}`
 
   it("is taken over with its history, and restarts only the monitoring", async () => {
     const { machines, tasks } = await cluster.identities();
-    const log = "/var/lib/mesos/agent/provisioner/containers/*/prometheus/wal/00000000";
+    const log = "/var/lib/mesos/agent/provisioner/containers/*/rootfs/prometheus/wal/00000000";
     await becomes(async () => (await onAll(`find ${log} -size +1k`)) !== "", true);
     const beginning = await onAll(`cat ${log} | head --bytes=500 | base64`);
     cluster.update();

@@ -11,7 +11,7 @@ import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
 import { statsOf } from "./reading/budget";
 import { type Finding, Findings } from "./reading/findings";
-import { type ReadProject, readProject } from "./reading/project";
+import { filesIn, type ReadProject, readProject } from "./reading/project";
 import { entriesOf, find, membersOf, own } from "./reading/tree";
 
 /** What follows from the files and the properties of an application. */
@@ -140,6 +140,11 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
     refuseUnknown(scope, name, options, Object.keys(OPTIONS));
     for (const [key, kind] of Object.entries(OPTIONS))
       validateKind(scope, `${name}.${key}`, options[key as keyof ComposeServiceOptions], { kind });
+    if (options.replicas === 0)
+      throw new ValidationError(
+        scope,
+        `'replicas' of ${name} must be at least 1, got 0; to leave it out, set 'skip'`,
+      );
     const wrong = Object.values(options.mounts ?? {}).find(
       (kind) => !Object.values(ComposeMount).includes(kind),
     );
@@ -158,13 +163,19 @@ function validateFiles(
   absolute: (file: string) => string,
 ): void {
   for (const [property, files = []] of Object.entries(lists)) {
-    const missing = files.find((file) => statsOf(absolute(file)) === undefined);
+    const missing = files.find((file) => !exists(property, absolute(file)));
     if (missing === undefined) continue;
     throw new ValidationError(
       scope,
-      `'${property}' must name files, got ${JSON.stringify(missing)}; there is none at ${JSON.stringify(absolute(missing))}`,
+      `'${property}' must name files${property === "files" ? ", or folders with a compose.yaml" : ""}, got ${JSON.stringify(missing)}; there is none at ${JSON.stringify(absolute(missing))}`,
     );
   }
+}
+
+/** Among `files`, a folder stands for the Compose files in it. */
+function exists(property: string, path: string): boolean {
+  const stats = statsOf(path);
+  return stats?.isDirectory() ? property === "files" && filesIn(path).length > 0 : stats !== undefined;
 }
 
 /** A misspelt name would leave a service without its additions. */

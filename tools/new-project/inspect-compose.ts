@@ -24,6 +24,9 @@ export function inspectCompose(options: Parameters<Library["inspectCompose"]>[0]
   try {
     load("./lib/app/preload");
     return (load("./lib/compose/inspection") as Library).inspectCompose(options, outdir);
+  } catch (error) {
+    // These commands have no construct whose path could help.
+    throw new Error((error as Error).message.replace(/^compose\/Application: /, ""), { cause: error });
   } finally {
     fs.rmSync(outdir, { recursive: true, force: true });
   }

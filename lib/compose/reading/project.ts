@@ -2,7 +2,7 @@ import { basename, dirname, join } from "node:path";
 import { Budget, MOST_SERVICES, statsOf } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
 import { mapServices, readFiles, withContexts, withEnvFiles } from "./files";
-import { Fatal, type Findings, Unreadable } from "./findings";
+import { Fatal, type Findings } from "./findings";
 import type { Service } from "./model";
 import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup, Reading } from "./variables";
@@ -75,14 +75,15 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   return { tree, files, folder, lookup, inactive: all.filter((name) => !find(tree, "services", name)) };
 }
 
-function filesIn(folder: string): string[] {
+/** The files that Compose would read in a folder: the main one, if there is any, and its override. */
+export function filesIn(folder: string): string[] {
   const first = (names: readonly string[]) =>
     names
       .map((name) => join(folder, name))
       .filter(statsOf)
       .slice(0, 1);
   const main = first(NAMES);
-  if (main.length === 0) throw new Unreadable(`the folder has none of ${NAMES.join(", ")}; name the file`);
+  if (main.length === 0) return [];
   return [...main, ...first(NAMES.map((name) => name.replace(".", ".override.")))];
 }
 

@@ -185,7 +185,7 @@ function listFiles(
   } catch (error) {
     throw new ValidationError(
       scope,
-      `${JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
+      `${file === undefined ? "'image.exclude'" : JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
     );
   }
   return listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
