@@ -17,9 +17,10 @@ export const PROGRAMS = `${LAUNCHER_DIR}/real`;
 
 const START_TASK = "start-task.sh";
 
-/** Unpacks the programs, and prints the agent's unit. */
+/** Unpacks the programs, and prints the agent's unit. It prints nothing on an agent of the first two releases, which has none. */
 const UNPACK = `set -e
 unpack() { tar --extract --gzip --no-same-owner --file ${ARCHIVE} "$@"; }
+[[ $(tar --list --gzip --file ${ARCHIVE}) == *opt/cdktf-mesos/images/* ]] || exit 0
 unpack --directory / --wildcards 'opt/cdktf-mesos/images/*' 'opt/cdktf-mesos/lib/*'
 ln --symbolic --force ${IMAGE_PROGRAMS}/mesos-containerizer ${LAUNCHER_DIR}
 unpack --to-stdout etc/systemd/system/mesos-agent.service`;
@@ -51,7 +52,7 @@ export function installStart(machine: Machine): string {
 /**
  * Gives an agent its real programs that pull images and start tasks, again after each upload, and reads its real unit.
  *
- * @throws Error when the upload lacks them
+ * @throws Error when the upload cannot be unpacked
  */
 export async function installRealStart(machine: Machine): Promise<StartFlags> {
   installStart(machine);
@@ -66,6 +67,7 @@ export async function installRealStart(machine: Machine): Promise<StartFlags> {
 async function unpack(machine: Machine): Promise<StartFlags> {
   const { code, stdout: unit, stderr } = await machine.run(["bash", "-c", UNPACK]);
   if (code !== 0) throw new Error(`rehearsal: unpacking the programs of an agent failed: ${stderr.trim()}`);
+  if (unit === "") return { ...QUICK_START, launcherDir: PROGRAMS };
   const [, isolation = ""] = /--isolation=(\S+)/.exec(unit) ?? [];
   const [, json = "{}"] = /--bounding_capabilities=(\{[^}]*\})/.exec(unit) ?? [];
   const { capabilities } = JSON.parse(json) as Pick<Container, "capabilities">;
