@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -22,7 +22,10 @@ const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE, BEFORE_LEGACY_FOL
 const directory = mkdtempSync(join(tmpdir(), "cdktf-mesos-released-"));
 const stage = join(directory, "stage");
 
-beforeAll(() => stageLibrary(REPOSITORY, stage));
+beforeAll(() => {
+  stageLibrary(REPOSITORY, stage);
+  symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
+});
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Names that a file exports: those of values and those of types. */
