@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
+import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
 import { originalProject } from "../mesos/images/image-plan";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
@@ -9,7 +10,6 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
-import { statsOf } from "./reading/budget";
 import { type Finding, Findings } from "./reading/findings";
 import { filesIn, type ReadProject, readProject } from "./reading/project";
 import { entriesOf, find, membersOf, own } from "./reading/tree";

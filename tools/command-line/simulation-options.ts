@@ -1,4 +1,5 @@
 import { Option } from "commander";
+import { collect } from "./parsers";
 
 /** The option `--image`, which runs the user's own images in a simulation. */
 export function imageOption(): Option {
@@ -6,7 +7,7 @@ export function imageOption(): Option {
     "--image <archive>",
     "run the image in this archive of 'docker save', 'podman save' or skopeo, under its name; may be given several times",
   )
-    .argParser((archive, others: readonly string[] = []) => [...others, archive])
+    .argParser(collect)
     .default([], "only simulated images run");
 }
 

@@ -1,8 +1,8 @@
 /** Decides what becomes of a path of this computer that a service mounts: data, files to upload, or nothing. */
 import * as fs from "node:fs";
 import { basename, join } from "node:path";
+import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
-import { statsOf } from "../reading/budget";
 import type { Level } from "../reading/findings";
 
 /** A mount of a path, and its surroundings. */

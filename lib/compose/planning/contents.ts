@@ -1,7 +1,8 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
+import { statsOf } from "../../private/file-stats";
 import type { TaskFileOptions } from "../../mesos/task-properties/task-file";
-import { LARGEST_FILE_KIB, readBytes, statsOf } from "../reading/budget";
+import { LARGEST_FILE_KIB, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";
 import type { ReadProject } from "../reading/project";

@@ -1,6 +1,6 @@
 /** The size of a service, and its rights. */
 import { neededMiB } from "../../mesos/task-properties/image-memory";
-import { DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
+import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
 import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
 import { parseBytes } from "../reading/shapes";
 import type { ComposeService, Properties } from "./service";
@@ -78,8 +78,7 @@ export function scalingOf(service: ComposeService): Properties {
 /** The capabilities that a service keeps, and whether its root is read-only. It reports what a task cannot get. */
 export function rightsOf(service: ComposeService): Properties {
   const { cap_add = [], cap_drop = [], security_opt = [], read_only, platform } = service.keys;
-  const names = (list: readonly string[]) => list.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
-  const [added, dropped] = [names(cap_add), names(cap_drop)];
+  const [added, dropped] = [cap_add.map(capabilityName), cap_drop.map(capabilityName)];
   added.forEach((name, index) => {
     if (DEFAULT_CAPABILITIES.includes(name)) return;
     if (DISPENSABLE.includes(name))

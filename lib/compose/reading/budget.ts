@@ -1,4 +1,5 @@
 import * as fs from "node:fs";
+import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../private/text-file";
 import { Fatal, Unreadable } from "./findings";
 import type { Place } from "./tree";
@@ -45,11 +46,6 @@ export class Budget {
     if (/[\0\ufffd]/.test(text)) throw new Unreadable(`${name} is no text in UTF-8; save it in UTF-8`);
     return text.replace(/\r\n?/g, "\n");
   }
-}
-
-/** What is at a path, behind any link; `undefined` if nothing can be found there. */
-export function statsOf(path: string): fs.Stats | undefined {
-  return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }
 
 /** @throws Unreadable with the system's reason */

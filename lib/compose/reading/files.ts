@@ -1,6 +1,7 @@
 /** Reads Compose files into one tree: variables, long forms, `include`, `extends` and overrides. */
 import { dirname, join } from "node:path";
-import { MOST_SERVICES, statsOf } from "./budget";
+import { statsOf } from "../../private/file-stats";
+import { MOST_SERVICES } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
 import { Fatal, Unreadable } from "./findings";

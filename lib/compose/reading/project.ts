@@ -1,5 +1,6 @@
 import { basename, dirname, join } from "node:path";
-import { Budget, MOST_SERVICES, statsOf } from "./budget";
+import { statsOf } from "../../private/file-stats";
+import { Budget, MOST_SERVICES } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
 import { mapServices, readFiles, withContexts, withEnvFiles } from "./files";
 import { Fatal, type Findings } from "./findings";

@@ -3,6 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { Annotations, App, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { statsOf } from "../../private/file-stats";
 import { sha256 } from "../../private/hash";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
 import { decodeText } from "../../private/text-file";
@@ -146,10 +147,6 @@ function findDockerfile(scope: Construct, path: string, { folder, options }: Ima
     `'image' must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
       `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`,
   );
-}
-
-function statsOf(path: string): fs.Stats | undefined {
-  return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }
 
 function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions): string[] {
