@@ -14,7 +14,7 @@ import { type Finding, Findings } from "./reading/findings";
 import { filesIn, type ReadProject, readProject } from "./reading/project";
 import { entriesOf, find, membersOf, own } from "./reading/tree";
 
-/** What follows from the files and the properties of an application. */
+/** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
   readonly applicationName: string;
   /** Folder from which messages name files. */
@@ -22,7 +22,7 @@ export interface ApplicationPlan {
   readonly services: readonly PlannedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
-  /** Those about what is not left out, including any that are reported later. */
+  /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
 }
 

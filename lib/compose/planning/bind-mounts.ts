@@ -17,7 +17,7 @@ export interface Bind {
   readonly context?: string;
 }
 
-/** What becomes of a mount, and what to say about that. */
+/** The decision about a mount, with the message for the user. */
 export interface Verdict {
   readonly kind: ComposeMount;
   readonly level: Level;

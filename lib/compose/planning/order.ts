@@ -127,7 +127,7 @@ function dependenciesOf({ keys }: ComposeService): Dependency[] {
   ];
 }
 
-/** What `restart` means for a job or a task. */
+/** Checks `restart`, and turns it into the `tries` of a job. */
 export function restartsOf(service: ComposeService, isJob: boolean): Properties {
   const { restart = "", healthcheck, ports } = service.keys;
   const [policy, retries] = /^(?:(no|false|always|unless-stopped|on-failure)(?::(\d+))?)?$/

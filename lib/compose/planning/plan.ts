@@ -19,7 +19,7 @@ import { ComposeService, defined, type Properties } from "./service";
 export interface PlannedService {
   readonly service: ComposeService;
   readonly isJob: boolean;
-  /** What follows from the file. */
+  /** The properties that the file sets. */
   readonly properties: Properties;
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
@@ -27,7 +27,7 @@ export interface PlannedService {
   readonly files: readonly PlannedFile[];
 }
 
-/** What the user says beside the files. */
+/** The settings of an application that do not come from its files. */
 export interface PlanOptions {
   readonly applicationName: string;
   readonly services: Readonly<Record<string, ComposeServiceOptions>>;

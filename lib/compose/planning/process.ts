@@ -10,7 +10,7 @@ const LONGEST_INTERVAL_SEC = 10;
 /** Docker's defaults: https://docs.docker.com/reference/dockerfile/#healthcheck */
 const DOCKER = { interval: 30, timeout: 30, start_period: 0, retries: 3 };
 
-/** What a service runs, as which user, and how it is stopped. */
+/** The command, user and working directory of a service, and how it is stopped. */
 export function processOf(service: ComposeService, secrets: ServiceSecrets): Properties {
   const { user, working_dir, stop_signal, stop_grace_period } = service.keys;
   return {

@@ -36,7 +36,7 @@ function heapMiB({ environment = {} }: ComposeService["keys"]): number {
   return heaps.reduce((most, heap) => Math.max(most, mebibytes(parseBytes(heap ?? "")) ?? 0), 0);
 }
 
-/** What a service reserves, and its limits. */
+/** The CPU and memory reservations of a service, and its limits. */
 export function sizeOf({ keys, options }: ComposeService): Properties {
   const { limits, reservations } = keys.deploy?.resources ?? {};
   const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);

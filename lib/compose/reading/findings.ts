@@ -63,7 +63,7 @@ export class Findings {
 }
 
 /**
- * A line for each finding, in the order of the files: `compose.yaml:12: web.privileged: …`. If several services have the same, one line
+ * A line for each finding, in the order of the files: `compose.yaml:12: web: privileged: …`. If several services have the same, one line
  * names them all, except for refusals.
  *
  * @param folder from which files are named

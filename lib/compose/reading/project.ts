@@ -8,7 +8,7 @@ import type { Service } from "./model";
 import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup, Reading } from "./variables";
 
-/** What to read. */
+/** The files, profiles and variables from which a project is read. */
 export interface ProjectSource {
   /** Absolute paths of Compose files. A folder stands for the files that Compose would find in it. */
   readonly files: readonly string[];

@@ -13,7 +13,7 @@ export interface AgentNeed {
 const PREFIX = "CDKTF_MESOS_";
 
 /**
- * What each such variable stands for. One that is not listed needs level 1, and is named like its property: `CDKTF_MESOS_STOP_SIGNAL`
+ * The property behind each such variable. One that is not listed needs level 1, and is named like its property: `CDKTF_MESOS_STOP_SIGNAL`
  * stands for `stopSignal`.
  */
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {

@@ -15,7 +15,7 @@ interface Choices {
   readonly profiles?: readonly string[];
 }
 
-/** What would become of Compose files, for people. What is refused comes last, where they look first. */
+/** The report of the command `compose`. Refusals come last, so that they stay on the screen. */
 export function reportLines(
   inspection: Inspection,
   files: readonly string[],

@@ -7,7 +7,7 @@ export interface CheckResult {
   readonly returned?: number;
   /** Why it is a failure, where that does not follow from `returned`. */
   readonly error?: string;
-  /** What the command has printed. */
+  /** The output of the command. */
   readonly output?: string;
 }
 
