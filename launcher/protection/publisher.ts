@@ -1,5 +1,5 @@
 /** Publishes the rules of all agents, once a task is protected. Only the leader does: it is the first to learn of a new task. */
-import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { Launcher, Part, Update } from "../daemon/part";
 import { hostOf, isLive } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
 import { isSettled, type View } from "../model/view";
@@ -9,8 +9,6 @@ import { amendedNames, type Policy, readPolicy } from "./policies";
 import { RefusalLog } from "./refusal-log";
 import { eachRuleFile, indexText, type RuleFile } from "./rule-files";
 
-/** Tasks that commands start wait this long for a view at most. */
-const VIEW_SEC = 2;
 /** Agents take a master for alive when its stamp has changed. */
 const STAMP_SEC = 1;
 /** After the last task has lost its protection, agents get this long to remove their rules. */
@@ -33,6 +31,7 @@ class Publisher implements Part {
   private readonly folder: string;
   /** The services whose amendment is gone. They keep their policy until their tasks have ended. */
   private readonly removed = new Set<string>();
+  private cancelStamp?: () => void;
   private isUsed = false;
   private usedAt = -Infinity;
   private files = new Map<string, Pick<RuleFile, "hash">>();
@@ -73,8 +72,9 @@ class Publisher implements Part {
     else if (state !== "TASK_RUNNING") void this.launcher.refresh();
   }
 
-  public step(): Haste | undefined {
+  public step(): undefined {
     const { host, view, leads } = this.launcher;
+    this.cancelStamp?.();
     if (this.isUsed) this.usedAt = host.clock.elapsed();
     if (host.clock.elapsed() - this.usedAt > PARTING_SEC) {
       if (this.usedAt !== -Infinity) host.files.remove(this.folder);
@@ -93,8 +93,22 @@ class Publisher implements Part {
       return undefined;
     }
     if (view !== this.source?.view) this.publish(view);
-    host.files.write(`${this.folder}/index`, indexText(host.clock.now(), this.files), 0o644);
-    return { stepSec: STAMP_SEC, viewSec: VIEW_SEC };
+    this.stamp();
+    return undefined;
+  }
+
+  /** Writes the index until the next step. A step of all parts for each stamp would cost too much with many tasks. */
+  private stamp(): void {
+    const { clock, files } = this.launcher.host;
+    files.write(`${this.folder}/index`, indexText(clock.now(), this.files), 0o644);
+    this.cancelStamp = clock.after(STAMP_SEC, () => {
+      try {
+        if (this.launcher.leads) this.stamp();
+      } catch {
+        // The step reports it, as on a full disk.
+        this.launcher.wake();
+      }
+    });
   }
 
   private forgetRemoved({ tasks }: View): void {
