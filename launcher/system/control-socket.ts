@@ -14,6 +14,8 @@ type Call =
 /** Enough to ask five masters that do not answer. */
 const ANSWER_MS = 30_000;
 
+const START = { tries: 25, seconds: 0.02 };
+
 const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
 
 export function serveCommands(host: Host, launcher: LauncherClient): void {
@@ -46,9 +48,10 @@ export function socketClient(host: Host): LauncherClient {
   };
 }
 
-/** Whether the process runs, and has read its files. */
-export async function isAnswering(host: Host): Promise<boolean> {
-  return (await send<boolean>(host, { kind: "reload" })) === true;
+/** Whether the process runs, and has read its files. One that is starting gets a moment. */
+export async function isAnswering(host: Host, tries = START.tries): Promise<boolean> {
+  if (await send<boolean>(host, { kind: "reload" })) return true;
+  return tries > 1 && host.clock.sleep(START.seconds).then(() => isAnswering(host, tries - 1));
 }
 
 /** The fallback for commands while the process does not run. It reads all files when it starts. */

@@ -7,8 +7,9 @@ import { type Command, type Context, Failure } from "../command";
  * JSON.
  */
 export const checkAgents: Command = {
-  usage: "<REQUIREMENTS",
-  accepts: (args) => args.length === 0,
+  usage: "[-] <REQUIREMENTS",
+  accepts: (args) => ["", "-"].includes(args.join(" ")),
+  isHosted: (_, [input]) => input === "-",
   async run(context) {
     const requirements = parseJson<AgentRequirement[]>(await context.input(/\n/));
     if (requirements === undefined) throw new Failure("the upload is damaged; deploy again");
