@@ -36,6 +36,17 @@ describe("task-log", () => {
     expect((await log("web", "0")).stdout).toBe("");
   });
 
+  it("says if an agent serves no output of a replica", async () => {
+    knows({ tasks: [run("F1")] });
+    serveFiles(host, {});
+
+    expect(await log("web", "2")).toEqual({
+      code: 0,
+      stdout: "",
+      stderr: `task-log: the agent of ${TASK} does not answer, or has no output of it\n`,
+    });
+  });
+
   it("leaves out the health checks of Mesos, however many there are since the service wrote something", async () => {
     const checks =
       `${CHECK}\n${CHECK.replace("I", "W").replace("checker_process", "health_checker")}\n`.repeat(1000);

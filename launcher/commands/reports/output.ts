@@ -22,12 +22,21 @@ export class TaskOutput {
     private readonly options: { readonly hideExecutor?: boolean } = {},
   ) {}
 
-  /** Prints what is new in both outputs of a run, or their last lines if that number is given. */
-  public async print(run: Run, lines?: number): Promise<void> {
+  /**
+   * Prints what is new in both outputs of a run, or their last lines if that number is given.
+   *
+   * @returns whether its agent has served either output
+   */
+  public async print(run: Run, lines?: number): Promise<boolean> {
+    let isServed = false;
     for (const stream of STREAMS) {
       const output = await this.follow(run, stream);
-      if (output !== undefined) await this.printStream(output, lines);
+      const size = await output?.file.size();
+      if (output === undefined || size === undefined) continue;
+      await this.printStream(output, size, lines);
+      isServed = true;
     }
+    return isServed;
   }
 
   /** Prints the last lines that have no end. */
@@ -50,9 +59,7 @@ export class TaskOutput {
     return output;
   }
 
-  private async printStream(output: Followed, lines: number | undefined): Promise<void> {
-    const size = await output.file.size();
-    if (size === undefined) return;
+  private async printStream(output: Followed, size: number, lines: number | undefined): Promise<void> {
     if (lines !== undefined) {
       const text = await output.file.tail(size, lines, this.options.hideExecutor);
       if (text === undefined) return;

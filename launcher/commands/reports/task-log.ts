@@ -14,7 +14,9 @@ export const taskLog: Command = {
     let known = await context.mesos.tasks();
     if (known === undefined)
       throw new Failure(`no leading master answers, so it is unknown where ${name} runs`);
-    for (const run of lastRuns(known, name)) await output.print(run, Number(lines));
+    for (const run of lastRuns(known, name))
+      if (!(await output.print(run, Number(lines))))
+        context.log(`the agent of ${run.task} does not answer, or has no output of it`);
     while (follow !== undefined && (await context.pause(1))) {
       // While the leader changes, the replicas that were known last are followed.
       known = (await context.mesos.tasks()) ?? known;
