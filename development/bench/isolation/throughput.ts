@@ -9,7 +9,8 @@ const SIZES = [
   { mtu: 8916, bytes: "144M" },
   { mtu: HOST_MTU, bytes: "48M" },
 ];
-const PAIRS = 40;
+/** Single ratios vary by about 0.1. The median of this many varies by about 0.01. */
+const PAIRS = 120;
 
 /** Both ends share a processor, so that all of their work slows the transfer. */
 const IPERF = `taskset --cpu-list 0 iperf3 --port ${PORT}`;
