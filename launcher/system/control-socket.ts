@@ -14,7 +14,8 @@ type Call =
 /** Enough to ask five masters that do not answer. */
 const ANSWER_MS = 30_000;
 
-const START = { tries: 25, seconds: 0.02 };
+/** How long to wait for a process that is starting, and the pause between two tries. */
+const START = { mostSec: 0.5, pauseSec: 0.02 };
 
 const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
 
@@ -49,9 +50,13 @@ export function socketClient(host: Host): LauncherClient {
 }
 
 /** Whether the process runs, and has read its files. One that is starting gets a moment. */
-export async function isAnswering(host: Host, tries = START.tries): Promise<boolean> {
-  if (await send<boolean>(host, { kind: "reload" })) return true;
-  return tries > 1 && host.clock.sleep(START.seconds).then(() => isAnswering(host, tries - 1));
+export async function isAnswering(host: Host): Promise<boolean> {
+  const deadline = host.clock.elapsed() + START.mostSec;
+  while (!(await send<boolean>(host, { kind: "reload" }))) {
+    if (host.clock.elapsed() >= deadline) return false;
+    await host.clock.sleep(START.pauseSec);
+  }
+  return true;
 }
 
 /** The fallback for commands while the process does not run. It reads all files when it starts. */
