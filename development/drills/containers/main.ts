@@ -28,6 +28,9 @@ import {
 
 const CHECKS = { graceSec: 300, timeoutSec: 30 };
 const ALLOWED = [`${CLIENTS.allowed}/32`];
+const networks = ["default"];
+/** Protection allows all three, so that only the names keep a task from a wrong one. */
+const EVERY_DB = ["blog-db", "shop-db", "db"].map((taskName) => ({ taskName, port: 6379 }));
 
 /** The stack `mesos` of the app, with the applications `blog` and `shop`, and two tasks outside them. */
 function main(): void {
@@ -52,13 +55,19 @@ function main(): void {
 function addBlog(cluster: MesosCluster, { version }: Declared, token: TaskFile, volume: IVolume): void {
   const application = "blog";
   new MesosTask(cluster, "Web", {
-    ...{ ...nginx(cluster, version, token), taskName: "web", application },
+    ...{ ...nginx(cluster, version, token), taskName: "web", application, networks, links: EVERY_DB },
     ...{ routes: [{ port: 80 }], drainSec: 0, killGraceSec: 60 },
     publishedPorts: [{ port: PORTS.udp, taskPort: 7000, protocol: PortProtocol.UDP, cidrs: ALLOWED }],
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });
   new MesosTask(cluster, "Reader", {
-    ...{ ...nginx(cluster, "reader", token), taskName: "reader", application, aliases: ["uploads"] },
+    ...{
+      ...nginx(cluster, "reader", token),
+      taskName: "reader",
+      application,
+      networks,
+      aliases: ["uploads"],
+    },
     volumes: [{ volume, path: "/srv/shared", subPath: "public", readOnly: true }],
   });
   new MesosTask(cluster, "BlogDb", {
@@ -71,7 +80,7 @@ function addShop(cluster: MesosCluster, token: TaskFile, volume: IVolume): void 
   const application = "shop";
   new MesosTask(cluster, "ShopDb", { ...redis(cluster, "shop-db"), application, aliases: ["db"] });
   const writer = {
-    ...{ cluster, application, image: pullName(IMAGES.redis), user: "root" },
+    ...{ cluster, application, image: pullName(IMAGES.redis), user: "root", links: EVERY_DB },
     ...{ volumes: [{ volume, path: "/shared" }], workingDirectory: "/shared" },
   };
   new MesosTask(cluster, "Writer", { ...writer, taskName: "writer", args: ["sleep", "infinity"] });
