@@ -28,6 +28,7 @@ import {
 
 const CHECKS = { graceSec: 300, timeoutSec: 30 };
 const ALLOWED = [`${CLIENTS.allowed}/32`];
+/** `web` is a proxy for `reader`. */
 const networks = ["default"];
 /** Protection allows all three, so that only the names keep a task from a wrong one. */
 const EVERY_DB = ["blog-db", "shop-db", "db"].map((taskName) => ({ taskName, port: 6379 }));
