@@ -1,10 +1,11 @@
 /** The launcher's bundle begins here: `node launcher.js COMMAND [ARGUMENT]…`. The command `serve` is the process that always runs. */
 import { COMMANDS } from "./commands";
 import type { Context } from "./commands/command";
+import { START_SEC } from "./commands/install/install-launcher";
 import { runCommand, runHosted } from "./commands/run-command";
 import { startLauncher } from "./daemon/start";
 import { type Paths, pathsOf } from "./model/paths";
-import { isAnswering, serveCommands, socketClient } from "./system/control-socket";
+import { answersWithin, serveCommands, socketClient } from "./system/control-socket";
 import { hostCommands } from "./system/hosted-commands";
 import { nodeHost } from "./system/node-host";
 
@@ -51,7 +52,7 @@ async function main([name = "", ...args]: string[]): Promise<void> {
   // A command keeps running when the client that started it is gone.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
   if (name === "serve") return serve(paths);
-  if (name === "ping") process.exit((await isAnswering(await contextOf(name, paths))) ? 0 : 1);
+  if (name === "ping") process.exit((await answersWithin(await contextOf(name, paths), START_SEC)) ? 0 : 1);
   const command = COMMANDS[name];
   if (command === undefined) throw new Error(`the launcher has no command '${name}'`);
   const code = await runCommand(name, command, await contextOf(name, paths), args);

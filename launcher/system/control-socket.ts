@@ -14,8 +14,7 @@ type Call =
 /** Enough to ask five masters that do not answer. */
 const ANSWER_MS = 30_000;
 
-/** How long to wait for a process that is starting, and the pause between two tries. */
-const START = { mostSec: 0.5, pauseSec: 0.02 };
+const START_POLL_SEC = 0.02;
 
 const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
 
@@ -49,12 +48,12 @@ export function socketClient(host: Host): LauncherClient {
   };
 }
 
-/** Whether the process runs, and has read its files. One that is starting gets a moment. */
-export async function isAnswering(host: Host): Promise<boolean> {
-  const deadline = host.clock.elapsed() + START.mostSec;
+/** Whether the process runs and has read its files within that time. */
+export async function answersWithin(host: Host, seconds: number): Promise<boolean> {
+  const deadline = host.clock.elapsed() + seconds;
   while (!(await send<boolean>(host, { kind: "reload" }))) {
     if (host.clock.elapsed() >= deadline) return false;
-    await host.clock.sleep(START.pauseSec);
+    await host.clock.sleep(START_POLL_SEC);
   }
   return true;
 }

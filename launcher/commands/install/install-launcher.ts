@@ -12,8 +12,8 @@ import {
 import { installLock, LAUNCHER_UNIT, writeMarkers, writeUnit } from "./units";
 
 const LOCK_SEC = 300;
-const START_SEC = 60;
-const START_POLL_SEC = 0.1;
+/** Time for which the command `ping` waits for the process. */
+export const START_SEC = 60;
 const SCRIPTS = ["bin/fetch-secrets", "bin/fill-volumes"];
 const LIBRARIES = ["lib/aws-signature.sh", "lib/launcher.sh", "lib/mesos.sh", "lib/sandbox.sh"];
 
@@ -111,16 +111,11 @@ function uploaded({ files }: Host, path: string): string {
 }
 
 async function restart(host: Host, node: string): Promise<void> {
-  const { clock, processes, paths } = host;
+  const { processes, paths } = host;
   await systemctl(host, "restart", LAUNCHER_UNIT);
-  const deadline = clock.elapsed() + START_SEC;
-  while ((await processes.run(node, [`${paths.root}/launcher.js`, "ping"])).code !== 0) {
-    if (clock.elapsed() >= deadline) {
-      const { stdout } = await processes.run("journalctl", ["-u", LAUNCHER_UNIT, "-n", "20", "--no-pager"]);
-      throw new Failure(
-        `${LAUNCHER_UNIT} has not answered within ${START_SEC}s; its log ends with:\n${stdout.trim()}`,
-      );
-    }
-    await clock.sleep(START_POLL_SEC);
-  }
+  if ((await processes.run(node, [`${paths.root}/launcher.js`, "ping"])).code === 0) return;
+  const { stdout } = await processes.run("journalctl", ["-u", LAUNCHER_UNIT, "-n", "20", "--no-pager"]);
+  throw new Failure(
+    `${LAUNCHER_UNIT} has not answered within ${START_SEC}s; its log ends with:\n${stdout.trim()}`,
+  );
 }
