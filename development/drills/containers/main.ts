@@ -28,9 +28,9 @@ import {
 
 const CHECKS = { graceSec: 300, timeoutSec: 30 };
 const ALLOWED = [`${CLIENTS.allowed}/32`];
-/** `web` is a proxy for `reader`. */
+/** `web` and `reader` share a network, because `web` forwards requests to `reader`. */
 const networks = ["default"];
-/** Protection allows all three, so that only the names keep a task from a wrong one. */
+/** Clients link to all three databases, so that protection cannot hide a name that points to the wrong one. */
 const EVERY_DB = ["blog-db", "shop-db", "db"].map((taskName) => ({ taskName, port: 6379 }));
 
 /** The stack `mesos` of the app, with the applications `blog` and `shop`, and two tasks outside them. */
