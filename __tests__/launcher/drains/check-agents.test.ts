@@ -4,7 +4,8 @@ import { agentJson, masterState } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const FIX =
-  "no task was started or updated. Renew these agents in the project that declares them, and deploy again: npx cdktf-mesos renew\n";
+  "no task was started or updated. Renew these agents in the project that declares them, and deploy again: npx cdktf-mesos renew\n" +
+  "if cdktf-mesos did not set them up, do without these properties, and set defaultsVersion to V6 at most\n";
 
 let host: TestHost;
 

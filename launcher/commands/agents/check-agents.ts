@@ -25,7 +25,8 @@ export const checkAgents: Command = {
     for (const [addresses, uses] of refusals)
       context.printError(`agents of an earlier release (${addresses}) would ignore ${uses.join("; ")}\n`);
     context.printError(
-      "no task was started or updated. Renew these agents in the project that declares them, and deploy again: npx cdktf-mesos renew\n",
+      "no task was started or updated. Renew these agents in the project that declares them, and deploy again: npx cdktf-mesos renew\n" +
+        "if cdktf-mesos did not set them up, do without these properties, and set defaultsVersion to V6 at most\n",
     );
     throw new Failure("");
   },
