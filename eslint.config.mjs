@@ -122,7 +122,7 @@ const launcherImports = (...patterns) => ({
         {
           regex:
             "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:definition-format|policy-(?:advice|format))|node/ports)$)|tools/|development/)",
-          message: "the launcher shares only definition-format with the library",
+          message: "the launcher shares only formats, advice and ports with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },
         ...patterns,

@@ -17,14 +17,14 @@ export type Policies = ReadonlyMap<string, Policy>;
 
 const AMENDMENT = ".amendment";
 
+export const amendmentFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}${AMENDMENT}`;
+
 /** Has a file for each service that has lost links in a deploy that is not finished. */
 export const formerLinksFolder = ({ paths }: Store): string => `${paths.root}/former-links`;
 
 /** The policy of a service with its former links, or undefined if this master has no amendment of it. */
 export function readPolicy(host: Store, name: string): Policy | undefined {
-  const amendment = parseJson<{ policy?: Policy }>(
-    host.files.read(`${host.paths.tasks}/${name}${AMENDMENT}`),
-  );
+  const amendment = parseJson<{ policy?: Policy }>(host.files.read(amendmentFile(host, name)));
   if (amendment?.policy?.keepsFormer !== true) return amendment && (amendment.policy ?? {});
   const former = parseJson<PolicyLink[]>(host.files.read(`${formerLinksFolder(host)}/${name}`)) ?? [];
   return { ...amendment.policy, links: [...(amendment.policy.links ?? []), ...former] };

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
 import { labelOf, LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { refusalsFile } from "../../../launcher/protection/refusals";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";
 import { TestHost } from "../support/test-host";
@@ -315,6 +316,14 @@ describe("job-status", () => {
         },
       },
     ]);
+  });
+
+  it("lists the refused connections of the job alone", async () => {
+    await install();
+    const refusals = ["web", "job"].map((service) => ({ service, text: `${service} tried db:5432` }));
+    host.files.put(refusalsFile(host), JSON.stringify(refusals));
+
+    expect(JSON.parse((await run("job-status")).stdout)).toMatchObject([{ refused: ["job tried db:5432"] }]);
   });
 
   it("reports for how long a lost agent holds a job up", async () => {

@@ -3,6 +3,7 @@ import type { Plan } from "../../jobs/plan";
 import { Planner } from "../../jobs/planner";
 import { type Run, succeededAt } from "../../jobs/runs";
 import { parseJson } from "../../model/definition";
+import { groupBy } from "../../model/view";
 import { listedMounts } from "../../model/volume-use";
 import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
@@ -20,10 +21,12 @@ export const JOB_STATUS: Command = {
   accepts: () => true,
   async run(context) {
     const planner = new Planner(context);
+    const refusals = groupBy(readRefusals(context), ({ service }) => service);
     const states: object[] = [];
     for (const job of jobNames(context).flatMap((name) => readJob(context, name) ?? [])) {
       await planner.ask(job);
-      states.push(stateOf(context, job, planner.plan(job), planner.now()));
+      const refused = refusals.get(job.name)?.map(({ text }) => text);
+      states.push({ ...stateOf(context, job, planner.plan(job), planner.now()), refused });
     }
     context.print(`${JSON.stringify(states)}\n`);
   },
@@ -32,7 +35,6 @@ export const JOB_STATUS: Command = {
 function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
   const { why = null, seconds } = hindranceOf(host, job, plan) ?? {};
   const [last] = job.runs;
-  const refused = readRefusals(host).filter(({ service }) => service === job.name);
   return {
     job: job.name,
     schedule: job.schedule || null,
@@ -44,7 +46,6 @@ function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
     succeeded: succeededAt(job.runs) || null,
     last: last === undefined ? null : runState(last, now),
     protection: readPolicy(host, job.name)?.mode,
-    refused: refused.length > 0 ? refused.map(({ text }) => text) : undefined,
     volumes: listedMounts(parseJson(host.files.read(jobFile(host, job.name, "json")))),
   };
 }

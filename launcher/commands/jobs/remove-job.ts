@@ -2,10 +2,10 @@ import { jobFile, statusFiles } from "../../jobs/job-files";
 import { NAMES_ASSET } from "../../names/name-table";
 import { unlinkAsset } from "../assets";
 import { pruneArchives } from "../../model/task-files";
+import { amendmentFile } from "../../protection/policies";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
-import { amendmentFile } from "../services/amendments";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 
 /** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */

@@ -1,10 +1,10 @@
 import { readDefinition, readService } from "../../model/declared";
-import { amendedNames, keepFormerLinks, readPolicy } from "../../protection/policies";
+import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
 import { ALL_POLICIES, rulesFolder } from "../../protection/publisher";
 import { RULES_ASSET } from "../../protection/rule-files";
 import { linkAsset } from "../assets";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
-import { amended, amendmentFile, amendmentText, isObject, parseAmendment } from "./amendments";
+import { amended, amendmentText, isObject, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
 
 /**

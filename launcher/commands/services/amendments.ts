@@ -1,6 +1,6 @@
 /** Amendments are additions to the definitions of a service. They are not part of the hash, so a changed one restarts no task. */
 import { LABELS, parseJson, type TaskInfo, type Sharers } from "../../model/definition";
-import type { Policy } from "../../protection/policies";
+import { amendmentFile, type Policy } from "../../protection/policies";
 import type { Host } from "../../system/ports";
 import { Failure } from "../command";
 
@@ -15,10 +15,6 @@ export interface Amendment {
   readonly sharers?: Sharers;
   /** The connections that it may open. This applies to running tasks, too. */
   readonly policy?: Policy;
-}
-
-export function amendmentFile({ paths }: Host, name: string): string {
-  return `${paths.tasks}/${name}.amendment`;
 }
 
 export function amendmentText(host: Host, name: string): string {

@@ -2,12 +2,12 @@ import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { pruneArchives } from "../../model/task-files";
 import { groupBy } from "../../model/view";
+import { amendmentFile } from "../../protection/policies";
 import { installRoutes } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
-import { amendmentFile } from "./amendments";
 import { pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
 import { logStopped, removeDefinitions } from "./stop-task";
 
