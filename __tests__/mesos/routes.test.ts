@@ -261,6 +261,26 @@ describe("the routes of a task", () => {
     expect(cluster.node.validate()).toEqual(why === "" ? [] : [expect.stringContaining(`${start}, ${why};`)]);
   });
 
+  it.each([
+    [
+      "a.com",
+      `Let's Encrypt; add "0.0.0.0/0" to it (the route's own 'cidrs' can keep the site private), or set `,
+    ],
+    ["*.a.com", "wildcard; set 'router.dnsProvider'"],
+  ])("suggest opening the routers only if that gets %s a certificate", (host, fix) => {
+    const cluster = hosts(testStack(), OFFICE);
+    addTask(cluster, { routes: [{ host }] });
+
+    expect(cluster.node.validate()).toEqual([expect.stringContaining(fix)]);
+  });
+
+  it("get a certificate for a route that only some networks may use", () => {
+    const cluster = hosts(testStack(), EVERYBODY);
+    addTask(cluster, { routes: [{ host: "a.com", cidrs: OFFICE.cidrs }] });
+
+    expect(cluster.node.validate()).toEqual([]);
+  });
+
   const docs = { host: "a.lan", path: "/docs", redirectTo: "https://a.lan/docs/v2" };
 
   it.each<[TaskRoute[], string[]]>([

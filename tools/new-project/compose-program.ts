@@ -68,7 +68,10 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
       ...(web?.service === name ? [`routes: [{ port: ${web.port} }]`] : []),
       ...(mounts.length > 0 ? [`mounts: { ${mounts.join(", ")} }`] : []),
     ];
-    const hint = web?.service === name ? ' // for HTTPS, add host: "www.example.com" to the route' : "";
+    const hint =
+      web?.service === name
+        ? ' // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs'
+        : "";
     return properties.length === 0 ? [] : `    ${propertyName(name)}: { ${properties.join(", ")} },${hint}`;
   });
   return [

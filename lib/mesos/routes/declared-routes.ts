@@ -153,9 +153,12 @@ export class DeclaredRoutes {
       if (dnsProblem !== undefined && isOrdered(route, options)) return `${path}: ${dnsProblem}`;
       const why = whyNotOrdered(route, options);
       if (why === undefined) return [];
+      const open = route.host?.startsWith("*")
+        ? ""
+        : `add "0.0.0.0/0" to it (the route's own 'cidrs' can keep the site private), or `;
       return (
         `${path}: 'routes.host' must be a name for which a certificate can be ordered, got ${JSON.stringify(route.host)}, ${why}; ` +
-        "set 'router.dnsProvider' of the cluster (DNS-01), or 'certificate' of the route to RouteCertificate.own(…) or .none()"
+        `${open}set 'router.dnsProvider' of the cluster (DNS-01), or 'certificate' of the route to RouteCertificate.own(…) or .none()`
       );
     });
   }
