@@ -40,7 +40,7 @@ describe("the tasks of a cluster", () => {
   it("are refused at synth, each for itself, when their links lead nowhere", () => {
     expect(refusal({ web: { links: [{ taskName: "db", port: 1 }] }, db: { ports: [3306] } })).toEqual([
       "  [test/Cluster] test/web: 'links' must name a port of the other task, got 1 of \"db\", which has 3306; " +
-        "correct the link or that task's 'ports'",
+        "correct the link or that task's 'ports' ('expose' in a Compose file)",
     ]);
   });
 

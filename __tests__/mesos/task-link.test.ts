@@ -34,7 +34,7 @@ describe("linkProblems", () => {
   ])("name a port that is not among %j", (listens, told) => {
     expect(linkProblems(tasks({ web: [[80], "db:80"], db: [listens] }))).toEqual([
       `shop/web: 'links' must name a port of the other task, got 80 of "db", which has ${told}; ` +
-        "correct the link or that task's 'ports'",
+        "correct the link or that task's 'ports' ('expose' in a Compose file)",
     ]);
   });
 

@@ -182,7 +182,7 @@ function deadLink(task: LinkedTask, link: TaskLink, target: LinkedTask | undefin
   const has = target.listens.length === 0 ? "no ports" : target.listens.join(", ");
   return (
     `${task.path}: 'links' must name a port of the other task, got ${link.port} of ` +
-    `${JSON.stringify(link.taskName)}, which has ${has}; correct the link or that task's 'ports'`
+    `${JSON.stringify(link.taskName)}, which has ${has}; correct the link or that task's 'ports' ('expose' in a Compose file)`
   );
 }
 

@@ -99,12 +99,15 @@ function toTask(from: Member, to: Member, { protocol, port }: Port): Answer {
     { to: to.name, protocol, port },
   );
   const isDeclared = protocol === "udp" || (port !== undefined && to.task?.ports?.includes(port) === true);
+  const ports = to.policy.origin?.composeName === undefined ? "its ports" : "its expose in the Compose file";
   const leaves = outcomeOf(from.policy, {}, port ?? 0) !== "dropped";
   return answer(
     outcome,
     `${guardOf(from, to, outcome, isOnAgent)}, and ${from.name} has no link to ${port === undefined ? "it" : "that port"}`,
     `fix for ${from.name}: ${advice}`,
-    ...(isDeclared ? [] : [`fix for ${to.name}: add ${port ?? "PORT"} to its ports, which a link must name`]),
+    ...(isDeclared
+      ? []
+      : [`fix for ${to.name}: add ${port ?? "PORT"} to ${ports}, because a link must name a declared port`]),
     ...(isOnAgent && leaves
       ? ["this holds on the same agent; between agents, their firewall decides who reaches hostPorts"]
       : []),

@@ -133,6 +133,7 @@ describe("the answer", () => {
       80,
       'put edge and app on the same network in the Compose file, or add to links in services["edge"]',
     ],
+    ["blog-edge", "blog-app", 22, "fix for blog-app: add 22 to its expose in the Compose file"],
     ["web", "machines", 443, "is allowed: the clusterAccess of web opens it"],
     ["web", "machines", 5050, "add to its clusterAccess: ClusterAccess.MACHINES"],
     ["db", "machines", 53, "is allowed: every task may use DNS"],
