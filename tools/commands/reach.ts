@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import type { Cluster } from "../inspect/clusters";
 import type { Target } from "../inspect/reach";
-import { outputFolder, readStack } from "../stacks/stack-files";
+import { outputFolder, readStack, stackFolder, stackNames } from "../stacks/stack-files";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 
 const require = createRequire(__filename);
@@ -17,8 +17,6 @@ interface ReachOptions {
   readonly from?: string;
   readonly to?: Target;
 }
-
-const DEFAULT_FOLDER = join("cdktf.out", "stacks", "mesos");
 
 const HELP = `
 It reads the security groups, routes and public addresses of the synthesized stack. Where the stack does not define them,
@@ -52,7 +50,10 @@ export const command: Command = new Command("reach")
   .description(
     "List who can reach whom in a synthesized stack, and draw it in reachability.md in the stack's folder.",
   )
-  .argument("[folder]", `folder of the stack, with its cdk.tf.json (default: "${DEFAULT_FOLDER}")`)
+  .argument(
+    "[folder]",
+    "folder of the stack, with its cdk.tf.json (default: that of the only stack, or of mesos)",
+  )
   .option("--tasks", "list only what is allowed between tasks")
   .option("--from <task>", "only connections that this task or job opens")
   .option(
@@ -62,7 +63,7 @@ export const command: Command = new Command("reach")
   )
   .addHelpText("after", HELP)
   .action((folder: string | undefined, options: ReachOptions) =>
-    Object.keys(options).length === 0 ? reach(folder ?? DEFAULT_FOLDER) : reachTasks(folder, options),
+    Object.keys(options).length === 0 ? reach(folder ?? defaultFolder()) : reachTasks(folder, options),
   );
 
 function target(text: string): Target {
@@ -71,6 +72,13 @@ function target(text: string): Target {
   if (name === undefined || port === 0 || (port ?? 1) > 65_535)
     throw new InvalidArgumentError("It must be like db, db:5432 or dns:53/udp, with a port from 1 to 65535.");
   return { name, port, protocol: protocol === "udp" ? "udp" : "tcp" };
+}
+
+function defaultFolder(): string {
+  const names = stackNames(".");
+  if (names.length > 1 && !names.includes("mesos"))
+    throw new Error(`name the folder of a stack: ${names.map((name) => stackFolder(".", name)).join(", ")}`);
+  return stackFolder(".", names.length === 1 ? (names[0] as string) : "mesos");
 }
 
 function reach(folder: string): void {

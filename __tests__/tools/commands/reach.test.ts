@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -47,6 +47,32 @@ describe("cdktf-mesos-tools reach", () => {
         "",
       ].join("\n"),
     );
+  });
+
+  const reachInProject = (stacks: readonly string[]) => {
+    for (const stack of stacks) {
+      mkdirSync(join(folder, "cdktf.out/stacks", stack), { recursive: true });
+      writeFileSync(join(folder, "cdktf.out/stacks", stack, "cdk.tf.json"), '{ "resource": {} }');
+    }
+    return spawnSync(process.execPath, [COMMAND, "reach"], { cwd: folder, encoding: "utf8" });
+  };
+
+  it.each([
+    [["blog"], "blog"],
+    [["blog", "mesos"], "mesos"],
+  ])("chooses among the stacks %j the stack %s", (stacks, chosen) => {
+    expect(reachInProject(stacks)).toMatchObject({ status: 0, stderr: "" });
+    expect(existsSync(join(folder, "cdktf.out/stacks", chosen, "reachability.md"))).toBe(true);
+  });
+
+  it.each([
+    [["blog", "wiki"], "name the folder of a stack: cdktf.out/stacks/blog, cdktf.out/stacks/wiki"],
+    [[], "run npx cdktf-mesos synth"],
+  ])("cannot choose among the stacks %j", (stacks, message) => {
+    const { status, stderr } = reachInProject(stacks);
+
+    expect(status).toBe(1);
+    expect(stderr).toContain(message);
   });
 
   it("fails for a rule that allows more than the other end does", () => {
