@@ -5,6 +5,7 @@ import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { localTime } from "../../terminal/past-time";
 import { print, warn } from "../../terminal/print";
+import { withoutExecutor } from "./executor-lines";
 
 /** A part of the past, in seconds since 1970. */
 export interface Period {
@@ -30,7 +31,7 @@ export async function keptLogs(
   const failed = runs.filter(({ status }) => status !== 0).map(reason);
   if (failed.length === runs.length) throw new Error(failed.join("; ") || "the cluster has no agents");
   for (const words of failed) warn(words);
-  const lines = mergeByTime(runs.map(({ stdout }) => stdout));
+  const lines = withoutExecutor(mergeByTime(runs.map(({ stdout }) => stdout)));
   if (lines.length > 0) return print(lines.join("\n"));
   // a service that was removed has logs, a misspelt one has none
   if (!(await jobNames(cluster)).includes(service)) replicasOf(cluster, service);
