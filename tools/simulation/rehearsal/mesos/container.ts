@@ -67,7 +67,10 @@ export async function launchTask(given: Launch): Promise<MachineCommand | OwnTas
   const folder = path.posix.join(WORK_DIRECTORY, "provisioner/containers", randomUUID());
   const remove = () => {
     removeConfig(machine.root, path.basename(folder));
-    return removeTree(machine.root + folder);
+    // A whole image takes seconds, in which this process must go on answering for the masters.
+    return fs.promises
+      .rm(machine.root + folder, { recursive: true, force: true })
+      .catch(() => removeTree(machine.root + folder));
   };
   try {
     writeConfig(machine.root, path.basename(folder), task);
@@ -88,7 +91,7 @@ export async function launchTask(given: Launch): Promise<MachineCommand | OwnTas
     void command.untilGone().then(remove);
     return image ? new OwnTask(command, image.isWhole === true, machine.mode) : command;
   } catch (error) {
-    remove();
+    await remove();
     throw error;
   }
 }
