@@ -106,7 +106,7 @@ describe("task-log", () => {
   });
 });
 
-it("the lines of the executor, and the processes that it kills, can be left out", () => {
+it("the lines of the executor, and the processes that it kills, are left out", () => {
   const executor = (text: string) => `I1123 01:57:48.870725  1401 executor.cpp:190] ${text}`;
   const tree = [executor("Sent SIGTERM to the following process trees:"), "[ ", "--- 7 sleep", "]"];
   const lines = [
@@ -119,8 +119,7 @@ it("the lines of the executor, and the processes that it kills, can be left out"
     "",
   ];
 
-  expect(ownLines(lines, true)).toEqual(["one", "two", "]", ""]);
-  expect(ownLines(lines)).toEqual(lines);
+  expect(ownLines(lines)).toEqual(["one", "two", "]", ""]);
 });
 
 describe("unit-log", () => {

@@ -134,6 +134,36 @@ describe("wait-service", () => {
     expect(stderr).toContain(logged(`web: ${reason}${fix}`));
   });
 
+  it("says once why a replica keeps ending, and goes on waiting", async () => {
+    const ended = (framework: string, timestamp: number, id = TASK) =>
+      attempt(framework, [{ state: "TASK_FAILED", message: `status ${timestamp}`, timestamp }], { id });
+    host.mesos.tasks = async () => ({
+      completed_tasks: [ended("F1", 1), ended("F2", 2, "web-1-fill-20260101000000")],
+      tasks: [attempt("F3", [{ state: "TASK_STARTING", timestamp: 3 }])],
+    });
+    const executor = "I1123 01:57:48.870725  1401 executor.cpp:190] Command exited with status 1";
+    serveFiles(host, {
+      "F1/stdout": "\u001b[2Jone\n",
+      "F1/stderr": `${[...numbered("error", 4), executor].join("\n")}\n`,
+    });
+    record(host, TASK, { failures: 1 });
+    host.clock.after(9.9, () => record(host, TASK, { failures: 2 }));
+    host.clock.after(30, () => runs(taskJson(TASK)));
+
+    expect(await wait(600)).toMatchObject({
+      code: 0,
+      stderr: logged(
+        "web-1 is not running",
+        "web-1 has ended several times, last with: status 1",
+        "web-1 stdout |  [2Jone",
+        ...[2, 3, 4].map((number) => `web-1 stderr | error ${number}`),
+        "web-1 is tried again for up to 590 s",
+        "web-1 is TASK_RUNNING",
+        "web has been TASK_RUNNING for 5 s",
+      ),
+    });
+  });
+
   it("tells of every replica that is not as it should be, and shows the first one", async () => {
     for (const id of [SECOND, "web-10-20260101000000"]) host.install(definitionOf(id));
     runs(taskJson(TASK), taskJson("web-10-20260101000000", { state: "TASK_STAGING" }));

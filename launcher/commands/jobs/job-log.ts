@@ -11,7 +11,7 @@ export const JOB_LOG: Command = {
     /^\d+ \d+$/.test(`${lines} ${count}`) && follow === "follow",
   async run(context, [given, lines, count, follow]) {
     const { name, runs } = requireJob(context, given);
-    const output = new TaskOutput(context, { hideExecutor: true });
+    const output = new TaskOutput(context);
     let reported = "";
     const print = async (run: Run, lastLines?: number): Promise<void> => {
       await output.print(sandboxOf(run), lastLines);

@@ -40,7 +40,7 @@ class Wait {
     private readonly context: Context,
     private readonly time: number,
   ) {
-    this.output = new TaskOutput(context, { hideExecutor: true });
+    this.output = new TaskOutput(context);
     this.hopefulAt = context.clock.elapsed();
   }
 

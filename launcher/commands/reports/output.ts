@@ -16,11 +16,7 @@ interface Followed {
 export class TaskOutput {
   private readonly followed = new Map<string, Followed>();
 
-  /** @param options `hideExecutor` leaves out what Mesos writes when it starts and ends a task */
-  constructor(
-    private readonly context: Context,
-    private readonly options: { readonly hideExecutor?: boolean } = {},
-  ) {}
+  constructor(private readonly context: Context) {}
 
   /**
    * Prints what is new in both outputs of a run, or their last lines if that number is given.
@@ -61,7 +57,7 @@ export class TaskOutput {
 
   private async printStream(output: Followed, size: number, lines: number | undefined): Promise<void> {
     if (lines !== undefined) {
-      const text = await output.file.tail(size, lines, this.options.hideExecutor);
+      const text = await output.file.tail(size, lines);
       if (text === undefined) return;
       this.printText(output, text);
       output.offset = size;
@@ -79,7 +75,7 @@ export class TaskOutput {
   private printText(output: Followed, text: string): void {
     const lines = (output.unfinished + text).split("\n");
     output.unfinished = lines.pop() ?? "";
-    const own = ownLines(lines, this.options.hideExecutor);
+    const own = ownLines(lines);
     if (own.length > 0) this.context.print(own.map((line) => `${output.label} | ${line}\n`).join(""));
   }
 }

@@ -1,5 +1,6 @@
 /** Reports why a replica of a service does not start. */
-import { type Attempt, attemptsIn } from "../../model/attempts";
+import { plainLine } from "../../events/event";
+import { type Attempt, attemptsIn, reasonOf } from "../../model/attempts";
 import { readDefinition, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
 import type { View } from "../../model/view";
@@ -8,7 +9,9 @@ import type { Host } from "../../system/ports";
 import { freeLines, hintsOnAttempts, hintsOnRoom } from "./agent-hints";
 import { SandboxFile, type Stream, STREAMS } from "./sandbox";
 
+/** Lines of each output in a report, and while the wait goes on. */
 const WRITTEN_LINES = 15;
+const EARLY_LINES = 3;
 const STREAM_NAMES = { stdout: "standard output", stderr: "standard error" };
 
 /** A report on a wanted task, and on what Mesos ran of its definition. */
@@ -40,6 +43,21 @@ export async function reportOn(
     `to see more, on the master at ${view.leader?.address ?? "the address that leads"}: sudo journalctl -u mesos-launcher`,
   ];
   return `${lines.join("\n")}\n`;
+}
+
+/** Why the last run of a replica has ended, and its last lines; nothing if the leader knows no such run. */
+export async function lastEnd(host: Host, view: View, { id, replica }: Wanted): Promise<string[]> {
+  const ended = attemptsIn(await host.mesos.tasks())
+    .filter(({ task, isCurrent }) => task === id && !isCurrent)
+    .pop();
+  if (ended === undefined) return [];
+  const lines = [
+    `${replica} has ended several times, last with: ${reasonOf(ended.status ?? {}) ?? stateOf(ended)}`,
+  ];
+  for (const stream of STREAMS)
+    for (const line of await lastLines(fileOf(host, view, ended, stream), EARLY_LINES))
+      lines.push(`${replica} ${stream} | ${line}`);
+  return lines.map(plainLine);
 }
 
 /** Why the last failed run of a definition does not fit its image, if that is why it failed. The agent's mesos-containerizer writes that. */
@@ -119,7 +137,7 @@ function fileOf(
   return agent && new SandboxFile(mesos, agent.endpoint, attempt, stream);
 }
 
-async function lastLines(file: SandboxFile | undefined): Promise<string[]> {
-  const text = (await file?.tail((await file.size()) ?? 0, WRITTEN_LINES))?.replace(/\n+$/, "") ?? "";
+async function lastLines(file: SandboxFile | undefined, count = WRITTEN_LINES): Promise<string[]> {
+  const text = (await file?.tail((await file.size()) ?? 0, count))?.replace(/\n+$/, "") ?? "";
   return text === "" ? [] : text.split("\n");
 }

@@ -26,17 +26,15 @@ const logLine = (sources: string): RegExp =>
  * @see https://github.com/apache/mesos/blob/master/src/checks/checker_process.cpp
  */
 const CHECK = logLine("health_checker|checker_process");
-/** Lines that the executor writes there when it starts and ends a task. They would be most of the output of a short job. */
+/** Lines that the executor writes there when it starts and ends a task. They would bury the output of a short run. */
 const EXECUTOR = logLine("exec|executor|logging|openssl|process");
 const START =
   /^(?:Overwriting environment variable '.*'|Preparing rootfs at '.*'|Marked '.' as rslave|Changing root to .*.rootfses..*)$/;
 
 /** Removes the output of health checks, and that of the executor with the trees of processes that it kills. */
-export function ownLines(lines: readonly string[], hideExecutor = false): string[] {
-  const unchecked = without(lines, CHECK);
-  if (!hideExecutor) return unchecked;
+export function ownLines(lines: readonly string[]): string[] {
   let isInTree = false;
-  const outsideTrees = unchecked.filter((line) => {
+  const outsideTrees = without(lines, CHECK).filter((line) => {
     const wasInTree = isInTree;
     isInTree = wasInTree
       ? line !== "]"
@@ -83,13 +81,13 @@ export class SandboxFile {
   }
 
   /** The last lines that the service itself wrote before an offset. The last one may have no end. */
-  public async tail(size: number, count: number, hideExecutor = false): Promise<string | undefined> {
+  public async tail(size: number, count: number): Promise<string | undefined> {
     if (count === 0) return "";
     for (let span = PART_BYTES; ; span *= 16) {
       const lines = await this.linesBefore(size, span);
       if (lines === undefined) return undefined;
-      const unfinished = ownLines(lines.splice(-1), hideExecutor).filter((line) => line !== "");
-      const own = [...ownLines(lines, hideExecutor).map((line) => `${line}\n`), ...unfinished];
+      const unfinished = ownLines(lines.splice(-1)).filter((line) => line !== "");
+      const own = [...ownLines(lines).map((line) => `${line}\n`), ...unfinished];
       if (own.length >= count || span >= Math.min(size, FAR_BYTES)) return own.slice(-count).join("");
     }
   }

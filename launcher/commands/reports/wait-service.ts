@@ -7,7 +7,7 @@ import { type Command, type Context, Failure, requireName } from "../command";
 import { endFrameworks } from "../ending";
 import { awaitRoutes } from "../routes/await-routes";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
-import { refusalOfImage, reportOn } from "./report";
+import { lastEnd, refusalOfImage, reportOn } from "./report";
 
 const QUEUED = "waits for its turn";
 
@@ -17,6 +17,9 @@ const QUEUED = "waits for its turn";
  */
 const FAR_SEC = 0.5;
 const NEAR_SEC = 0.2;
+
+/** Failures in a row after which the cause is shown. A single one is common while another service starts. */
+const TOLD_FAILURES = 2;
 
 /**
  * Waits until every replica of one service runs as this host wants it, whichever master launched it, or reports why it does not.
@@ -42,6 +45,7 @@ class Wait {
   private readonly logged = new Map<string, string>();
   /** When the output of a failed task may be searched for its cause again. That asks the agent, so it is done less often. */
   private searchAt = 0;
+  private hasToldEnd = false;
 
   constructor(
     private readonly context: Context,
@@ -83,6 +87,7 @@ class Wait {
       await this.endSurplus(progress.surplus);
       await this.failIfRefused(view, lacking);
       if (verdict === "late") return this.failLate(view, lacks);
+      await this.tellRepeatedEnd(view, lacking, deadline);
       const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
       await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
       view = await launcher.view(pause, name);
@@ -126,6 +131,20 @@ class Wait {
       const why = await refusalOfImage(context, view, want.hash);
       if (why !== undefined) return this.fail(view, want, why);
     }
+  }
+
+  /** The time limit is long, so the user learns early, and once, why a replica keeps ending. */
+  private async tellRepeatedEnd(view: View, lacking: readonly Wanted[], deadline: number): Promise<void> {
+    const { context } = this;
+    const want = lacking.find(
+      ({ id }) => !this.hasToldEnd && readRecord(context, id).failures >= TOLD_FAILURES,
+    );
+    if (want === undefined) return;
+    this.hasToldEnd = true;
+    const seconds = Math.max(Math.ceil(deadline - context.clock.elapsed()), 0);
+    const lines = await lastEnd(context, view, want);
+    if (lines.length > 0) lines.push(`${want.replica} is tried again for up to ${seconds} s`);
+    for (const line of lines) context.log(line);
   }
 
   /** Fails with all that is wrong, and a report on the first replica that is not as it should be. */
