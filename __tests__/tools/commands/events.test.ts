@@ -90,6 +90,8 @@ describe("the command events", () => {
     exports: { value: "export KEY=key SSH_PORT=22" },
   };
   const OLDER = "echo 'sudo: /opt/cdktf-mesos/launcher/bin/events: command not found' >&2; exit 1";
+  const QUOTED =
+    "echo 'env: ‘/opt/cdktf-mesos/launcher/bin/events’: No such file or directory' >&2; exit 127";
   const started = { ...RUN, time: 60, kind: "started" };
   const ended = { ...RUN, time: 7200, kind: "ended" };
   const prints = (...all: ClusterEvent[]) => all.map((event) => `echo '${JSON.stringify(event)}'`).join("; ");
@@ -146,6 +148,7 @@ describe("the command events", () => {
 
   it.each([
     ["no master has it", OLDER, "web", /no master could be queried: .*deploy first\n$/],
+    ["no master has it, and the error quotes its path", QUOTED, "web", /earlier release; deploy first\n$/],
     ["the service is unknown", ":", "wob", /SERVICE must be a deployed service, got "wob"; deployed: web\n$/],
     ["the service is no name", prints(started), "a b", /SERVICE must be a deployed service, got "a b"/],
   ])("fails if %s", async (_, answer, service, message) => {

@@ -102,7 +102,7 @@ async function askMasters(cluster: DeployedCluster, command: string): Promise<Me
 }
 
 function failureOf({ host, stderr }: RemoteRun): string {
-  if (!/bin\/events: (command not found|No such file)/.test(stderr)) return `${host}: ${stderr}`;
+  if (!/bin\/events\W?: (command not found|No such file)/.test(stderr)) return `${host}: ${stderr}`;
   return `${host} records no events, because its launcher is missing or from an earlier release; deploy first`;
 }
 
