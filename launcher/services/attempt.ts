@@ -162,7 +162,7 @@ export class Attempt {
     const missing = {
       "no-master": `no leading master within ${MASTER_SEC}s`,
       "no-offer": `no sufficient offer within ${OFFER_SEC}s`,
-      late: `no end of the task that fills the volumes within ${FILL_SEC}s`,
+      late: `the task that fills the volumes has disappeared, or has not ended within ${FILL_SEC}s`,
     }[result.kind];
     recorder.say(`${missing}; starting again`);
     launcher.hinder(this.task, missing);

@@ -36,6 +36,13 @@ describe("status", () => {
     expect(await ask()).toEqual([]);
   });
 
+  it("has the state of a task that another launcher has started", async () => {
+    host.install(definitionOf(TASK));
+    runs(taskJson(OLD, { state: "TASK_KILLING" }), taskJson(TASK));
+
+    expect(await ask()).toMatchObject([{ task: TASK, state: "TASK_RUNNING" }]);
+  });
+
   it("says that the agent of a task that may grow ran out of memory, and for an hour after it runs again", async () => {
     const why = "killed because its agent ran out of memory; reserve more with 'memoryMiB'";
     const end = {

@@ -105,7 +105,7 @@ export async function statusOf(
         if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };
       }
       replicas.push({
-        ...knownHere(host, service, task, record),
+        ...knownHere(host, service, task, record, mesos),
         launcher_down: isDown || undefined,
         out_of_memory: growing.has(task.id)
           ? recentLackOfMemory((await attempts()).get(task.id) ?? [], host.clock.now())
@@ -126,6 +126,7 @@ function knownHere(
   service: Service,
   task: Installed,
   record: TaskRecord,
+  mesos: readonly TaskStatus[],
 ): Omit<ReplicaStatus, "mesos"> {
   const definition = readDefinition(host, task.id);
   return {
@@ -134,7 +135,8 @@ function knownHere(
     image: imageOf(definition) ?? null,
     unit: service.isPaused ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),
-    state: record.state,
+    // The record has none if this launcher did not start the task.
+    state: record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
     decision: record.decision,
     routed: labelOf(definition, "routes") !== undefined || undefined,
     volumes: listedMounts(definition),
