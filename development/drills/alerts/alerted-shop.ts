@@ -73,21 +73,22 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
       await shop.unnoticed(() => shop.deploy());
       await shop.heartbeat();
     },
-    "a stopped database is one message, and one when it runs again": () =>
-      shop.incident(
-        `${DATABASE} is down`,
-        () => shop.command("stop", DATABASE),
-        () => shop.command("start", DATABASE),
-      ),
-    "so is a lost agent with a replica of Alertmanager": async () => {
+    "a lost agent with a replica of Alertmanager is one message, and one when it is back": async () => {
       const prometheus = await shop.agentsOf(PAGE_TASK);
       await loseAgent(
         (await shop.agentsOf(ALERTS_TASK)).find((one) => !prometheus.includes(one)) as LabMachine,
       );
     },
+    "so is a stopped database": () =>
+      shop.incident(
+        `${DATABASE} is down`,
+        () => shop.command("stop", DATABASE),
+        () => shop.command("start", DATABASE),
+      ),
+    "so is the only master": () => lose(cluster.masters[0] as LabMachine, "The only master is down"),
+    // Prometheus repeats the end of an alert for 15 minutes, which would add a message to an earlier loss of a second agent.
     "so is the lost agent of Prometheus and of the database": async () =>
       loseAgent((await shop.agentsOf(PAGE_TASK))[0] as LabMachine),
-    "so is the only master": () => lose(cluster.masters[0] as LabMachine, "The only master is down"),
     "a deploy that updates the service, its database and Prometheus, and adds a replica, sends none": () =>
       shop.unnoticed(async () => {
         const changed = (name: string) =>
