@@ -1,6 +1,7 @@
 import { parseJson } from "../model/definition";
 import { type GetTasks, hostOf, type MasterState, type SchedulerEvent } from "../model/mesos-json";
 import { askMesos, type HttpAnswer, type HttpRequest, sendToMesos } from "./mesos-http";
+import { oneAtATime } from "./one-at-a-time";
 import type { Host, Mesos, Subscription, SubscriptionListener } from "./ports";
 
 const MASTER_PORT = 5050;
@@ -39,7 +40,10 @@ export function nodeMesos(host: Machine): Mesos {
     masters,
     state: async () => parseJson<MasterState>(await askLeader({ path: "/state", as: "operator" })),
     tasks: async () => tasksIn(await askLeader(GET_TASKS)),
-    agentState: async (endpoint) => parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
+    // An agent answers in turn, also requests that have timed out. If each of its tasks asked, all could time out for ever.
+    agentState: oneAtATime(async (endpoint) =>
+      parseJson(await ask({ endpoint, path: "/state", as: "operator" })),
+    ),
     agentTasks: async (endpoint) => tasksIn(await ask({ endpoint, ...GET_TASKS })),
     read: (endpoint, path) => ask({ endpoint, path, as: "operator" }),
     async tearDown(endpoint, framework) {
