@@ -28,6 +28,9 @@ const OWN: Readonly<Record<string, readonly Role[]>> = {
 /** Ports on which nothing has to listen: ZooKeeper is alone here, and a router listens only while there are routes. */
 const MAY = ["tcp/2888", "tcp/3888", "tcp/80", "tcp/443", "udp/6783"];
 
+/** The port of Weave's fast data path. The real Weave has none if the kernel lacks openvswitch. */
+const FAST_PATH = "udp/6784";
+
 /**
  * Checks that every machine listens on exactly the expected ports.
  *
@@ -40,7 +43,8 @@ export async function listensAsDocumented({ masters, agents }: LabCluster): Prom
       const open = (await listeners(machine)).filter(({ address }) => !/^(127\.|\[::1\])/.test(address));
       const besides = open.filter((one) => !expected.has(nameOf(one)));
       const there = new Set(open.map(nameOf));
-      const missing = [...expected].filter((name) => !there.has(name) && !MAY.includes(name));
+      const optional = (await hasFastPath(machine)) ? MAY : [...MAY, FAST_PATH];
+      const missing = [...expected].filter((name) => !there.has(name) && !optional.includes(name));
       if (besides.length > 0 || missing.length > 0) {
         const named = besides.map((one) => `${one.address}:${nameOf(one)} of ${one.process}`);
         throw new Error(
@@ -50,6 +54,10 @@ export async function listensAsDocumented({ masters, agents }: LabCluster): Prom
       }
     }
   }
+}
+
+async function hasFastPath(machine: LabMachine): Promise<boolean> {
+  return (await mustSucceed(machine, "ls", "/sys/class/net")).includes("vxlan-6784");
 }
 
 /** Ports on which machines of a role are expected to listen. */
