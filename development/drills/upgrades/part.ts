@@ -1,3 +1,4 @@
+import { onInterrupt } from "../../../tools/terminal/interrupt";
 import { FIRST_RELEASE, SECOND_RELEASE } from "../../package/extract-commit";
 import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part";
 import { earlierCloud } from "./earlier-cloud";
@@ -47,16 +48,17 @@ export function inOwnLabs(drills: readonly Upgrade[]): Part {
 
 async function play(drills: readonly Upgrade[], options: RunOptions): Promise<Run> {
   const runs: Run[] = [];
-  let stopped = false;
+  // also one that comes while a lab starts or closes
+  const interrupt = onInterrupt();
   for (const { start } of chosen(drills, options)) {
-    if (stopped) break;
+    if (interrupt.happened) break;
     const run = await playInLab(options, async (place) => {
       for (const [title, act] of Object.entries(await start(place, options))) {
         if (place.interrupt.happened || !(await place.step(title, act))) break;
       }
-      stopped = place.interrupt.happened;
     });
     runs.push(run);
   }
+  interrupt.stop();
   return { succeeded: runs.every((run) => run.succeeded), outcomes: runs.flatMap((run) => run.outcomes) };
 }
