@@ -1,5 +1,5 @@
 import { readDefinition, readService, type Wanted } from "../../model/declared";
-import { readRecord } from "../../model/record";
+import { readRecord, type TaskRecord } from "../../model/record";
 import type { Task, View } from "../../model/view";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
@@ -38,6 +38,9 @@ export const waitService: Command = {
     if (context.files.exists(routesFile(context, name))) await awaitRoutes(context, name);
   },
 };
+
+/** The records of the replicas that do not run as wanted. */
+type Records = ReadonlyMap<Wanted, TaskRecord>;
 
 class Wait {
   private readonly stableSec: number;
@@ -85,9 +88,10 @@ class Wait {
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
       await this.endSurplus(progress.surplus);
-      await this.failIfRefused(view, lacking);
+      const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
+      await this.failIfRefused(view, records);
       if (verdict === "late") return this.failLate(view, lacks);
-      await this.tellRepeatedEnd(view, lacking, deadline);
+      await this.tellRepeatedEnd(view, records, deadline);
       const pause = progress.isNear ? NEAR_SEC : FAR_SEC;
       await clock.sleep(Math.max(0.01, Math.min(pause, stability.secondsLeft(clock.elapsed()))));
       view = await launcher.view(pause, name);
@@ -121,10 +125,9 @@ class Wait {
   }
 
   /** Waiting does not help if Mesos refuses a definition, AWS a secret, or the image lacks a user, an entrypoint or a check. */
-  private async failIfRefused(view: View, lacking: readonly Wanted[]): Promise<void> {
+  private async failIfRefused(view: View, records: Records): Promise<void> {
     const { context } = this;
-    for (const want of lacking) {
-      const { refusal, failures } = readRecord(context, want.id);
+    for (const [want, { refusal, failures }] of records) {
       if (refusal !== undefined) return this.fail(view, want, refusal);
       if (failures === 0 || context.clock.elapsed() < this.searchAt) continue;
       this.searchAt = context.clock.elapsed() + context.periods.TICK_SEC;
@@ -134,12 +137,10 @@ class Wait {
   }
 
   /** The time limit is long, so the user learns early, and once, why a replica keeps ending. */
-  private async tellRepeatedEnd(view: View, lacking: readonly Wanted[], deadline: number): Promise<void> {
+  private async tellRepeatedEnd(view: View, records: Records, deadline: number): Promise<void> {
     const { context } = this;
-    const want = lacking.find(
-      ({ id }) => !this.hasToldEnd && readRecord(context, id).failures >= TOLD_FAILURES,
-    );
-    if (want === undefined) return;
+    const [want] = [...records].find(([, { failures }]) => failures >= TOLD_FAILURES) ?? [];
+    if (want === undefined || this.hasToldEnd) return;
     this.hasToldEnd = true;
     const seconds = Math.max(Math.ceil(deadline - context.clock.elapsed()), 0);
     const lines = await lastEnd(context, view, want);
