@@ -4,6 +4,7 @@ import { HISTORY_VOLUME } from "../../../lib/monitoring/history";
 import { SOCK_SHOP_CHARTS } from "../../../lib/sock-shop/charts";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
+import type { LabOptions } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { pickItem, VISIT } from "../../../tools/sock-shop/visit";
@@ -28,6 +29,7 @@ const SOON = 60;
 export async function checkMonitoringPage(
   project: SimulatedProject<Lab>,
   cluster: LabCluster,
+  { programs, print }: LabOptions,
 ): Promise<void> {
   const [agent] = cluster.agents;
   if (agent === undefined) throw new Error("there is no agent");
@@ -36,7 +38,14 @@ export async function checkMonitoringPage(
     const [orders = 0] = await query(agent, SOCK_SHOP_CHARTS[0]?.query ?? "");
     if (!(orders > 0)) throw new Error(`there must be orders, got ${orders} a minute`);
   });
-  await within(3 * SOON, "all machines on the page", () => checkMachineSeries(agent, cluster));
+  // The simulated Mesos reads the usage of tasks from /proc, and the real one from these controllers.
+  const controllers = await mustSucceed(agent, "cat", "/sys/fs/cgroup/cgroup.controllers");
+  const isMeasured = programs === undefined || /\bcpu\b.*\bmemory\b/.test(controllers);
+  if (!isMeasured)
+    print(
+      "not checked: the CPU and memory use of tasks, because this host has no controllers for them in cgroup v2",
+    );
+  await within(3 * SOON, "all machines on the page", () => checkMachineSeries(agent, cluster, isMeasured));
   const alerts = () => query(agent, `ALERTS{alertname="CopiesMissing", who="${STOPPED}"}`);
   await within(SOON, "no alert", async () => expectCount(await alerts(), 0));
   await sockShop(project, ["stop", STOPPED]);
@@ -50,7 +59,11 @@ export async function checkMonitoringPage(
 }
 
 /** The series that the page shows must have a value for each machine, and for the database and the volume of Prometheus. */
-async function checkMachineSeries(agent: LabMachine, { masters, agents }: LabCluster): Promise<void> {
+async function checkMachineSeries(
+  agent: LabMachine,
+  { masters, agents }: LabCluster,
+  isMeasured: boolean,
+): Promise<void> {
   const ofAgents = [
     "agent:up == 1",
     "agent:cpu:ratio",
@@ -59,8 +72,7 @@ async function checkMachineSeries(agent: LabMachine, { masters, agents }: LabClu
     "agent:mem_reserved:ratio",
   ];
   const ofTasks = [
-    "task:cpus:used",
-    "task:memory:used",
+    ...(isMeasured ? ["task:cpus:used", "task:memory:used"] : []),
     "task:memory:reserved",
     "copy:started:seconds",
     "task:deployed:seconds",

@@ -60,7 +60,7 @@ function play(options: RunOptions): Promise<Run> {
       await cluster.remember();
       await step("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
       await step("the monitoring page shows orders, and within a minute that a database was stopped", () =>
-        checkMonitoringPage(project, cluster),
+        checkMonitoringPage(project, cluster, options),
       );
       await step("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
       await playDrills(chosen(HOST_DRILLS, options), cluster, { step, interrupt });
