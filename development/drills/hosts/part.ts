@@ -42,7 +42,7 @@ export function keepHosts(options: Omit<RunOptions, "only">): Promise<boolean> {
 
 function play(options: RunOptions): Promise<Run> {
   const { masters, agents } = options;
-  return playInLab(options, async ({ lab, interrupt, startProject, step }) => {
+  return playInLab(options, async ({ lab, interrupt, startProject, step, keepLogsOfFailure }) => {
     const hosts = await bootHosts(lab, options);
     // the agent behind the router, which stays in the list
     const holder = hosts.at(-1) as PlainHost;
@@ -66,6 +66,7 @@ function play(options: RunOptions): Promise<Run> {
       await playDrills(chosen(HOST_DRILLS, options), cluster, { step, interrupt });
       if (agents >= ENOUGH_AGENTS) await changeHosts(project, hosts, before, step);
     }
+    await keepLogsOfFailure();
     await step(
       "a destroy leaves every file and package of the hosts as it was, and all data of a volume",
       async () => {
