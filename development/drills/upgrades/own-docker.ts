@@ -23,7 +23,8 @@ export async function ownDocker({ lab, startProject }: LabPlace): Promise<Steps>
   const hosts = await bootHosts(lab, { masters: 1, agents: 2 });
   const [master, host] = hosts as [PlainHost, PlainHost];
   const project = await startProject({ context: { hosts: hostsContext(hosts) } });
-  declareOnly(project.project, ["payment"]);
+  // Protection lets only linked tasks reach each other.
+  declareOnly(project.project, ["catalogue", "catalogue-db"]);
   const cluster = new LabCluster(lab);
   let docker: OwnersDocker;
   let before: Footprints;
