@@ -41,6 +41,8 @@ export type PlacedTask = MesosTaskState & { readonly machine: LabMachine; readon
 
 /** The machines of a cluster in a lab, by role. */
 export class LabCluster {
+  /** Variables that later deploys need, because a drill has given the machines other secrets. */
+  public deployEnv: Readonly<Record<string, string>> = {};
   private before: Served = {};
 
   constructor(private readonly lab: Lab) {}

@@ -30,11 +30,13 @@ cat >/run/join.env
  * @param joined checks to run before the services start
  */
 export async function giveNewSecrets(
-  { masters, agents }: LabCluster,
+  cluster: LabCluster,
   options: { readonly tls: boolean },
   joined: () => Promise<void>,
 ): Promise<void> {
+  const { masters, agents } = cluster;
   const secret = randomBytes(32).toString("hex");
+  cluster.deployEnv = { TF_VAR_cluster_secret: secret, CDKTF_MESOS_TLS: String(options.tls) };
   const join = (role: NodeRole) => (machine: LabMachine) =>
     joinAgain(machine, secretLines(role, secret, options));
   const onMasters = (script: string, ...args: string[]) =>

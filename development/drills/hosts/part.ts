@@ -64,7 +64,8 @@ function play(options: RunOptions): Promise<Run> {
       );
       await step("a task writes to its volume", async () => (lines = await writtenLines(holder.machine)));
       await playDrills(chosen(HOST_DRILLS, options), cluster, { step, interrupt });
-      if (agents >= ENOUGH_AGENTS) await changeHosts(project, hosts, before, step);
+      if (agents >= ENOUGH_AGENTS)
+        await changeHosts(project, hosts, { before, env: cluster.deployEnv }, step);
     }
     await keepLogsOfFailure();
     await step(
@@ -84,7 +85,7 @@ function play(options: RunOptions): Promise<Run> {
 async function changeHosts(
   project: SimulatedProject<Lab>,
   hosts: readonly PlainHost[],
-  before: Footprints,
+  { before, env }: { readonly before: Footprints; readonly env: LabCluster["deployEnv"] },
   step: Step,
 ): Promise<void> {
   const left = hosts.filter(({ role }) => role === "agent")[0] as PlainHost;
@@ -92,7 +93,7 @@ async function changeHosts(
   const holder = hosts.at(-1) as PlainHost;
   await step("an agent that leaves the list is as it was, and the shop goes on", async () => {
     changeContext(project, { hosts: hostsContext(others), labWriter: { host: holder.host, version: "2" } });
-    await cdktf(project, ["deploy", ...BOTH_STACKS]);
+    await cdktf(project, ["deploy", ...BOTH_STACKS], env);
     await changedSince([left], before);
     const last = (await writtenLines(holder.machine)).at(-1);
     if (last?.split(" ")[1] !== "2") throw new Error(`version 2 of the writer must write, got "${last}"`);
@@ -102,7 +103,7 @@ async function changeHosts(
     await gone.machine.pullPlug();
     const context = hostsContext([{ ...left, role: "master" }, ...rest]);
     changeContext(project, { hosts: { ...context, gone: [gone.host] } });
-    await cdktf(project, ["deploy", ...BOTH_STACKS]);
+    await cdktf(project, ["deploy", ...BOTH_STACKS], env);
   });
 }
 
