@@ -113,6 +113,46 @@ describe("node-status", () => {
     expect(await checks()).not.toHaveProperty("password");
   });
 
+  describe("with another password of Weave", () => {
+    // as Weave Net 3.0.2 reports it
+    const refused = {
+      Address: "192.168.1.12:6783",
+      State: "failed",
+      Info: "Unable to decrypt TCP msg, retry: 2026-12-30 01:39:10.776832961 +0000 UTC m=+7.677307949",
+    };
+    const report = (...Connections: object[]) => ({
+      "6784/report": `echo '${JSON.stringify({ Router: { Connections } })}'`,
+    });
+    const detail = expect.stringMatching(
+      /^192\.168\.1\.12 refuses this machine's password; .*'clusterSecret'/,
+    );
+
+    it("ends the wait of an agent that reaches no master", async () => {
+      machine("agent", report({ State: "connecting" }, refused));
+
+      expect((await checks()).password).toEqual({ outcome: "failed", detail });
+    });
+
+    it("has a master say so, and wait for the others to get the new one", async () => {
+      machine("master", report(refused));
+      sandbox.command("timeout", "exit 1");
+
+      expect((await checks()).zookeeper).toEqual({ outcome: "waiting", detail });
+    });
+
+    it.each([
+      ["another peer is connected", [refused, { State: "established" }]],
+      [
+        "a peer is only down",
+        [{ ...refused, Info: "dial tcp 192.168.1.12:6783: connect: connection refused" }],
+      ],
+    ])("blames no password if %s", async (_, connections) => {
+      machine("agent", report(...connections));
+
+      expect(await checks()).not.toHaveProperty("password");
+    });
+  });
+
   it("keeps what it found as the verdict", async () => {
     machine("agent");
     const { stdout } = await sandbox.node("node-status", "--json");

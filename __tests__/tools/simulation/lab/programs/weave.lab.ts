@@ -117,7 +117,7 @@ describe("weave", () => {
     const state = () =>
       at(1).shell(`curl -s ${API}/report | jq -r '.Router.Connections[] | .State + " " + .Info'`);
     await comesTrue(
-      async () => /^failed wrong password/.test(await state()),
+      async () => /^failed Unable to decrypt/.test(await state()),
       () => "a failed connection",
     );
     expect(await mesh(at(0))).toEqual({ node1: [] });

@@ -37,7 +37,7 @@ const SILENCE_MS = 10_000;
 
 const TEXTS = {
   self: "cannot connect to ourself",
-  password: "wrong password, or none where one is needed",
+  password: "Unable to decrypt TCP msg",
 } as const;
 
 /** A connection to another router. */
