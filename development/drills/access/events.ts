@@ -1,3 +1,4 @@
+import { DOCKER_HUB } from "../../../tools/simulation/lab/real-programs/task-images";
 import { within } from "../../../tools/simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
 import type { Listed } from "../part";
@@ -25,8 +26,8 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
       const { proxy, project, master, agent } = office;
       const variables = await within(300, "the certificate", () => office.notes());
       const outside = [AUTHORITY, NOTES_IMAGE.registry, "packages.lab.internal"];
-      // A master may look whether the name of a route points to the cluster.
-      const asked = proxy.destinations().filter((host) => host !== NAMES.notes);
+      // A master may look whether the name of a route points to the cluster, and only a real Mesos pulls the shop's images.
+      const asked = proxy.destinations().filter((host) => host !== NAMES.notes && host !== DOCKER_HUB);
       if (asked.join() !== outside.join()) throw new Error(`the proxy was asked for ${asked.join(", ")}`);
       const places = {
         "the variables of a task": variables,
