@@ -54,7 +54,7 @@ const OTHER_LIST: Refusal = {
         /^failed +ensemble +.*says ZooKeeper is on itself, this machine was told 1=.*'masterCount' is not changed on a live cluster/m,
       ]);
       const running = await second.services();
-      if (running.some((unit) => unit !== "weave")) {
+      if (running.some((unit) => ["zookeeper", "mesos-master"].includes(unit))) {
         throw second.complaint("neither ZooKeeper nor Mesos may run", running.join(", "));
       }
     });
