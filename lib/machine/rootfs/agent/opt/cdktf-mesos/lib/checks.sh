@@ -41,7 +41,7 @@ check_password() {
     fi
     if mesos_answers "$master:5050"; then return; fi
   done
-  if words=$(weave_refuses_us); then status_add password failed "$words"; fi
+  if words=$("$ROOT/bin/node-weave" refused); then status_add password failed "$words"; fi
 }
 
 role_checks() {

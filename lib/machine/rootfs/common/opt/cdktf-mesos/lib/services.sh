@@ -23,14 +23,6 @@ mesos_refuses_us() {
   [[ $code == 401 ]] && password_refused "$1"
 }
 
-# Whether Weave has no connection, and a peer with another password. Hosts of your own then reach no master that could refuse them.
-weave_refuses_us() {
-  local peer
-  peer=$(weave_report | jq --raw-output '.Router.Connections // [] | select(all(.State != "established"))
-    | map(select(.Info // "" | startswith("Unable to decrypt")))[0].Address // empty') || return
-  [[ -n $peer ]] && password_refused "${peer%:*}"
-}
-
 password_refused() {
   echo "$1 refuses this machine's password; all machines of a cluster need the same 'clusterSecret', or else the same" \
     "key file and cluster name"

@@ -34,7 +34,7 @@ zookeeper_detail() {
   local master silent=()
   if zookeeper_mode "$NODE_ADDRESS"; then return; fi
   # This does not end the wait: when the passwords are changed, one master gets them first.
-  if weave_refuses_us; then return 1; fi
+  if "$ROOT/bin/node-weave" refused; then return 1; fi
   for master in $MASTERS; do
     [[ -n $(zookeeper_ask "$master" srvr) ]] || silent+=("$master")
   done
