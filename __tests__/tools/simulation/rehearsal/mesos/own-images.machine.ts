@@ -74,6 +74,8 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
       },
     };
     cluster.write(master, "/task.json", JSON.stringify(task));
+    // Or the wait below may find its text in the output of the previous task.
+    cluster.write(master, "/said", "");
     const execute = `mesos-execute --master=${master}:5050 --task=file:///task.json >/said 2>&1`;
     const command = cluster.instance(master).machine.start(["bash", "-c", `exec ${execute}`]);
     await cluster.mustRun(master, `until grep '${text}' /said; do sleep 0.1; done`);
