@@ -39,6 +39,10 @@ const JOIN = "cp /run/handed.env /run/join.env && join-node /run/join.env && nod
 /** Checks the whole cluster, as Terraform does. */
 const CLUSTER = "cluster-status 2 1";
 
+/** Prints Weave's report, and its log since it was last started. */
+const WEAVE_SAYS =
+  'node-weave report; journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property InvocationID --value weave)"';
+
 /** Runs a task that must finish: see `probes.ts`. */
 export const TASK = "bash /run/probe/run";
 
@@ -307,8 +311,9 @@ export const KEY_CASES: Readonly<Record<NodeRole, readonly KeyCase[]>> = {
     }),
     setting("MESOS_QUORUM", "2", {
       read: restart("mesos-master"),
-      check: STATUS,
-      words: "no leader yet; 2 of 1",
+      // ZooKeeper elects the master all the same, but it cannot read its registry
+      check: CLUSTER,
+      words: "^waiting +agents +(0 of 2 are registered|no master leads)",
     }),
     setting("WEAVE_ENCRYPTED", "false", {
       read: restart("weave"),
@@ -316,7 +321,8 @@ export const KEY_CASES: Readonly<Record<NodeRole, readonly KeyCase[]>> = {
       words: "^waiting +weave +(1 of 3|.* is not connected to)",
     }),
     setting("WEAVE_MTU", "1300", {
-      read: restart("weave"),
+      // the bridge keeps its MTU until it is made again
+      read: `systemctl stop weave; IMAGE=/opt/weave; source ${OPT}/lib/weave-links.sh; links_remove; systemctl start weave`,
       check: "ip link show weave; ! ip link show weave | grep -q 'mtu 1300'",
       words: "mtu 1300",
     }),
@@ -345,8 +351,7 @@ export const KEY_CASES: Readonly<Record<NodeRole, readonly KeyCase[]>> = {
     setting("WEAVE_RANGE", "10.96.0.0/12", {
       // without an address, the start never ends
       read: "systemctl restart --no-block weave",
-      check:
-        "! curl -s http://127.0.0.1:6784/report | grep -o 'Incompatible IP allocation ranges.*' && node-status",
+      check: `! { ${WEAVE_SAYS}; } | grep -o 'Incompatible IP allocation ranges.*' && node-status`,
       words: "Incompatible IP allocation ranges",
     }),
     setting("MESOS_RESOURCES", "cpus:1;mem:1024", agentRefuses()),

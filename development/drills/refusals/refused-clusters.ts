@@ -9,7 +9,7 @@ const IN_VAIN_SEC = 45;
 
 const [SECRET, OTHER_SECRET] = ["of one cluster", "of another cluster"];
 
-/** One of three masters never boots, while the two others form a quorum. */
+/** One of three masters never boots. The two others elect a leader, but Mesos starts a new registry only with all masters. */
 const MASTER_MISSING: Refusal = {
   name: "master-missing",
   title: "one of three masters never boots",
@@ -27,10 +27,12 @@ const MASTER_MISSING: Refusal = {
       ]);
       await expectReady(second, SECRET);
       await expectReady(first, SECRET);
-      await expectReady(agent, SECRET);
+      await expectJoined(agent, SECRET);
+      expectRefusal(agent, await agent.status(IN_VAIN_SEC), [/^waiting +mesos-agent +not registered/m]);
       const missing = `10\\.${world.range}\\.0\\.5`;
       expectRefusal(first, await first.clusterStatus(1, 3, IN_VAIN_SEC), [
-        new RegExp(`^waiting +mesos-master +no answer from ${missing}$`, "m"),
+        // The leader gives up on the registry after a minute, and restarts.
+        new RegExp(`^waiting +mesos-master +no answer from .*${missing}`, "m"),
         /^waiting +weave +3 of 4 machines: /m,
         /^last lines of mesos-master\.service:$/m,
       ]);
