@@ -1,4 +1,5 @@
-import { type Drill, DRILLS } from "../../../../development/drills/cluster";
+import { inContainer } from "../../../../development/drills/lab-cluster";
+import { SOCK_SHOP_SERVICES } from "../../../../lib/sock-shop/services";
 import { SKIP_SYNTH } from "../../../../tools/simulation/project/narrated-run";
 import { temporaryDirectory } from "../rehearsal/support";
 import { FirstRelease } from "./first-release";
@@ -8,8 +9,13 @@ const STACKS = ["mesos", "sock-shop"];
 /** Among them one with a database, and one whose definition this version corrects. `takeover.cycle.ts` has the whole shop. */
 const SERVICES = ["payment", "catalogue", "catalogue-db", "carts", "carts-db"];
 
-/** Names, and connections between containers of different machines. */
-const [TRAFFIC] = DRILLS.filter(({ name }) => name === "traffic") as [Drill];
+/** A command that connects to each of the services by its name. */
+const CONNECT = [
+  ...["timeout", "60", "bash", "-ec", 'for service; do exec 3<>"/dev/tcp/$service"; done', "bash"],
+  ...SOCK_SHOP_SERVICES.filter(({ name }) => SERVICES.includes(name)).map(
+    ({ name, ports }) => `${name}.mesos-executeinstance.weave.local/${ports?.[0]}`,
+  ),
+];
 
 /** A checksum of every file below the secrets of a machine. */
 const SECRETS = "cd /etc/cdktf-mesos/secrets && find . -type f ! -name joined | sort | xargs sha256sum";
@@ -65,8 +71,11 @@ describe("a cluster that the first release made, on machines that boot", () => {
     await release.mustEndWell(project.terraform("mesos", replace, { env: release.env }));
     await release.mustSucceed("deploy", ...STACKS, SKIP_SYNTH);
     await cluster.untilHealthy();
-    await TRAFFIC.play(cluster);
 
+    // Mesos may put all tasks on one agent, so the agents connect too. Tasks of the first release are not protected.
+    for (const agent of cluster.agents) expect(await agent.run(CONNECT)).toMatchObject({ code: 0 });
+    for (const { machine, id } of await cluster.tasks())
+      expect(await inContainer(machine, id, ...CONNECT)).toMatchObject({ code: 0 });
     expect(cluster.masters.map(({ id }) => id)).not.toContain(before?.id);
     expect(cluster.agents.map(({ id }) => id)).toEqual(agents);
   }, 600_000);
