@@ -32,7 +32,7 @@ const MASTER_MISSING: Refusal = {
       const missing = `10\\.${world.range}\\.0\\.5`;
       expectRefusal(first, await first.clusterStatus(1, 3, IN_VAIN_SEC), [
         // The leader gives up on the registry after a minute, and restarts.
-        new RegExp(`^waiting +mesos-master +no answer from .*${missing}`, "m"),
+        new RegExp(`^waiting +mesos-master +no answer from (.* )?${missing}$`, "m"),
         /^waiting +weave +3 of 4 machines: /m,
         /^last lines of mesos-master\.service:$/m,
       ]);
