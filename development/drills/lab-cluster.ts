@@ -193,6 +193,12 @@ export function runScript(machine: LabMachine, script: string, ...args: string[]
   return mustSucceed(machine, "bash", "-c", script, "bash", ...args);
 }
 
+/** The command that connects to a service by its name, and gives up after 10 s. */
+export function connectCommand(service: string, port: number | undefined): string[] {
+  const name = `${service}.mesos-executeinstance.weave.local`;
+  return ["timeout", "10", "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", name, String(port)];
+}
+
 /** Runs a command in the container of a task. */
 export function inContainer(
   machine: LabMachine,

@@ -2,7 +2,7 @@ import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import type { MesosTaskState } from "../cluster-state";
 import type { Drill } from "./drill";
-import { bash, inContainer, mustSucceed, type PlacedTask, runScript } from "../lab-cluster";
+import { bash, connectCommand, inContainer, mustSucceed, type PlacedTask, runScript } from "../lab-cluster";
 import { listensAsDocumented } from "./listeners";
 import { refusesOthers } from "./access-rules";
 import { acceptsOnlyKeys, installsUpdates, hidesMetadata } from "./hardening";
@@ -97,11 +97,9 @@ function firstOfEach(pairs: readonly (readonly [PlacedTask, PlacedTask])[]) {
 }
 
 async function connects(from: PlacedTask, to: PlacedTask): Promise<void> {
-  const name = `${to.name}.mesos-executeinstance.weave.local`;
-  const open = 'timeout 10 bash -c \'exec 3<>"/dev/tcp/$1/$2"\' bash "$1" "$2"';
-  const { code, stderr } = await inside(from, "bash", "-c", open, "bash", name, String(portOf(to)));
+  const { code, stderr } = await inside(from, ...connectCommand(to.name, portOf(to)));
   if (code !== 0)
-    throw new Error(`${from.id} must reach ${name}:${portOf(to)}, got exit code ${code}: ${stderr}`);
+    throw new Error(`${from.id} must reach ${to.name}:${portOf(to)}, got exit code ${code}: ${stderr}`);
 }
 
 function inside({ machine, id }: PlacedTask, ...command: string[]) {

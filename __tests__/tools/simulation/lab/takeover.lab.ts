@@ -1,4 +1,4 @@
-import { inContainer } from "../../../../development/drills/lab-cluster";
+import { connectCommand, inContainer } from "../../../../development/drills/lab-cluster";
 import { SOCK_SHOP_SERVICES } from "../../../../lib/sock-shop/services";
 import { SKIP_SYNTH } from "../../../../tools/simulation/project/narrated-run";
 import { temporaryDirectory } from "../rehearsal/support";
@@ -9,13 +9,10 @@ const STACKS = ["mesos", "sock-shop"];
 /** Among them one with a database, and one whose definition this version corrects. `takeover.cycle.ts` has the whole shop. */
 const SERVICES = ["payment", "catalogue", "catalogue-db", "carts", "carts-db"];
 
-/** A command that connects to each of the services by its name. */
-const CONNECT = [
-  ...["timeout", "60", "bash", "-ec", 'for service; do exec 3<>"/dev/tcp/$service"; done', "bash"],
-  ...SOCK_SHOP_SERVICES.filter(({ name }) => SERVICES.includes(name)).map(
-    ({ name, ports }) => `${name}.mesos-executeinstance.weave.local/${ports?.[0]}`,
-  ),
-];
+/** For each of the services, the command that connects to it. */
+const CONNECTIONS = SOCK_SHOP_SERVICES.filter(({ name }) => SERVICES.includes(name)).map(({ name, ports }) =>
+  connectCommand(name, ports?.[0]),
+);
 
 /** A checksum of every file below the secrets of a machine. */
 const SECRETS = "cd /etc/cdktf-mesos/secrets && find . -type f ! -name joined | sort | xargs sha256sum";
@@ -73,9 +70,12 @@ describe("a cluster that the first release made, on machines that boot", () => {
     await cluster.untilHealthy();
 
     // Mesos may put all tasks on one agent, so the agents connect too. Tasks of the first release are not protected.
-    for (const agent of cluster.agents) expect(await agent.run(CONNECT)).toMatchObject({ code: 0 });
-    for (const { machine, id } of await cluster.tasks())
-      expect(await inContainer(machine, id, ...CONNECT)).toMatchObject({ code: 0 });
+    const tasks = await cluster.tasks();
+    for (const connect of CONNECTIONS) {
+      for (const agent of cluster.agents) expect(await agent.run(connect)).toMatchObject({ code: 0 });
+      for (const { machine, id } of tasks)
+        expect(await inContainer(machine, id, ...connect)).toMatchObject({ code: 0 });
+    }
     expect(cluster.masters.map(({ id }) => id)).not.toContain(before?.id);
     expect(cluster.agents.map(({ id }) => id)).toEqual(agents);
   }, 600_000);
