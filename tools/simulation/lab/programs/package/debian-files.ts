@@ -17,6 +17,9 @@ export async function debianFiles(name: string, cache: string): Promise<string> 
     const [deb = ""] = fs.readdirSync(place);
     await run("dpkg-deb", ["--extract", path.join(place, deb), path.join(place, "files")]);
     fs.renameSync(path.join(place, "files"), target);
+  } catch (error) {
+    // Another lab may have downloaded the package meanwhile.
+    if (!fs.existsSync(target)) throw error;
   } finally {
     fs.rmSync(place, { recursive: true, force: true });
   }
