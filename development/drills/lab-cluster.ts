@@ -1,3 +1,4 @@
+import { TASK_DOMAIN } from "../../lib/mesos/task-definitions/task-domain";
 import type { Lab } from "../../tools/simulation/lab";
 import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab/machine";
 import { within } from "../../tools/simulation/lab/within";
@@ -195,7 +196,7 @@ export function runScript(machine: LabMachine, script: string, ...args: string[]
 
 /** The command that connects to a service by its name, and gives up after 10 s. */
 export function connectCommand(service: string, port: number | undefined): string[] {
-  const name = `${service}.mesos-executeinstance.weave.local`;
+  const name = `${service}.${TASK_DOMAIN}`;
   return ["timeout", "10", "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", name, String(port)];
 }
 

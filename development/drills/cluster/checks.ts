@@ -1,3 +1,4 @@
+import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import { SOCK_SHOP_SERVICES } from "../../../lib/sock-shop/services";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import type { MesosTaskState } from "../cluster-state";
@@ -33,12 +34,7 @@ export const CHECKS: readonly Drill[] = [
   ),
   check("unknown-name", "an unknown name is not found inside a container", async (cluster) => {
     const [task] = await cluster.tasks();
-    const { code } = await inside(
-      task as PlacedTask,
-      "getent",
-      "ahostsv4",
-      "nobody.mesos-executeinstance.weave.local",
-    );
+    const { code } = await inside(task as PlacedTask, "getent", "ahostsv4", `nobody.${TASK_DOMAIN}`);
     if (code !== 2) throw new Error(`getent must end with 2, got ${code}`);
   }),
   check("no-password", "no master answers without a password", async ({ masters }) => {
