@@ -72,16 +72,18 @@ export class Probes {
   }
 
   /**
-   * Has every task try every target, and returns the tasks with that round.
+   * Has every task try every target, and returns the tasks with all answers since this call. A round has thousands of connections, so on
+   * a busy machine a few answers of almost every round come too late.
    *
    * @param counts the number of tasks that run, by service
    * @throws Error if a declared connection keeps failing, or another one has succeeded since the last call
    */
   public async compare(counts: Readonly<Record<string, number>>): Promise<Probe[]> {
     try {
-      const deadline = Date.now() + EQUAL_SEC * 1000;
+      const began = Date.now();
+      const deadline = began + EQUAL_SEC * 1000;
       for (;;) {
-        const probes = await this.round("all", counts);
+        const probes = (await this.round("all", counts)).map((probe) => withAnswersSince(began, probe));
         const missing = probes.flatMap((probe) => this.missing(probe, probes));
         const found = [...this.undeclared];
         this.undeclared.clear();
@@ -179,7 +181,7 @@ export class Probes {
     return this.nodes.find(({ addresses }) => addresses.includes(host));
   }
 
-  /** The declared connections that a task lacks in its last round. Only the addresses that Mesos knows must work. */
+  /** The declared connections that a task lacks in its round. Only the addresses that Mesos knows must work. */
   private missing({ service, sandbox, round }: Probe, probes: readonly Probe[]): string[] {
     const own = this.services[service];
     const toTasks = probes
@@ -210,6 +212,13 @@ export class Probes {
     const hosts = hostPorts ? [sandbox.agent.address] : round.addresses;
     return hosts.flatMap((host) => taskTargets(host, hostPorts));
   }
+}
+
+/** Adds the answers of all rounds that began since then, in milliseconds since 1970. A later answer wins. */
+function withAnswersSince(time: number, probe: Probe): Probe {
+  const rounds = probe.sandbox.rounds.filter(({ began }) => began >= time);
+  const answers = Object.fromEntries(rounds.flatMap((round) => Object.entries(round.answers)));
+  return { ...probe, round: { ...probe.round, answers } };
 }
 
 /** The address of a task on Weave's network. */
