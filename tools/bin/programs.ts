@@ -56,7 +56,10 @@ function addClusterCommands(names: readonly string[]): void {
     .showHelpAfterError()
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
     .addHelpText("after", CLUSTER_HELP);
-  for (const name of names) program.addCommand(loadCommand(name).copyInheritedSettings(program));
+  for (const name of names)
+    program.addCommand(
+      loadCommand(name).copyInheritedSettings(program).showHelpAfterError("Add --help to see the options."),
+    );
 }
 
 /** Adds the commands that need no cluster, and the option `--version`. */

@@ -7,12 +7,12 @@ export type Parser<T> = (text: string) => T;
 /**
  * Makes a parser from a function that returns undefined for a wrong text.
  *
- * @param rule completes the error "it must be …"
+ * @param rule completes the error "It must be …"
  */
 export function parser<T>(rule: string, read: (text: string) => T | undefined): Parser<T> {
   return (text) => {
     const value = read(text);
-    if (value === undefined) throw new InvalidArgumentError(`it must be ${rule}.`);
+    if (value === undefined) throw new InvalidArgumentError(`It must be ${rule}.`);
     return value;
   };
 }
