@@ -1,4 +1,5 @@
 import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
 import { copyOf } from "./copy";
 import { isWell } from "./declared-state";
 import { alive } from "./live-copies";
@@ -336,6 +337,11 @@ export const SERVICE_EVENTS: readonly Row[] = [
     play: async (cluster) => {
       await cluster.mustDeploy(WEB);
       await cluster.replaced("web", () => cluster.onMasters("restart-copy web-1"));
+      const events = await cluster.nodes.mustRun(
+        cluster.nodes.leader as string,
+        `${LAUNCHER}/bin/events web`,
+      );
+      expect(events).toContain("it was restarted by hand");
     },
   },
   {

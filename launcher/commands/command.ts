@@ -50,6 +50,8 @@ export interface LauncherClient {
    * @param forget tasks that need not wait for their last failures
    */
   reload(name?: string, forget?: readonly string[]): Promise<void>;
+  /** Tells the launcher why the caller is about to end these frameworks, for its log and its events. */
+  announceEnd(frameworks: readonly string[], why: string): Promise<void>;
 }
 
 /** Ends a command with an exit code. A message is logged, unless it is empty. */

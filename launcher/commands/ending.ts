@@ -31,17 +31,20 @@ export async function endFrameworks(
 /**
  * Ends some tasks of a service if this host leads, and waits until they have left the view. Their successors keep running.
  *
+ * @param why for the log and the events, if the files of the service do not show it
  * @returns the view on which it decided, which was requested after this call
  */
 export async function endIfLeading(
   context: Context,
   name: string,
   isMeant: (task: Task) => boolean,
+  why?: string,
 ): Promise<View> {
   const first = await context.launcher.view(0, name);
   if (!leads(context, first)) return first;
   const meant = new Set(first.tasks.filter(isMeant).map(({ framework }) => framework));
   let [view, left] = [first, [...meant]];
+  if (why !== undefined) await context.launcher.announceEnd(left, why);
   for (let waited = 0; left.length > 0; waited += SLOW_LOOK_SEC) {
     if (waited >= context.periods.ANSWER_SEC) throw new Failure(stillRuns(name, left));
     if (waited > 0) await context.clock.sleep(SLOW_LOOK_SEC);

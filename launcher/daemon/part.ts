@@ -85,7 +85,7 @@ export interface Part {
   owns?(name: string): boolean;
   /** An update has come. It is acknowledged afterwards. */
   update?(update: Update): void;
-  /** This launcher ends a task. */
+  /** This launcher, or a command on its host, ends a task. */
   ending?(task: Task, why: string): void;
   /** A task cannot start, for a reason that Mesos never sees. It is called once for each change of the reason. */
   hindered?(task: TaskId, why: string): void;

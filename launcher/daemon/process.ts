@@ -94,7 +94,11 @@ export class LauncherProcess implements Launcher {
 
   public end(task: Task, why: string): void {
     const { leader } = this.view;
-    if (leader === undefined || !this.frameworks.end(task.framework, leader)) return;
+    if (leader !== undefined && this.frameworks.end(task.framework, leader)) this.announceEnd(task, why);
+  }
+
+  /** Logs why this process or a command ends a task, and tells all parts. */
+  public announceEnd(task: Task, why: string): void {
     this.host.log(`${task.id}: ending framework ${task.framework}: ${why}`);
     this.tell((part) => part.ending?.(task, why));
   }

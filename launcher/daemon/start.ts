@@ -37,5 +37,9 @@ export function startLauncher(host: Host): LauncherClient {
       launcher.reload(name);
       services.forgetFailures(forget);
     },
+    async announceEnd(frameworks, why) {
+      for (const task of launcher.view.tasks)
+        if (frameworks.includes(task.framework)) launcher.announceEnd(task, why);
+    },
   };
 }

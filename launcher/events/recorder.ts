@@ -25,6 +25,8 @@ class Recorder implements Part {
   private readonly endings = new Map<string, string>();
   /** Tasks that an update reports as running, but no view yet, by framework. Only a view names the agent. */
   private readonly starts = new Map<string, { readonly task: string; readonly time: number }>();
+  /** The frameworks that have run a service of this launcher. */
+  private readonly ofServices = new Set<string>();
   private isAsking = false;
 
   constructor(private readonly launcher: Launcher) {
@@ -96,6 +98,7 @@ class Recorder implements Part {
       if (run?.machine === undefined)
         runs.set(framework, (run = { ...run, task: task.id, machine: addresses.get(task.agent) }));
       if (task.isLive) live.add(framework);
+      if (this.launcher.services.has(task.service)) this.ofServices.add(framework);
       for (const [kind, time] of changesOf(run, task, now))
         events.push(taskEvent(kind, time, framework, run));
     }
@@ -139,16 +142,16 @@ class Recorder implements Part {
       const end: End =
         hasEnded && status?.state === state
           ? status
-          : { state: hasEnded ? state : undefined, why: this.declaredReason(run.task) };
+          : { state: hasEnded ? state : undefined, why: this.declaredReason(framework, run.task) };
       this.end(framework, endEvent((hasEnded && changedAt) || noticedAt, framework, run, end));
     }
   }
 
-  /** Commands end tasks without telling the launcher why. */
-  private declaredReason(task: string): string | undefined {
+  /** Most commands end tasks without telling the launcher why. */
+  private declaredReason(framework: string, task: string): string | undefined {
     const id = parseTaskId(task);
     const service = this.launcher.services.get(id?.service ?? "");
-    if (service === undefined) return undefined;
+    if (service === undefined) return this.ofServices.has(framework) ? "the service was removed" : undefined;
     if (service.isPaused) return "the service was stopped";
     return service.wanted.some(({ replica }) => replica === id?.replica)
       ? undefined
@@ -159,6 +162,7 @@ class Recorder implements Part {
     const start = this.starts.get(framework);
     this.endings.delete(framework);
     this.starts.delete(framework);
+    this.ofServices.delete(framework);
     const run = { task: start?.task ?? "", machine: event.machine };
     const time = Math.min(start?.time ?? 0, event.time);
     this.writer.write(start === undefined ? [event] : [taskEvent("started", time, framework, run), event]);

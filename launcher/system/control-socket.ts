@@ -9,7 +9,8 @@ import type { Host } from "./ports";
 
 type Call =
   | { readonly kind: "view"; readonly maxAgeSec: number; readonly service?: string }
-  | { readonly kind: "reload"; readonly name?: string; readonly forget?: readonly string[] };
+  | { readonly kind: "reload"; readonly name?: string; readonly forget?: readonly string[] }
+  | { readonly kind: "end"; readonly frameworks: readonly string[]; readonly why: string };
 
 /** Enough to ask five masters that do not answer. */
 const ANSWER_MS = 30_000;
@@ -19,10 +20,12 @@ const START_POLL_SEC = 0.02;
 const socketOf = ({ paths }: Host): string => `${paths.run}/launcher.socket`;
 
 export function serveCommands(host: Host, launcher: LauncherClient): void {
-  const answer = async (call: Call): Promise<View | boolean> =>
-    call.kind === "view"
-      ? launcher.view(call.maxAgeSec, call.service)
-      : launcher.reload(call.name, call.forget).then(() => true);
+  const answer = async (call: Call): Promise<View | boolean> => {
+    if (call.kind === "view") return launcher.view(call.maxAgeSec, call.service);
+    if (call.kind === "end") await launcher.announceEnd(call.frameworks, call.why);
+    else await launcher.reload(call.name, call.forget);
+    return true;
+  };
   const server = createServer((socket) => {
     let text = "";
     socket.setEncoding("utf8").on("error", () => undefined);
@@ -45,6 +48,7 @@ export function socketClient(host: Host): LauncherClient {
     async reload(name, forget) {
       if (!(await send<boolean>(host, { kind: "reload", name, forget }))) await absent.reload(name, forget);
     },
+    announceEnd: async (frameworks, why) => void (await send(host, { kind: "end", frameworks, why })),
   };
 }
 
@@ -69,6 +73,7 @@ export function withoutLauncher(host: Host): LauncherClient {
       for (const task of forget.filter((one) => host.files.exists(recordFile(host, one))))
         host.files.write(recordFile(host, task), JSON.stringify(withoutFailures(readRecord(host, task))));
     },
+    announceEnd: async () => undefined,
   };
 }
 

@@ -1,3 +1,4 @@
+import { EventReader } from "../../../launcher/events/event-files";
 import { MOVING_LABEL, MOVING_NAME } from "../../../launcher/model/framework-info";
 import { recordReader } from "../../../launcher/system/node-mesos";
 import { definitionOf, frameworkJson, taskJson } from "../support/mesos-state";
@@ -42,6 +43,20 @@ describe("the framework of a task", () => {
       { type: "ACKNOWLEDGE", framework_id: { value: "M-0" }, acknowledge },
     ]);
     expect(host.tornDown).toEqual(["M-0"]);
+  });
+
+  it("is left to a command that ends it, whose reason goes into the log and the events", async () => {
+    await host.start();
+    await host.pass(5);
+    await host.client?.announceEnd(["M-0"], "it was restarted by hand");
+    expect(host.tornDown).toEqual([]);
+    host.leadBy({ frameworks: [] });
+    await host.pass(10);
+
+    expect(host.logged).toContain(`${WEB}: ending framework M-0: it was restarted by hand`);
+    expect(new EventReader(host).next()).toContainEqual(
+      expect.objectContaining({ kind: "ended", framework: "M-0", reason: "it was restarted by hand" }),
+    );
   });
 
   it("stays if its task was reported lost, and its agent is back by now", async () => {

@@ -191,6 +191,14 @@ describe("the recorder of events", () => {
     expect(await see(masterState())).toEqual([`ended 10.0.1.1 TASK_KILLED ${reason}`]);
   });
 
+  it("knows that a service was removed", async () => {
+    host.install(definitionOf(TASK));
+    await see(web());
+    host.files.remove(`${host.paths.tasks}/${TASK}.json`);
+
+    expect(await see(masterState())).toEqual(["ended 10.0.1.1 the service was removed"]);
+  });
+
   it("takes nothing for ended or lost during an election", async () => {
     const elected = { leader: "master@10.0.0.2:5050", elected_time: host.clock.now(), slaves: [] };
     const lacking = masterState([], { ...elected, recovered_slaves: [agentJson(1)] });

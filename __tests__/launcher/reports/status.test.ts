@@ -232,6 +232,12 @@ describe("the status of a replica that runs nowhere", () => {
     expect(await ask()).toMatchObject([{ unit: "failed", why: "Mesos refuses it" }]);
   });
 
+  it("says when the next try begins", async () => {
+    record(host, TASK, { failures: 3, retryAt: host.clock.now() + 7.5 });
+
+    expect(await ask()).toMatchObject([{ why: "its agent was lost; the next try is in 8s" }]);
+  });
+
   it("has no reason if it was stopped", async () => {
     host.files.put(`${host.paths.tasks}/web.paused`, "");
 

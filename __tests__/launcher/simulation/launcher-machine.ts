@@ -110,6 +110,7 @@ export class LauncherMachine {
     return {
       view: (maxAgeSec, service) => send((client) => client.view(maxAgeSec, service)),
       reload: (name, forget) => send((client) => client.reload(name, forget)),
+      announceEnd: (frameworks, why) => send((client) => client.announceEnd(frameworks, why)),
     };
   }
 }

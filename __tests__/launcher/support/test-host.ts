@@ -79,7 +79,7 @@ export class TestHost implements Host {
       ...(this as Host),
       log: (line) => (output.stderr += `${name}: ${line}\n`),
       launcher: {
-        view: client.view,
+        ...client,
         reload: (service, forget) => (this.reloaded.push(service), client.reload(service, forget)),
       },
       print: (text) => (output.stdout += text),

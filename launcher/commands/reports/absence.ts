@@ -14,10 +14,14 @@ export interface Absence {
   readonly why: string;
 }
 
-/** @param attempts by the ids of their tasks, the oldest first */
+/**
+ * @param restSec the time until its next try may begin
+ * @param attempts by the ids of their tasks, the oldest first
+ */
 export function absenceOf(
   task: Installed,
   { refusal, decision }: TaskRecord,
+  restSec: number,
   attempts: ReadonlyMap<string, readonly Attempt[]>,
   agents: readonly Agent[],
 ): Absence {
@@ -27,7 +31,8 @@ export function absenceOf(
   const ending =
     last?.status !== undefined && last.status.state === last.state ? reasonOf(last.status) : undefined;
   const waits = decision.startsWith("wait ") ? decision.slice("wait ".length) : undefined;
-  const why = refusal ?? waits ?? [ending, noRoom(agents, task.resources)].filter(Boolean).join("; ");
+  const rest = restSec > 0 && restSec < Infinity && `the next try is in ${Math.ceil(restSec)}s`;
+  const why = refusal ?? waits ?? [ending, rest, noRoom(agents, task.resources)].filter(Boolean).join("; ");
   return { last_state: last?.state ?? null, why };
 }
 

@@ -14,6 +14,7 @@ import { groupBy, type View, viewOf } from "../../model/view";
 import { type ListedMount, listedMounts } from "../../model/volume-use";
 import { type Policy, readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
+import { restOf } from "../../services/backoff";
 import type { Host } from "../../system/ports";
 import { type Command, Failure } from "../command";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
@@ -101,7 +102,8 @@ export async function statusOf(
       let absence: Absence | undefined;
       if (view.leader !== undefined && mesos.length === 0 && !service.isPaused) {
         const resources = needsOf(host, task, view.agents);
-        absence = absenceOf({ ...task, resources }, record, await attempts(), view.agents);
+        const restSec = restOf(record, host.clock.now(), host.periods);
+        absence = absenceOf({ ...task, resources }, record, restSec, await attempts(), view.agents);
         if (isDown && leads(host, view)) absence = { ...absence, why: NO_LAUNCHER };
       }
       replicas.push({

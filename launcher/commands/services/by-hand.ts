@@ -63,7 +63,8 @@ export const restartReplica: Command = {
     await changing(context, name, async () => {
       const own = readService(context, name).installed.filter((one) => one.replica === replica);
       if (own.length === 0) throw unknown(replica);
-      const { leader } = await endIfLeading(context, name, (task) => task.replica === replica);
+      const why = "it was restarted by hand";
+      const { leader } = await endIfLeading(context, name, (task) => task.replica === replica, why);
       if (leader === undefined)
         context.log(`no leading master answers, so this master has not ended ${replica}`);
       // The launcher has seen the end by now, which must not count as a failure.
