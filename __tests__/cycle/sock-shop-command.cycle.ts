@@ -383,7 +383,7 @@ describe("the command sock-shop", () => {
     const { status, stderr } = sockShop(project(OUTPUTS), "console", "--port", port);
 
     expect(status).not.toBe(0);
-    expect(stderr).toContain("it must be a port, from 1 to 65535.");
+    expect(stderr).toContain("It must be a port, from 1 to 65535.");
   });
 
   it.each([
