@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { totalmem } from "node:os";
 
 import { NodeSandbox } from "./node-sandbox";
@@ -103,11 +103,15 @@ describe("prepare-agent", () => {
     expect(sandbox.read("sys/fs/cgroup/cgroup.subtree_control")).toBe("+cpu\n");
   });
 
-  it("lets no task make control groups below its own", async () => {
-    sandbox.write("sys/fs/cgroup/mesos/cgroup.max.depth", "max\n");
+  it("lets tasks make no control groups below their own, and keeps a quarter of all threads from them", async () => {
+    for (const file of ["cgroup.max.depth", "pids.max"])
+      sandbox.write(`sys/fs/cgroup/mesos/${file}`, "max\n");
+    const kernel = (name: string) => Number(readFileSync(`/proc/sys/kernel/${name}`, "utf8"));
+    const all = Math.min(kernel("threads-max"), kernel("pid_max"));
 
     expect((await prepare()).code).toBe(0);
     expect(sandbox.read("sys/fs/cgroup/mesos/cgroup.max.depth")).toBe("2\n");
+    expect(sandbox.read("sys/fs/cgroup/mesos/pids.max")).toBe(`${Math.floor(all * 0.75)}\n`);
   });
 
   it("drops what tasks send to the metadata service, by one rule for each network however often it runs", async () => {

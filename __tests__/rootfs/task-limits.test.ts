@@ -1,6 +1,10 @@
+import { existsSync } from "node:fs";
+
 import { NodeSandbox } from "./node-sandbox";
 
 const MIB = 2 ** 20;
+
+const WRAPPER = "opt/cdktf-mesos/images/bin/mesos-containerizer";
 
 describe("the limits of a task on its agent", () => {
   let sandbox: NodeSandbox;
@@ -31,6 +35,45 @@ describe("the limits of a task on its agent", () => {
     expect(stderr).toBe("");
     return JSON.parse(stdout);
   }
+
+  describe("on swap and processes", () => {
+    const GROUP = "sys/fs/cgroup/mesos/c1";
+    const FILES = ["memory.swap.max", "pids.max"].map((name) => `${GROUP}/${name}`);
+
+    /** Calls the wrapper from a control group, as Mesos does to start an executor or a task of an earlier release. */
+    async function launchIn(group: string, pidMax = 4194304) {
+      sandbox.write("proc/self/cgroup", `0::${group}\n`);
+      sandbox.write("proc/sys/kernel/threads-max", "16000\n");
+      sandbox.write("proc/sys/kernel/pid_max", `${pidMax}\n`);
+      sandbox.program("opt/cdktf-mesos/images/bin/real/mesos-containerizer", 'echo "Mesos: $*"');
+      for (const file of [WRAPPER, "opt/cdktf-mesos/lib/task-limits.sh"]) {
+        const text = sandbox.read(file).replace(/(?<=[ <"])\/(?=proc|sys|opt)/g, `${sandbox.directory}/`);
+        sandbox.write(file, text);
+      }
+      const result = await sandbox.run(sandbox.path(WRAPPER), ["launch"]);
+      expect(result).toEqual({ code: 0, stdout: "Mesos: launch\n", stderr: "" });
+    }
+
+    it.each([
+      ["a container, by the kernel's threads", "/mesos/c1/leaf", 4194304, ["0\n", "4000\n"]],
+      ["a container, by the process ids if those are fewer", "/mesos/c1/leaf", 8000, ["0\n", "2000\n"]],
+      ["nothing outside a container", "/system.slice/mesos-agent.service", 8000, ["max\n", "max\n"]],
+    ])("are set for %s", async (_, group, pidMax, expected) => {
+      for (const file of FILES) sandbox.write(file, "max\n");
+
+      await launchIn(group, pidMax);
+
+      expect(FILES.map((file) => sandbox.read(file))).toEqual(expected);
+    });
+
+    it("are left out if the kernel lacks them", async () => {
+      sandbox.write(`${GROUP}/cgroup.procs`, "");
+
+      await launchIn("/mesos/c1/leaf");
+
+      expect(FILES.filter((file) => existsSync(sandbox.path(file)))).toEqual([]);
+    });
+  });
 
   it.each([
     ["may grow", 600, 599, "rank 750\n", true],
