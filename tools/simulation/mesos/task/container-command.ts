@@ -29,6 +29,8 @@ export interface Container {
   readonly network?: string;
   /** The agent's isolators. */
   readonly isolators: readonly string[];
+  /** Folder of its control group, if it has one. */
+  readonly cgroup?: string;
   /** All capabilities that its processes may have. */
   readonly capabilities?: readonly string[];
   /**
@@ -83,7 +85,8 @@ export function containerCommand(
     argv: [...setUp, path.posix.join(launcherDir, "mesos-containerizer")],
     env: {
       ...settingsOf(container.task),
-      TASK_LAUNCH_INFO: launchInfo(program, root, capabilities),
+      ...(container.cgroup !== undefined && { TASK_CGROUP: container.cgroup }),
+      TASK_LAUNCH_INFO: launchInfo(program, root, capabilities, container.cgroup),
       PATH: SYSTEM_PATH,
     },
   };

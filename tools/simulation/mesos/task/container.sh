@@ -3,7 +3,7 @@
 #
 # Runs in a mount namespace of its own. Arguments: kind of image, root (/ without an image), sandbox, directory of the files for /etc, host
 # name (may be empty), and a program with its arguments. That program is mesos-containerizer if TASK_LAUNCH_INFO is set. Otherwise it is the
-# task's, which starts in TASK_FOLDER with TASK_PATH as its PATH.
+# task's, which starts in TASK_FOLDER with TASK_PATH as its PATH. TASK_CGROUP is the folder of the control group that the task sees.
 set -euo pipefail
 shopt -s nullglob
 
@@ -84,8 +84,8 @@ remove_links() {
 }
 
 main() {
-  local file info=${TASK_LAUNCH_INFO:-} folder=${TASK_FOLDER:-} path=${TASK_PATH:-}
-  unset TASK_LAUNCH_INFO TASK_FOLDER TASK_PATH
+  local file info=${TASK_LAUNCH_INFO:-} folder=${TASK_FOLDER:-} path=${TASK_PATH:-} cgroup=${TASK_CGROUP:-}
+  unset TASK_LAUNCH_INFO TASK_FOLDER TASK_PATH TASK_CGROUP
   if [[ -n $hostname ]]; then hostname "$hostname"; fi
   if [[ $root != / ]]; then
     # as in Mesos, the root is a mount of its own
@@ -93,6 +93,7 @@ main() {
     if [[ $kind == whole ]]; then remove_links; else borrow_programs; fi
     if [[ -n $info ]]; then make_devices; else bind_directory /dev /dev; fi
     bind_directory /sys /sys
+    if [[ -n $cgroup ]]; then bind_directory "$cgroup" /sys/fs/cgroup; fi
     bind_directory /proc /proc
     bind_directory "$sandbox" /mnt/mesos/sandbox
   fi

@@ -7,16 +7,19 @@ import type { ContainerProgram } from "./container";
  *
  * @param root the container's files; undefined without an image
  * @param capabilities all that the task may have, if the agent limits them
+ * @param cgroup folder of the container's control group, which a task with an image sees as `/sys/fs/cgroup`
  * @see https://github.com/apache/mesos/blob/1.11.0/src/launcher/executor.cpp
  */
 export function launchInfo(
   { argv, env, workdir }: ContainerProgram,
   root?: string,
   capabilities?: readonly string[],
+  cgroup?: string,
 ): string {
   const info = {
     command: { shell: false, value: argv[0], arguments: argv },
     rootfs: root,
+    mounts: root && cgroup && [{ source: cgroup, target: `${root}/sys/fs/cgroup` }],
     working_directory: workdir,
     environment: environmentOf({ env }),
     bounding_capabilities: capabilities && { capabilities },

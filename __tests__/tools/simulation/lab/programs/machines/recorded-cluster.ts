@@ -18,9 +18,9 @@ touch /sys/fs/cgroup/cgroup.controllers /sys/fs/cgroup/mesos/cgroup.subtree_cont
 const KERNEL = `
 cd /sys/fs/cgroup/mesos
 rm -rf */
-until [[ -s $(echo */cgroup.procs) ]]; do sleep 0.1; done
+until [[ -s $(echo */leaf/cgroup.procs) ]]; do sleep 0.1; done
 echo "oom_kill 1" >"$(echo */)memory.events"
-kill -KILL "$(<*/cgroup.procs)"`;
+kill -KILL "$(<*/leaf/cgroup.procs)"`;
 
 /** A master and an agent of the lab on one machine, as it was when the real Mesos was recorded. */
 export class RecordedCluster implements Stand {

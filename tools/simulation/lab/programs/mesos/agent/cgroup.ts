@@ -15,7 +15,15 @@ const CONTROLLERS = [
   ["memory", "cgroups/mem"],
 ] as const;
 
-/** A container's control group of version 2. On a host with version 1, none is created. */
+const MIB = 2 ** 20;
+
+/**
+ * A container's control group of version 2. On a host with version 1, none is created.
+ *
+ * As in Mesos, `ROOT/CONTAINER` has the limits, and the processes are in `leaf` below it. Nothing limits swap or processes.
+ *
+ * @see https://github.com/m3scluster/clusterd/blob/v1.11.0-0.7.1/src/slave/containerizer/mesos/isolators/cgroups2/cgroups2.cpp
+ */
 export class Cgroup {
   private readonly directory: string;
   private readonly root: string;
@@ -24,8 +32,9 @@ export class Cgroup {
     container: string,
     private readonly isolators: readonly string[],
     root = "mesos",
+    private readonly hierarchy = HIERARCHY,
   ) {
-    this.root = path.join(HIERARCHY, root);
+    this.root = path.join(hierarchy, root);
     this.directory = path.join(this.root, container);
   }
 
@@ -35,22 +44,24 @@ export class Cgroup {
    * @throws Error when a controller is not passed on to it
    */
   public make(task: TaskInfo): void {
-    if (!isUnified()) return;
+    if (!this.isUnified) return;
     if (!fs.existsSync(this.root)) {
       log("E", "cgroups2.cpp:192", "Check failed: cgroups2::exists(flags.cgroups_root)");
       process.abort();
     }
-    this.checkControllers();
-    fs.mkdirSync(this.directory, { recursive: true });
-    const memory = (memoryLimitOf(task) + EXECUTOR.memMiB) * 1024 * 1024;
-    const weight = Math.max(1, Math.round((amount(resourcesOf(task), "cpus") + EXECUTOR.cpus) * 100));
-    this.limit("memory.max", memory);
-    this.limit("cpu.weight", weight);
+    const controllers = this.controllers();
+    fs.mkdirSync(path.join(this.directory, "leaf"), { recursive: true });
+    if (controllers.length > 0)
+      this.set("cgroup.subtree_control", controllers.map((name) => `+${name}`).join(" "));
+    const resources = resourcesOf(task);
+    this.set("memory.low", (amount(resources, "mem") + EXECUTOR.memMiB) * MIB);
+    this.set("memory.max", (memoryLimitOf(task) + EXECUTOR.memMiB) * MIB);
+    this.set("cpu.weight", Math.max(1, Math.round((amount(resources, "cpus") + EXECUTOR.cpus) * 100)));
   }
 
-  /** File to which a process writes its id to join the group. */
-  public get members(): string | undefined {
-    return isUnified() ? path.join(this.directory, "cgroup.procs") : undefined;
+  /** Folder of the group that its processes join, and that a task with an image sees. */
+  public get leaf(): string | undefined {
+    return this.isUnified ? path.join(this.directory, "leaf") : undefined;
   }
 
   /** Whether the kernel has killed a process in it because it ran out of memory. */
@@ -67,39 +78,39 @@ export class Cgroup {
 
   /** Removes it, if no process is left in it. */
   public remove(): void {
-    try {
-      fs.rmdirSync(this.directory);
-    } catch {
-      // it does not exist, or the kernel has not removed the last process yet: nothing depends on it
-    }
-  }
-
-  /**
-   * Checks that the controllers for the isolators are passed on to the group. Those that the kernel does not offer are ignored,
-   * as a lab's machine may have few.
-   */
-  private checkControllers(): void {
-    const offered = words(path.join(HIERARCHY, "cgroup.controllers"));
-    const passedOn = words(path.join(this.root, "cgroup.subtree_control"));
-    for (const [controller, isolator] of CONTROLLERS) {
-      if (!this.isolators.includes(isolator) || !offered.includes(controller)) continue;
-      if (!passedOn.includes(controller)) {
-        const own = path.relative(HIERARCHY, this.directory);
-        throw new Error(
-          `Failed to enable controller '${controller}' in cgroup '${own}': No such file or directory`,
-        );
+    for (const directory of [path.join(this.directory, "leaf"), this.directory]) {
+      try {
+        fs.rmdirSync(directory);
+      } catch {
+        // it does not exist, or the kernel has not removed the last process yet: nothing depends on it
       }
     }
   }
 
-  private limit(file: string, value: number): void {
+  private get isUnified(): boolean {
+    return fs.existsSync(path.join(this.hierarchy, "cgroup.controllers"));
+  }
+
+  /**
+   * The controllers for the isolators, which must be passed on to the group. Those that the kernel does not offer are left out,
+   * as a lab's machine may have few.
+   */
+  private controllers(): string[] {
+    const offered = words(path.join(this.hierarchy, "cgroup.controllers"));
+    const passedOn = words(path.join(this.root, "cgroup.subtree_control"));
+    const needed = CONTROLLERS.filter(
+      ([controller, isolator]) => this.isolators.includes(isolator) && offered.includes(controller),
+    ).map(([controller]) => controller);
+    const missing = needed.find((controller) => !passedOn.includes(controller));
+    if (missing === undefined) return needed;
+    const own = path.relative(this.hierarchy, this.directory);
+    throw new Error(`Failed to enable controller '${missing}' in cgroup '${own}': No such file or directory`);
+  }
+
+  private set(file: string, value: number | string): void {
     const target = path.join(this.directory, file);
     if (fs.existsSync(target)) fs.writeFileSync(target, String(value));
   }
-}
-
-function isUnified(): boolean {
-  return fs.existsSync(path.join(HIERARCHY, "cgroup.controllers"));
 }
 
 function words(file: string): string[] {

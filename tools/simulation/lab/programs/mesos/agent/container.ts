@@ -78,7 +78,7 @@ export async function startContainer(plan: ContainerPlan): Promise<number> {
     hostname,
     address: place.address,
     network: place.name,
-    cgroup: cgroup.members,
+    cgroup: cgroup.leaf,
     isolators: isolatorsOf(flags),
     capabilities: flags.bounding_capabilities?.capabilities,
     checkpoint: plan.checkpoint,

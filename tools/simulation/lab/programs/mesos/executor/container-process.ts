@@ -24,7 +24,7 @@ export class ContainerProcess implements TaskProcess {
       { ...settings, showsVariables: true },
       { programs: __dirname, files, launcherDir },
     );
-    const join = cgroup === undefined ? "" : `echo $$ >${cgroup}; `;
+    const join = cgroup === undefined ? "" : `echo $$ >${cgroup}/cgroup.procs; `;
     this.child = spawn("bash", ["-c", `${join}exec "$@"`, "container", ...argv], {
       env,
       cwd: sandbox,

@@ -10,8 +10,6 @@ export interface ExecutorSettings extends Container {
   readonly task: TaskInfo;
   /** Its address, if it is on a network of its own. */
   readonly address?: string;
-  /** `cgroup.procs` of the container. */
-  readonly cgroup?: string;
   /** Whether it keeps running without its agent. */
   readonly checkpoint: boolean;
 }
