@@ -40,8 +40,8 @@ export function readVolumeUse(
 function isConcurrent(definition: TaskInfo, resource: string): boolean {
   if (labelOf(definition, "job") !== undefined) return false;
   if (labelOf(definition, "concurrent")?.split(" ").includes(resource)) return true;
-  const own = (definition.container.volumes ?? []).filter((one) => isOfVolume(one.host_path, resource));
-  return own.length > 0 && own.every(({ mode }) => mode === "RO");
+  const own = definition.container.volumes?.filter((one) => isOfVolume(one.host_path, resource));
+  return own !== undefined && own.length > 0 && own.every(({ mode }) => mode === "RO");
 }
 
 /** The mounts of a definition, as `status` lists them; undefined without any. */
@@ -86,5 +86,6 @@ export function heldVolumes(amounts: Amounts = {}): string[] {
 
 /** Whether a task of another service, or another replica, must not run beside the task with this use. */
 export function isRival(use: VolumeUse, service: string | undefined, volumes: readonly string[]): boolean {
+  // Stryker disable next-line StringLiteral: any text that is no service's name has the same effect
   return volumes.some((volume) => use.get(volume)?.includes(service ?? "") === false);
 }

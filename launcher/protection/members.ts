@@ -23,17 +23,20 @@ export const VISITOR = "-";
 
 export const isOnHost = ({ agent, address }: Member): boolean => address === agent;
 
+// Stryker disable StringLiteral: in place of a missing text, any other that is no name and no address has the same effect
+
 /** Texts from Mesos become part of rules and of file names. */
 export const isAddress = (text = ""): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);
 
 /** The containers of a view. Those of lost agents are left out, as other tasks may get their addresses. */
-export function membersOf({ agents, tasks, visitors = [] }: View): Member[] {
+export function membersOf({ agents, tasks, visitors }: View): Member[] {
   const addresses = new Map(agents.map(({ id, endpoint }) => [id, hostOf(endpoint)]));
   const all = [
     ...tasks
       .filter(({ isLive }) => isLive)
       .map((task) => ({ ...task, routed: task.route?.ports.match(/\d+/g)?.map(Number), visits: undefined })),
-    ...visitors.map((one) => ({ ...one, service: VISITOR, routed: undefined, hostPorts: undefined })),
+    // Stryker disable next-line ArrayDeclaration: a text in place of a missing list has no container
+    ...(visitors ?? []).map((one) => ({ ...one, service: VISITOR, routed: undefined, hostPorts: undefined })),
   ];
   const members = all.flatMap((one): Member[] => {
     const { container = "", service, address = "", startedAt, routed, hostPorts, visits } = one;

@@ -38,6 +38,14 @@ export interface Addresses {
 
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
+/** Returns a function that finds the items with a key. */
+function indexBy<T>(items: readonly T[], keyOf: (item: T) => string): (key: string) => T[] {
+  const groups = groupBy(items, keyOf);
+  return (key) => groups.get(key) ?? [];
+}
+
+type Visitor = Member & Required<Pick<Member, "visits">>;
+
 export function addressesOf(members: readonly Member[], policies: Policies): Addresses {
   const having = (matches: (policy: Policy) => boolean): string[] =>
     sorted(
@@ -49,8 +57,9 @@ export function addressesOf(members: readonly Member[], policies: Policies): Add
     const ports = [...policies.values()].filter(matches).flatMap(({ hostPorts = [] }) => hostPorts);
     const except = members
       .filter(({ service }) => !matches(policies.get(service) ?? {}))
-      .flatMap(({ agent, hostPorts = [] }) =>
-        hostPorts.filter((port) => ports.includes(port)).map((port) => `${agent} . ${port}`),
+      .flatMap(
+        ({ agent, hostPorts }) =>
+          hostPorts?.filter((port) => ports.includes(port)).map((port) => `${agent} . ${port}`) ?? [],
       );
     return { ports: sorted(ports.map(String)), except: sorted(except) };
   };
@@ -68,26 +77,25 @@ export function permissionsOf(
   members: readonly Member[],
   policies: Policies,
 ): (service: string) => Permissions {
-  const replicas = groupBy(members, ({ service }) => service);
-  const addresses = (service: string): string[] =>
-    (replicas.get(service) ?? []).map(({ address }) => address);
+  const replicasOf = indexBy(members, ({ service }) => service);
+  const addresses = (service: string): string[] => replicasOf(service).map(({ address }) => address);
   const entries = [...policies];
+  // Stryker disable ArrayDeclaration: a text in place of a missing list names no service and no network
   const links = entries.flatMap(([from, policy]) => (policy.links ?? []).map((link) => ({ from, ...link })));
-  const linksTo = groupBy(links, ({ to }) => to);
   const joined = entries.flatMap(([service, { networks = [] }]) =>
     networks.map((name) => ({ name, service })),
   );
-  const networks = groupBy(joined, ({ name }) => name);
+  // Stryker restore ArrayDeclaration
+  const linksTo = indexBy(links, ({ to }) => to);
+  const servicesIn = indexBy(joined, ({ name }) => name);
   // An agent's address would stand for the agent, too.
-  const visitors = members.filter((one) => one.visits !== undefined && !isOnHost(one));
+  const visitors = members.filter((one): one is Visitor => one.visits !== undefined && !isOnHost(one));
 
   return (service) => {
     const policy = policies.get(service) ?? {};
-    const arriving = linksTo.get(service) ?? [];
-    const neighbours = (policy.networks ?? [])
-      .flatMap((name) => networks.get(name) ?? [])
-      .flatMap((one) => addresses(one.service));
-    const guests = visitors.filter(({ visits = [] }) => visits.includes("*") || visits.includes(service));
+    const arriving = linksTo(service);
+    const neighbours = policy.networks?.flatMap(servicesIn).flatMap((one) => addresses(one.service)) ?? [];
+    const guests = visitors.filter(({ visits }) => visits.includes("*") || visits.includes(service));
     const at = (other: string, protocol: string, port: number): string[] =>
       addresses(other).map((address) => `${address} . ${protocol} . ${port}`);
     return {
@@ -97,7 +105,7 @@ export function permissionsOf(
         whole: sorted([...neighbours, ...guests.map(({ address }) => address)]),
       },
       to: {
-        ports: sorted((policy.links ?? []).flatMap(({ to, protocol, port }) => at(to, protocol, port))),
+        ports: sorted(policy.links?.flatMap(({ to, protocol, port }) => at(to, protocol, port)) ?? []),
         whole: sorted(neighbours),
       },
       linked: arriving.map(({ port }) => port),

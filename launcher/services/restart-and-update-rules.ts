@@ -96,6 +96,7 @@ function replicasOf(service: Service, tasks: readonly Task[]): Replica[] {
   const definitions = groupBy(service.installed, ({ replica }) => replica);
   const listed = groupBy(tasks, ({ replica }) => replica);
   return service.wanted.flatMap((wanted) => {
+    // Stryker disable next-line ArrayDeclaration: a text in place of a missing list is not the wanted definition
     const installed = definitions.get(wanted.replica) ?? [];
     const definition = installed.find(({ id }) => id === wanted.id);
     if (definition === undefined) return [];

@@ -26,12 +26,15 @@ export async function volumesObstacle(
     return `the agent with its volumes, ${agent.hostname}, does not say what runs there`;
   // Such a task may be on its way to the agent.
   const staging = view.tasks.find(
-    ({ state: phase, service, volumes = [] }) => phase === "TASK_STAGING" && isRival(use, service, volumes),
+    ({ state: phase, service, volumes }) =>
+      phase === "TASK_STAGING" && volumes && isRival(use, service, volumes),
   );
   const user = volumesUser(state, task, use) ?? staging?.id;
   if (user !== undefined) return notEnded(user);
   // The stack of the cluster does this for its own tasks.
-  const unshared = needed.filter((name) => use.get(name)?.length && lacksShares(agent, name));
+  const unshared = [...use].flatMap(([name, sharers]) =>
+    sharers.length > 0 && lacksShares(agent, name) ? name : [],
+  );
   if (unshared.length === 0) return undefined;
   const command = `sudo /opt/cdktf-mesos/bin/volumes offer require ${unshared.map(sharedResource).join(" ")}`;
   return `the agent with its volumes, ${agent.hostname}, cannot share them yet; run there: ${command}`;
@@ -49,10 +52,11 @@ export function notEnded(task: string): string {
 
 /** An executor that has had one of the volumes and must not share it. One of the same replica may not list its task. */
 function volumesUser(state: AgentState, { replica }: TaskId, use: VolumeUse): string | undefined {
+  // Stryker disable next-line ArrayDeclaration: a text in place of a missing list has no id and no tasks
   const executors = (state.frameworks ?? []).flatMap((framework) => framework.executors ?? []);
-  return executors.find(({ id, tasks = [], queued_tasks: queued = [], completed_tasks: completed = [] }) => {
+  return executors.find(({ id, tasks, queued_tasks: queued, completed_tasks: completed }) => {
     const other = parseTaskId(id);
-    const held = [...tasks, ...queued, ...completed].flatMap(({ resources }) => heldVolumes(resources));
+    const held = [tasks, queued, completed].flat().flatMap((one) => heldVolumes(one?.resources));
     return isRival(use, other?.service, other?.replica === replica ? [...use.keys()] : held);
   })?.id;
 }

@@ -1,14 +1,24 @@
-import { readService } from "../../../launcher/model/declared";
+import { readService, type Service } from "../../../launcher/model/declared";
 import { LABELS } from "../../../launcher/model/definition";
 import { MOVING_LABEL } from "../../../launcher/model/framework-info";
-import { viewOf } from "../../../launcher/model/view";
-import { type Circumstances, planService } from "../../../launcher/services/restart-and-update-rules";
-import { awaitedReplicas, type Stage } from "../../../launcher/services/turn";
+import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
+import { type Leader, type Task, viewOf } from "../../../launcher/model/view";
+import {
+  type Circumstances,
+  type Plan,
+  planService,
+} from "../../../launcher/services/restart-and-update-rules";
+import { awaitedReplicas, type Stage, stagesOf } from "../../../launcher/services/turn";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
 
 const NOW = 1000;
-const GENERATIONS = { old: 20261201000000, mine: 20261202000000, new: 20261203000000 };
+const GENERATIONS = {
+  oldest: 20261130000000,
+  old: 20261201000000,
+  mine: 20261202000000,
+  new: 20261203000000,
+};
 type Version = keyof typeof GENERATIONS;
 
 const id = (version: Version, replica = 1): string => `web-${replica}-${GENERATIONS[version]}`;
@@ -34,15 +44,26 @@ interface Setting extends Partial<Circumstances> {
   /** The generation that has declared "mine" last. */
   readonly declaredAt?: number;
   readonly replicas?: number;
+  /** The only version that stops first, after a deploy has changed the strategy. */
+  readonly onlyStopping?: Version;
+  /** More files in the folder of tasks. One without a text is removed. */
+  readonly files?: Readonly<Record<string, string | undefined>>;
 }
 
-/** The plan of a host that wants the version "mine". */
-function plan(runs: Run[], { stopsFirst, earlier, declaredAt, replicas = 1, ...at }: Setting = {}) {
+/** The service on a host that wants the version "mine". */
+function serviceOf({
+  stopsFirst,
+  onlyStopping,
+  earlier,
+  declaredAt,
+  replicas = 1,
+  files = {},
+}: Setting): Service {
   const host = new TestHost();
   const install = (version: Version, replica: number, isWanted: boolean): void => {
     const labels = {
       [LABELS.definition]: version,
-      [LABELS.update]: stopsFirst ? "STOP_FIRST" : "START_FIRST",
+      [LABELS.update]: stopsFirst || version === onlyStopping ? "STOP_FIRST" : "START_FIRST",
     };
     host.install(definitionOf(id(version, replica), labels), isWanted);
   };
@@ -51,14 +72,31 @@ function plan(runs: Run[], { stopsFirst, earlier, declaredAt, replicas = 1, ...a
     if (earlier) install(earlier, replica, false);
   }
   if (declaredAt) host.files.put(`${host.paths.tasks}/web-1.wanted`, `${MINE} mine ${declaredAt}\n`);
+  for (const [name, text] of Object.entries(files)) {
+    if (text === undefined) host.files.remove(`${host.paths.tasks}/${name}`);
+    else host.files.put(`${host.paths.tasks}/${name}`, text);
+  }
+  return readService(host, "web");
+}
+
+function tasksOf(runs: Run[]): readonly Task[] {
   const frameworks = runs.map(([hash, condition, task = id(hash)], index) =>
     frameworkJson(`F${index}`, taskJson(task, { hash, ...CONDITIONS[condition] }), {
       labels: condition === "moves" ? [{ key: MOVING_LABEL }] : [],
     }),
   );
-  const { tasks, leader } = viewOf(masterState(frameworks), NOW);
-  const usual = { leader, leads: true, isSettled: true, now: NOW, periods: host.periods };
-  const { decisions, endings, retired } = planService(readService(host, "web"), tasks, { ...usual, ...at });
+  return viewOf(masterState(frameworks), NOW).tasks;
+}
+
+const LEADER = viewOf(masterState(), NOW).leader as Leader;
+
+function wholePlan(runs: Run[], setting: Setting = {}): Plan {
+  const usual = { leader: LEADER, leads: true, isSettled: true, now: NOW, periods: DEFAULT_PERIODS };
+  return planService(serviceOf(setting), tasksOf(runs), { ...usual, ...setting });
+}
+
+function plan(runs: Run[], setting: Setting = {}) {
+  const { decisions, endings, retired } = wholePlan(runs, setting);
   return {
     decisions: Object.fromEntries([...decisions].map(([definition, decision]) => [definition.id, decision])),
     ended: endings.map(({ task }) => task.framework),
@@ -69,6 +107,8 @@ function plan(runs: Run[], { stopsFirst, earlier, declaredAt, replicas = 1, ...a
 const STOP = { stopsFirst: true };
 const FOLLOWS = { leads: false };
 const WENT_BACK = { declaredAt: GENERATIONS.new + 1 };
+const UPDATING = { files: { "web.previous": "" } };
+const FILL = `web-1-fill-${GENERATIONS.mine}`;
 
 describe("the wanted definition of a replica", () => {
   // prettier-ignore
@@ -77,18 +117,25 @@ describe("the wanted definition of a replica", () => {
     ["nothing runs", [], {}, "start", []],
     ["another host leads", [], FOLLOWS, "standby 10.0.0.1 leads", []],
     ["agents are not back", [], { isSettled: false }, "wait 0 agents have not come back to the new leader", []],
+    ["one agent is not back", [], { isSettled: false, leader: { ...LEADER, lacking: 1 } }, "wait 1 agent has not come back to the new leader", []],
+    ["a deploy has not written it yet", [], { files: { [`${MINE}.json`]: undefined } }, undefined, []],
+    ["the service was stopped by hand", [["old", "serves"]], { ...STOP, files: { "web.paused": "" } }, undefined, []],
+    ["only the task that fills its volumes runs", [["mine", "serves", FILL]], {}, "start", []],
     ["it runs", [["mine", "serves"]], {}, "go", []],
     ["it runs, and another host leads", [["mine", "starts"]], FOLLOWS, `standby ${MINE} runs`, []],
     ["it is unhealthy, on which Mesos ends it", [["mine", "unhealthy"]], {}, "go", []],
     ["it runs under an earlier id", [["mine", "serves", OLD]], {}, "go", []],
     ["it runs under a later id", [["mine", "serves", NEW]], {}, "go", []],
     ["it has just ended", [["mine", "ended"]], {}, "wait its last task has just ended", []],
+    ["it has just ended beside an older version", [["old", "serves"], ["mine", "ended"]], {}, "wait its last task has just ended", []],
     ["another replica has just ended", [["mine", "ended", id("mine", 2)]], {}, "start", []],
     ["a replica runs that a deploy has removed", [["mine", "serves"], ["old", "serves", id("old", 2)]], {}, "go", ["F1"]],
     ["a replica runs that a missed deploy has added", [["mine", "serves"], ["mine", "serves", id("new", 2)]], {}, "go", []],
     ["it runs twice", [["mine", "serves"], ["mine", "serves"]], {}, "go", ["F1"]],
     ["it runs twice, once under a later id", [["mine", "serves"], ["mine", "serves", NEW]], {}, "go", ["F0"]],
     ["it runs twice, once healthy", [["mine", "starts"], ["mine", "up"]], {}, "go", ["F0"]],
+    ["it runs twice, healthy under the earlier id", [["mine", "starts", NEW], ["mine", "up"]], {}, "go", ["F0"]],
+    ["it runs twice, first under a later id", [["mine", "serves", NEW], ["mine", "serves"]], {}, "go", ["F1"]],
     ["it runs twice, and another host leads", [["mine", "serves"], ["mine", "serves"]], FOLLOWS, `standby ${MINE} runs`, []],
     ["an older version serves", [["old", "serves"]], {}, "start", []],
     ["an older version has just come up", [["old", "up"]], {}, "start", []],
@@ -98,6 +145,13 @@ describe("the wanted definition of a replica", () => {
     ["an older version must end first", [["old", "serves"]], STOP, `wait ${OLD} must end first`, ["F0"]],
     ["that is so, and another host leads", [["old", "serves"]], { ...STOP, ...FOLLOWS }, `wait ${OLD} must end first`, []],
     ["that is so, and agents are not back", [["old", "serves"]], { ...STOP, isSettled: false }, `wait ${OLD} must end first`, []],
+    ["it must be alone, although the older version need not", [["old", "serves"]], { earlier: "old", onlyStopping: "mine" }, `wait ${OLD} must end first`, ["F0"]],
+    ["an older version that must end first is still starting", [["old", "starts"]], STOP, `wait ${OLD} must end first`, ["F0"]],
+    ["it must be alone, and is", [["mine", "starts"]], STOP, "go", []],
+    ["it must be alone, and nothing runs", [], STOP, "start", []],
+    ["it starts beside a later version", [["mine", "starts"], ["new", "starts"]], {}, "go", []],
+    ["another version of the same second serves", [["new", "serves"]], { declaredAt: GENERATIONS.new }, "start", []],
+    ["a later version serves on an agent that is about to go", [["mine", "serves"], ["new", "moves"]], {}, "go", []],
     ["a later version starts", [["new", "starts"]], {}, "start", []],
     ["a later version starts, and must be alone", [["new", "starts"]], STOP, `wait ${NEW} must end first`, []],
     ["both run, and must be alone", [["mine", "serves"], ["new", "starts"]], STOP, "go", ["F0"]],
@@ -107,6 +161,8 @@ describe("the wanted definition of a replica", () => {
     ["it serves again beside that version", [["new", "serves"], ["mine", "serves"]], WENT_BACK, "go", ["F0"]],
     ["its agent is about to go", [["mine", "moves"]], {}, "start", []],
     ["its successor has just come up", [["mine", "moves"], ["mine", "up"]], {}, "go", []],
+    ["its successor is still starting", [["mine", "moves"], ["mine", "starts"]], {}, "go", []],
+    ["its agent is about to go, and an older version serves", [["mine", "moves"], ["old", "serves"]], {}, "start", []],
     ["its successor serves", [["mine", "moves"], ["mine", "serves"]], {}, "go", ["F0"]],
   ])("when %s", (_, runs, setting, decision, ended) => {
     const planned = plan(runs, setting);
@@ -130,6 +186,12 @@ describe("an earlier definition", () => {
     ["goes on while the wanted one starts", [["old", "serves"], ["mine", "starts"]], {}, "go"],
     ["starts again while the wanted one starts", [["mine", "starts"]], {}, "start"],
     ["does not join a wanted one that has just come up", [["mine", "up"]], {}, `wait ${MINE} has just come up`],
+    ["does not join a wanted one that has just come up under an earlier id", [["mine", "up", id("oldest")]], {}, `wait ${id("oldest")} has just come up`],
+    ["does not join a later version that has just come up", [["new", "up"]], {}, `wait ${NEW} has just come up`],
+    ["starts beside an even older version", [["oldest", "up"]], {}, "start"],
+    ["starts beside another version of the same second", [["oldest", "up", OLD]], {}, "start"],
+    ["waits for the wanted one if it must be alone itself", [["mine", "starts"]], { onlyStopping: "old" }, `wait ${MINE} must end first`],
+    ["waits for the wanted one if that must be alone", [["mine", "starts"]], { onlyStopping: "mine", isSettled: false }, `wait ${MINE} must end first`],
     ["retires when the wanted one serves", [["mine", "serves"]], {}, undefined],
     ["retires when it must end first", [["old", "serves"]], STOP, undefined],
   ])("%s", (_, runs, setting, decision) => {
@@ -152,8 +214,81 @@ describe("an earlier definition", () => {
     expect([ended, retired]).toEqual([[], [OLD]]);
   });
 
+  it("retires with the wanted one when a later deploy serves", () => {
+    expect(plan([["new", "serves"]], { earlier: "old" }).retired).toEqual([MINE, OLD]);
+  });
+
+  it("retires if this host went back from it in the same second", () => {
+    expect(plan([["mine", "serves"]], { earlier: "new", declaredAt: GENERATIONS.new }).retired).toEqual([
+      NEW,
+    ]);
+  });
+
   it("is left alone if it belongs to a deploy that has not written all its files", () => {
     expect(plan([], { earlier: "new" })).toEqual({ decisions: { [MINE]: "start" }, ended: [], retired: [] });
+  });
+});
+
+describe("a task ends", () => {
+  const SECOND = id("old", 2);
+
+  // prettier-ignore
+  it.each<[string, Run[], Setting, string | undefined]>([
+    ["if it has a twin", [["mine", "serves"], ["mine", "serves"]], {}, "framework F0 runs the same"],
+    ["if it has moved", [["mine", "moves"], ["mine", "serves"]], {}, "its successor is healthy"],
+    ["if the wanted version serves", [["old", "serves"], ["mine", "serves"]], {}, `${MINE} has replaced it`],
+    ["if a later version serves", [["mine", "serves"], ["new", "serves"]], {}, `${NEW} has replaced it`],
+    ["if a later version must be alone", [["mine", "serves"], ["new", "starts"]], STOP, `${NEW} runs, and must be alone`],
+    ["if it must stop first", [["old", "serves"]], STOP, `${MINE} replaces it`],
+    ["if a deploy has removed its replica", [["old", "serves", SECOND]], {}, "it is no longer wanted"],
+    ["not again if its removed replica has ended", [["old", "ended", SECOND]], {}, undefined],
+    ["not by a host that does not lead", [["old", "serves", SECOND], ["mine", "serves"]], FOLLOWS, undefined],
+    ["not if the last deploy has added its replica", [["mine", "serves", id("mine", 2)]], {}, undefined],
+    ["not if a deploy is adding its replica", [["old", "serves", SECOND]], { files: { [`${SECOND}.json`]: "{}" } }, undefined],
+    ["not if its wanted replica lacks a definition", [["old", "serves"]], { files: { [`${MINE}.json`]: undefined } }, undefined],
+    ["not if this host knows no wanted replica", [["old", "serves"]], { files: { "web-1.wanted": undefined } }, undefined],
+  ])("%s", (_, runs, setting, why) => {
+    expect(wholePlan(runs, setting).endings.map((ending) => ending.why)).toStrictEqual(why ? [why] : []);
+  });
+});
+
+describe("a service", () => {
+  // prettier-ignore
+  it.each<[string, Run[], Setting, boolean, boolean]>([
+    ["is at rest while its wanted version runs", [["mine", "serves"]], {}, false, false],
+    ["is at rest while nothing runs", [], {}, false, false],
+    ["is at rest while it is stopped by hand", [["old", "serves"]], { files: { "web.paused": "", ...UPDATING.files } }, false, false],
+    ["changes while it has an earlier definition", [["mine", "serves"]], { earlier: "old" }, true, false],
+    ["changes while it runs twice", [["mine", "serves"], ["mine", "serves"]], {}, true, false],
+    ["changes while another version runs one replica", [["old", "serves"]], { replicas: 2 }, true, false],
+    ["changes while it moves", [["mine", "moves"]], {}, true, false],
+    ["is updated once its wanted version serves", [["mine", "serves"]], UPDATING, false, true],
+    ["is not updated while one replica is missing", [["mine", "serves"]], { ...UPDATING, replicas: 2 }, false, false],
+    ["is not updated while nobody leads", [["mine", "serves"]], { ...UPDATING, leader: undefined }, false, false],
+  ])("%s", (_, runs, setting, isChanging, isUpdated) => {
+    expect(wholePlan(runs, setting)).toMatchObject({ isChanging, isUpdated });
+  });
+
+  it("starts all its replicas at once if no update has begun", () => {
+    expect(Object.values(plan([], { earlier: "new", replicas: 2 }).decisions)).toEqual(["start", "start"]);
+  });
+});
+
+describe("in an update, a replica", () => {
+  // prettier-ignore
+  it.each<[string, Run[], Setting, Stage]>([
+    ["is done once only its wanted version serves", [["mine", "serves"], ["old", "ended"]], {}, "done"],
+    ["is done while a twin is starting", [["mine", "serves"], ["mine", "starts"]], {}, "done"],
+    ["has begun if that has just come up", [["mine", "up"]], {}, "begun"],
+    ["has begun while an older version is left", [["mine", "serves"], ["old", "serves"]], {}, "begun"],
+    ["has begun if it has no other definition", [], {}, "begun"],
+    ["has begun if it has no definition at all", [], { files: { [`${MINE}.json`]: undefined } }, "begun"],
+    ["is missing if its earlier definition does not run", [], { earlier: "old" }, "missing"],
+    ["is missing while its volumes are filled", [["mine", "serves", FILL]], { earlier: "old" }, "missing"],
+    ["is missing if its older version is unhealthy", [["old", "unhealthy"]], {}, "missing"],
+    ["is serving if one older task is healthy", [["old", "unhealthy"], ["old", "up"]], {}, "serving"],
+  ])("%s", (_, runs, setting, stage) => {
+    expect(stagesOf(serviceOf(setting), tasksOf(runs), NOW, 5).get("web-1")).toBe(stage);
   });
 });
 
