@@ -112,6 +112,7 @@ export class Attempt {
     const { recorder } = this;
     this.begin();
     recorder.refuse("NO_SECRET", problem);
+    // Stryker disable next-line ObjectLiteral: the compiler demands `ranSec`, and without it the failure is quick too
     recorder.fail({ ranSec: 0 });
     // A new right to read a secret takes some seconds to become effective, so the first failures do not count.
     if (recorder.record.failures >= this.launcher.host.periods.SECRET_TRIES)
@@ -156,6 +157,7 @@ export class Attempt {
     if (result.kind === "ended") {
       recorder.say(`mesos-execute ended with exit code ${result.code}`);
       recorder.enter("ENDED");
+      // Stryker disable next-line ObjectLiteral: the compiler demands `ranSec`, and without it the failure is quick too
       recorder.fail({ ranSec: 0 });
       return OVER;
     }

@@ -41,6 +41,7 @@ beforeEach(() => {
 });
 
 const put = (file: string, text: string): void => host.files.put(`${host.paths.jobs}/${file}`, text);
+const remove = (): unknown => (host.files.remove(`${host.paths.jobs}/job.job`), store.read("job"));
 const job = (): Job => store.get("job") as Job;
 const view = (more: Partial<MasterState> = {}): View => viewOf(masterState([], more), host.clock.now());
 const listing = (
@@ -244,6 +245,15 @@ describe("the record of a job", () => {
     expect(`${job().runs[0]?.state} ${job().runs[0]?.message}`).toBe(expected);
   });
 
+  it("is left alone if the job is removed while its agent is asked", async () => {
+    record("TASK_RUNNING");
+    for (const seconds of [0, 2]) await follow(seconds);
+    host.mesos.agentTasks = async () => (remove(), {});
+    await follow(30);
+
+    expect(store.all()).toEqual([]);
+  });
+
   it("gives a run up only after its agent has missed it for 30 seconds in a row", async () => {
     record("TASK_RUNNING");
     for (const seconds of [0, 2]) await follow(seconds);
@@ -265,7 +275,6 @@ describe("the start of a run", () => {
   });
 
   const start = (): Promise<void> => starter.start(job(), RUN, follower, () => mayStart);
-  const remove = (): unknown => (host.files.remove(`${host.paths.jobs}/job.job`), store.read("job"));
 
   /** Whether the next start may begin if this process leads since 10 s, and the leader was last asked at this time. */
   function isReady(heardAt: number): boolean {
@@ -310,6 +319,7 @@ describe("the start of a run", () => {
       throw new Error("disk full");
     };
     await start();
+    expect(launcher.hindrances).toEqual(["disk full"]);
     await start();
     await host.clock.pass(29);
     expect(isReady(100)).toBe(false);

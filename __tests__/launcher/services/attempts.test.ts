@@ -3,6 +3,7 @@ import { type Outcome as RunOutcome, startRun } from "../../../launcher/jobs/sta
 import { type Installed, readService } from "../../../launcher/model/declared";
 import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
 import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
+import type { MasterState } from "../../../launcher/model/mesos-json";
 import type { TaskRecord } from "../../../launcher/model/record";
 import { viewOf } from "../../../launcher/model/view";
 import { Attempt, type Outcome } from "../../../launcher/services/attempt";
@@ -52,9 +53,15 @@ describe("a try to start a service", () => {
   describe("with a volume", () => {
     const blocked = (task: string): Outcome => ({ kind: "blocked", why: inUse(task) });
 
+    const withTasks = (state: MasterState | undefined, ...frameworks: string[]): MasterState =>
+      masterState(
+        frameworks.map((one) => frameworkJson(one, taskJson(FILL))),
+        { slaves: state?.slaves },
+      );
+
     /** Changes the cluster while the volume is filled, and undoes that after some seconds. */
     function afterFill(change: () => unknown, seconds = Infinity): void {
-      const { state } = launcher.host;
+      const state = withTasks(launcher.host.state, "F9");
       launcher.onFill = (request) => {
         change();
         launcher.host.clock.after(seconds, () => ([launcher.executors, launcher.host.state] = [[], state]));
@@ -62,12 +69,7 @@ describe("a try to start a service", () => {
       };
     }
     const lingers = (): unknown => (launcher.executors = [{ id: FILL }]);
-    const listed = (): unknown =>
-      (launcher.host.state = {
-        ...masterState(),
-        ...launcher.host.state,
-        frameworks: ["F0", "F9"].map((one) => frameworkJson(one, taskJson(FILL))),
-      });
+    const listed = (): unknown => (launcher.host.state = withTasks(launcher.host.state, "F0", "F9"));
 
     // prettier-ignore
     it.each<[string, () => unknown, object, string[], number]>([

@@ -214,6 +214,17 @@ describe("an earlier definition", () => {
     expect([ended, retired]).toEqual([[], [OLD]]);
   });
 
+  it("starts a successor for its moving task until the update comes to it, if only the wanted one must be alone", () => {
+    const runs: Run[] = [
+      ["mine", "starts"],
+      ["old", "moves", id("old", 2)],
+    ];
+
+    expect(plan(runs, { earlier: "old", replicas: 2, onlyStopping: "mine" }).decisions[id("old", 2)]).toBe(
+      "start",
+    );
+  });
+
   it("retires with the wanted one when a later deploy serves", () => {
     expect(plan([["new", "serves"]], { earlier: "old" }).retired).toEqual([MINE, OLD]);
   });
