@@ -1,9 +1,8 @@
 import type { Launcher, Part, Update } from "../daemon/part";
 import { attemptsIn } from "../model/attempts";
-import { parseJson } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
-import { AGENT_OUT_OF_MEMORY, isKilledByAgent } from "../model/memory";
-import { isLive, type StatusV1 } from "../model/mesos-json";
+import { AGENT_OUT_OF_MEMORY, isKilledByAgent, parseLimitation } from "../model/memory";
+import { isLive } from "../model/mesos-json";
 import { isSettled, type Task, type View } from "../model/view";
 import { agentEvents, changesOf, type End, endEvent, leaderEvents, rounded, taskEvent } from "./changes";
 import { type ClusterEvent, plainLine } from "./event";
@@ -54,7 +53,7 @@ class Recorder implements Part {
       const why = state === "TASK_KILLED" ? this.endings.get(framework) : this.lackOfMemory(update);
       this.end(
         framework,
-        endEvent(now, framework, run, { ...update, limitation: limitationOf(update), why }),
+        endEvent(now, framework, run, { ...update, limitation: parseLimitation(update.limitation), why }),
       );
     } else if (state === "TASK_RUNNING" && run.hasStarted !== true && !this.starts.has(framework)) {
       this.starts.set(framework, { task: id, time: now });
@@ -167,12 +166,4 @@ class Recorder implements Part {
     const time = Math.min(start?.time ?? 0, event.time);
     this.writer.write(start === undefined ? [event] : [taskEvent("started", time, framework, run), event]);
   }
-}
-
-/** The limit in an update is like `mem:532`, or the JSON that `mesos-execute` has printed. */
-function limitationOf({ limitation = "" }: Update): StatusV1["limitation"] {
-  const [, name, value] = /^(\w+):([\d.]+)/.exec(limitation) ?? [];
-  return {
-    resources: name === undefined ? parseJson(limitation) : [{ name, scalar: { value: Number(value) } }],
-  };
 }

@@ -1,6 +1,6 @@
 /** The runs of tasks that the leading master remembers, with the reasons and messages that only `GET_TASKS` has. */
 import { labelIn } from "./definition";
-import { statusesOf } from "./memory";
+import { exceededLimit, statusesOf } from "./memory";
 import type { GetTasks, StatusV1 } from "./mesos-json";
 
 export interface Attempt {
@@ -42,9 +42,6 @@ const MOST_CHARACTERS = 200;
 /** Why a task has ended, in one line. */
 export function reasonOf(status: Pick<StatusV1, "reason" | "message" | "limitation">): string | undefined {
   if (/^REASON_(AGENT|SLAVE)_/.test(status.reason ?? "")) return "its agent was lost";
-  const limit = status.limitation?.resources?.[0];
-  // With version 2 of control groups, the message has no numbers.
-  if (limit?.name === "mem") return `Memory limit exceeded: ${limit.scalar?.value} MiB`;
-  const line = (status.message ?? status.reason)?.split("\n")[0];
+  const line = (exceededLimit(status.limitation) ?? status.message ?? status.reason)?.split("\n")[0];
   return line !== undefined && line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
 }

@@ -1,5 +1,6 @@
 /** Updates the record of a task with each try, and computes the delay of the next one. */
 import type { Update } from "../daemon/part";
+import { exceededLimit, parseLimitation } from "../model/memory";
 import type { Periods } from "../model/periods";
 import type { TaskRecord } from "../model/record";
 
@@ -38,12 +39,14 @@ export function withState(
   return { ...record, state, history: [...record.history, ...lines].slice(-KEPT_LINES) };
 }
 
-/** The fields of an update, in the words of `mesos-execute`. */
-export function detailsOf({ message, reason, limitation }: Update): string[] {
+/** The fields of an update, in the words of `mesos-execute`, except that a memory limit is the one that the user has declared. */
+export function detailsOf({ message: original, reason, limitation }: Update): string[] {
+  const exceeded = exceededLimit(parseLimitation(limitation));
+  const message = exceeded ?? original;
   return [
     ...(message ? [`message: '${message}'`] : []),
     ...(reason ? [`reason: ${reason}`] : []),
-    ...(limitation ? [`resource limit violation: ${limitation}`] : []),
+    ...(limitation && exceeded === undefined ? [`resource limit violation: ${limitation}`] : []),
   ];
 }
 

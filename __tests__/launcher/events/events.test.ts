@@ -98,7 +98,7 @@ describe("the recorder of events", () => {
 
   it.each<[string, Partial<Update>, string]>([
     ["TASK_FAILED", { message: "exit\u001b[2J 1\nmore" }, "failed 10.0.1.1 TASK_FAILED exit [2J 1"],
-    ["TASK_FAILED", { limitation: "mem:532" }, "failed 10.0.1.1 TASK_FAILED Memory limit exceeded: 532 MiB"],
+    ["TASK_FAILED", { limitation: "mem:532" }, "failed 10.0.1.1 TASK_FAILED Memory limit exceeded: 500 MiB"],
     [
       "TASK_KILLED",
       { healthy: false, message: "Terminated" },
@@ -107,7 +107,7 @@ describe("the recorder of events", () => {
     ["TASK_LOST", { reason: "REASON_AGENT_REMOVED" }, "failed 10.0.1.1 TASK_LOST its agent was lost"],
     [
       "TASK_FAILED",
-      { limitation: '[{"name":"mem","scalar":{"value":64.0},"type":"SCALAR"}]' },
+      { limitation: '[{"name":"mem","scalar":{"value":96.0},"type":"SCALAR"}]' },
       "failed 10.0.1.1 TASK_FAILED Memory limit exceeded: 64 MiB",
     ],
     ["TASK_FINISHED", {}, "ended 10.0.1.1 TASK_FINISHED"],

@@ -201,7 +201,7 @@ describe("the status of a replica that runs nowhere", () => {
       "exceeded its memory",
       attempt("F1", [{ ...failed, limitation }]),
       "TASK_FAILED",
-      "Memory limit exceeded: 532 MiB",
+      "Memory limit exceeded: 500 MiB",
     ],
     [
       "has a long message",
