@@ -4,7 +4,7 @@ import { join } from "node:path";
 const ROOT = join(__dirname, "../..");
 const PAGE = readFileSync(join(ROOT, "docs/troubleshooting.md"), "utf8");
 
-/** Messages of other programs: AWS, Terraform, cdktf, ssh, curl, systemd, Docker registries and Mesos. */
+/** Messages of other programs: AWS, Terraform, cdktf, ssh, curl, Linux, systemd, Docker registries and Mesos. */
 const OF_OTHERS = [
   "502 Bad Gateway",
   "AccessDenied",
@@ -24,6 +24,7 @@ const OF_OTHERS = [
   "No user exists for uid …",
   "Permission denied",
   "Permission denied (publickey)",
+  "Resource temporarily unavailable",
   "SUBSCRIBE failed: Connection reset by peer",
   "UnauthorizedOperation",
   "VcpuLimitExceeded",

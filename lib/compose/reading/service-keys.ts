@@ -178,11 +178,14 @@ const healthcheck = object({
   ...idle("start_interval", "checks are at most 10 seconds apart anyway", duration),
 });
 
+const PROCESSES = "the agent gives every task the same limit on processes";
+
 const resources = object({
   limits: carried(
     object({
       memory: carried(bytes, "`memoryLimitMiB`"),
-      ...idle("cpus pids", "a task may use all that is idle", number),
+      ...idle("cpus", "a task may use all that is idle", number),
+      ...idle("pids", PROCESSES, number),
     }),
   ),
   reservations: carried(
@@ -312,12 +315,13 @@ export const SERVICE: Shape = object({
   ...idle("develop", "it is for development"),
   ...idle("pull_policy pull_refresh_after", "the tag latest is pulled at each start, and others once"),
   ...idle(
-    "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset pids_limit blkio_config storage_opt",
+    "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset blkio_config storage_opt",
     "a task may use all that is idle",
   ),
+  ...idle("pids_limit", PROCESSES),
   ...idle(
     "mem_swappiness memswap_limit oom_kill_disable oom_score_adj",
-    "the agent decides about swap, and about tasks that use too much memory",
+    "tasks do not swap, and the agent decides about those that use too much memory",
   ),
   ...idle("mac_address domainname isolation cgroup_parent", "Mesos sets it"),
   ...missed("dns dns_opt dns_search", "tasks ask the cluster's DNS"),
