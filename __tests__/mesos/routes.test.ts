@@ -402,7 +402,7 @@ describe("the routers of a cluster", () => {
     const rules = (role: string) =>
       locals[Object.keys(locals).find((id) => id.includes(`${role}Rules`)) as string];
     const lines = [
-      'iifname "weave" tcp dport { 80, 443 } accept',
+      'iifname { "weave", "datapath" } tcp dport { 80, 443 } accept',
       "ip saddr { 192.0.2.0/24 } tcp dport 80 accept",
       "ip saddr { 192.0.2.0/24 } tcp dport 443 accept",
       "meta l4proto 112 accept",

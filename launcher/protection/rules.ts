@@ -12,7 +12,7 @@
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
 import { createHash } from "crypto";
-import { METRICS_PORT, ROUTER_PORTS } from "../../lib/mesos/node/ports";
+import { METRICS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
 import { isOnHost, type Member } from "./members";
 import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 
@@ -123,7 +123,7 @@ function onAgent(member: Member, permissions: Permissions, addresses: Addresses)
     arriving: [
       noteReconnect('iifname "lo"', member, permissions),
       // The cluster's firewall decides who reaches a host port from other networks.
-      'iifname != "weave" accept',
+      `iifname != ${WEAVE_INTERFACES} accept`,
       // Other agents do not know the address of this one's bridge, so their rules cannot close it.
       ...arriving(permissions, "ip daddr $agent "),
     ],

@@ -166,13 +166,14 @@ describe("HostCluster", () => {
         "table inet cdktf_mesos {",
         "chain input {",
         "type filter hook input priority filter; policy drop;",
+        "udp dport 6784 meta ipsec missing drop",
         "ct state established,related accept",
         'iifname "lo" accept',
         "meta l4proto { icmp, ipv6-icmp, igmp } accept",
         "udp dport { 68, 546 } accept",
         "tcp dport $ssh_ports accept",
         ...[5050, 2181, 2888, 3888].map(
-          (port) => `iifname "weave" ip saddr 10.40.0.0/13 tcp dport ${port} accept`,
+          (port) => `iifname { "weave", "datapath" } ip saddr 10.40.0.0/13 tcp dport ${port} accept`,
         ),
         "tcp dport 6783 accept",
         "udp dport 6783-6784 accept",
@@ -182,6 +183,30 @@ describe("HostCluster", () => {
         "",
       ]);
     });
+
+    it.each([
+      ["tasks", "10.32.0.0/13"],
+      ["nodes", "10.40.0.0/13"],
+    ])("lets %s reach the host ports of agents", (_, range) => {
+      expect(rulesOf(TerraformStack.of(hostCluster()), "Agent")).toContain(
+        `iifname { "weave", "datapath" } ip saddr ${range} tcp dport { 80, 31000-32000 } accept`,
+      );
+    });
+
+    it.each([true, false])(
+      "keeps Weave's switch from answering ARP on live hosts, with firewall: %s",
+      (firewall) => {
+        const { resource } = JSON.parse(Testing.synth(TerraformStack.of(hostCluster({ firewall }))));
+        const steps = Object.entries<object>(resource.null_resource).filter(([id]) =>
+          id.includes("_Firewall_"),
+        );
+
+        expect(steps).toHaveLength(3);
+        for (const [, step] of steps) {
+          expect(JSON.stringify(step)).toContain("sudo sysctl --quiet net.ipv4.conf.datapath.arp_ignore=1");
+        }
+      },
+    );
 
     it("opens a port of the agents to networks, later too", () => {
       const cluster = hostCluster();
@@ -217,11 +242,13 @@ describe("HostCluster", () => {
       },
     );
 
-    it("is taken away on request", () => {
+    it("only keeps strangers from Weave's fast data path, if the owner has a firewall", () => {
       const stack = TerraformStack.of(hostCluster({ firewall: false }));
 
-      expect(rulesOf(stack, "Agent")).toBe("");
-      expect(Testing.synth(stack).match(/bin\/firewall \w+/g)).toEqual(Array(3).fill("bin/firewall open"));
+      for (const role of ["Master", "Agent"] as const)
+        expect(rulesOf(stack, role)).toMatch(
+          /policy accept;\s+udp dport 6784 meta ipsec missing drop\s+\}\s+\}\s+$/,
+        );
     });
 
     it("does not open a port of Mesos", () => {

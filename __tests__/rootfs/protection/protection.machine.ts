@@ -119,6 +119,23 @@ describe("an agent with protected tasks", () => {
     expect(await agent.reached("web", [`${OTHER_AGENT}:5051`, OUTSIDE])).toEqual([OUTSIDE]);
   });
 
+  it("closes a protected host port also to packets that arrive at Weave's switch", async () => {
+    const stranger = "10.47.0.2";
+    await agent.run(
+      undefined,
+      `ip link add name datapath up type veth peer name switch netns outside
+      ip address add 10.47.0.1/24 dev datapath
+      printf '%s\\n' 'address add ${stranger}/24 dev switch' 'link set switch up' | ip -netns outside -batch -`,
+    );
+    try {
+      const targets = ["10.47.0.1:31000", "10.47.0.1:31001"];
+
+      expect(await agent.reached("outside", targets)).toEqual(["10.47.0.1:31001"]);
+    } finally {
+      await agent.run(undefined, "ip link delete datapath");
+    }
+  });
+
   it("drops IPv6 from and to a protected task", async () => {
     const [db, open] = ["fe80::2%eth0:5432", "fe80::4%eth0:8080"];
 

@@ -56,8 +56,9 @@ export async function listensAsDocumented({ masters, agents }: LabCluster): Prom
   }
 }
 
+/** The simulated Weave has a link of the same name, at the other port. */
 async function hasFastPath(machine: LabMachine): Promise<boolean> {
-  return (await mustSucceed(machine, "ls", "/sys/class/net")).includes("vxlan-6784");
+  return (await mustSucceed(machine, "ip", "-details", "link")).includes("dstport 6784");
 }
 
 /** Ports on which machines of a role are expected to listen. */

@@ -25,7 +25,7 @@ import { keepWeaveRange } from "../live-cluster-rules/weave-range";
 import { HostVolumes } from "../volumes/host-volumes";
 import type { HostVolumeProps, IVolume } from "../volumes/volume";
 import type { PlannedHost } from "./cluster-host";
-import { nftablesRules, portsToOpen } from "./host-firewall";
+import { nftablesRules, portsToOpen, weaveOnlyRules } from "./host-firewall";
 import { HostPeers } from "./host-peers";
 import { type HostPlan, planHosts } from "./host-plan";
 import { removeAgents, removeMaster } from "./host-removal";
@@ -229,7 +229,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
       );
     }
-    const rules = props.firewall === false ? undefined : this.createRules();
+    const rules = this.createRules(props);
     const removalProps = { ssh, forget, gone, dependsOn };
     const setUp = (role: NodeRole, host: PlannedHost, removal: ITerraformDependable) =>
       new HostSetup(this, host.id, {
@@ -237,7 +237,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         host,
         ssh,
         removal,
-        firewall: rules?.[role],
+        firewall: rules[role],
         traffic: Lazy.stringValue({
           produce: () =>
             hostTraffic(host, this.plan, this.open, this.routers.options, this.routers.published.all),
@@ -275,10 +275,11 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** References to the rules of each role's firewall. Ports may still be opened later. */
-  private createRules(): Record<NodeRole, string> {
+  private createRules({ firewall = true }: HostClusterProps): Record<NodeRole, string> {
     const { taskRange: tasks, nodeRange: nodes } = this.plan;
     const refer = (id: string, role: Role) => {
-      const produce = () => nftablesRules(role, { tasks, nodes }, this.open, this.routers.options);
+      const produce = () =>
+        firewall ? nftablesRules(role, { tasks, nodes }, this.open, this.routers.options) : weaveOnlyRules();
       return new TerraformLocal(this, id, Lazy.stringValue({ produce })).asString;
     };
     return { master: refer("MasterRules", "masters"), agent: refer("AgentRules", "agents") };

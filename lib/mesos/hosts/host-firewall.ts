@@ -1,12 +1,14 @@
 import { Fn, Token } from "cdktf";
 import { AGENT_PORTS } from "../placement/host-ports";
 import {
+  FAST_PATH_PORT,
   METRICS_PORT,
   type OpenPort,
   PORT_RULES,
   type PortRule,
   type Role,
   ROUTER_PORTS,
+  WEAVE_INTERFACES,
 } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
 import type { ClusterPort } from "../routes/published-ports";
@@ -20,16 +22,16 @@ export interface HostRanges {
   readonly nodes: string;
 }
 
-/**
- * Ports at which tasks reach agents: Mesos, to register their executors, Mesos-DNS, metrics, and other tasks on the agent's network.
- */
-const FOR_TASKS = [
-  "tcp dport 5051",
-  "tcp dport 53",
-  "udp dport 53",
-  `tcp dport ${METRICS_PORT}`,
-  `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`,
-];
+/** Weave drops unencrypted packets only if they come from its peers. This rule is the first, as a forged one may belong to a known flow. */
+const ONLY_IPSEC = `udp dport ${FAST_PATH_PORT} meta ipsec missing drop`;
+
+const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
+
+/** The ports of tasks with `hostPorts`. */
+const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`;
+
+/** Ports at which tasks reach agents: Mesos, to register their executors, Mesos-DNS, and metrics. */
+const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport ${METRICS_PORT}`];
 
 /**
  * Rules of nftables for hosts of a role, made from the table of ports.
@@ -46,23 +48,36 @@ export function nftablesRules(
   router?: RouterOptions,
 ): string {
   const lines = [
+    ONLY_IPSEC,
     "ct state established,related accept",
     'iifname "lo" accept',
     "meta l4proto { icmp, ipv6-icmp, igmp } accept",
     "udp dport { 68, 546 } accept",
     "tcp dport $ssh_ports accept",
     ...ownRules(role).map((rule) =>
-      isWeave(rule) ? `${match(rule)} accept` : `iifname "weave" ip saddr ${nodes} ${match(rule)} accept`,
+      isWeave(rule) ? `${match(rule)} accept` : `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`,
     ),
-    ...(role === "agents" ? FOR_TASKS : []).map((port) => `iifname "weave" ip saddr ${tasks} ${port} accept`),
+    ...(role === "agents" ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
+    ...(role === "agents" ? [tasks, nodes] : []).map(
+      (range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`,
+    ),
     ...(role === "agents" && router ? routerRules(router) : []),
     ...(role === "agents" ? open : []).flatMap(({ id, port, cidrs, why }) => [
       `# ${why}`,
       `ip saddr { ${listed(cidrs)} } tcp dport ${port} accept comment "${id}"`,
     ]),
   ];
+  return inputTable("drop", lines);
+}
+
+/** Rules for hosts that their owner's firewall closes. They only keep strangers out of Weave's network. */
+export function weaveOnlyRules(): string {
+  return inputTable("accept", [ONLY_IPSEC]);
+}
+
+function inputTable(policy: "accept" | "drop", lines: readonly string[]): string {
   const table = "table inet cdktf_mesos";
-  const chain = ["type filter hook input priority filter; policy drop;", ...lines];
+  const chain = [`type filter hook input priority filter; policy ${policy};`, ...lines];
   return [
     // an empty table first, so that there is always one to delete
     ...[table, `delete ${table}`, `${table} {`, "  chain input {"],
@@ -74,7 +89,7 @@ export function nftablesRules(
 /** Masters ask the routers, tasks may use routes, and agents agree on who has the shared address. */
 function routerRules({ sharedAddress }: RouterOptions): string[] {
   return [
-    `iifname "weave" tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
+    `${FROM_WEAVE} tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
     ...(sharedAddress === undefined ? [] : [`meta l4proto ${VRRP} accept`]),
   ];
 }

@@ -23,8 +23,8 @@ export interface HostSetupProps {
   readonly settings: string;
   /** Reference to the archive with all its files. */
   readonly files: string;
-  /** Reference to the rules of its firewall; none if its owner takes care of that. */
-  readonly firewall?: string;
+  /** Reference to the rules of its firewall. */
+  readonly firewall: string;
   /** Text of the file with the traffic that its owner's firewall must allow. */
   readonly traffic: string;
   readonly ssh: ResolvedSshAccess;
@@ -110,16 +110,12 @@ export class HostSetup extends Construct {
     });
   }
 
-  /** It stays without rules too: only then are rules from before taken away. */
   private createFirewall(after: NullResource[]): NullResource {
     const { host, ssh, firewall: rules, traffic } = this.props;
     return new NullResource(this, "Firewall", {
-      triggers: { rules: rules === undefined ? "none" : Fn.sha256(rules), instance_id: host.instanceId },
+      triggers: { rules: Fn.sha256(rules), instance_id: host.instanceId },
       dependsOn: after,
-      provisioners: onNode(this, ssh, host.machine, [
-        ...check(traffic),
-        ...(rules === undefined ? OPEN : close(rules)),
-      ]),
+      provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...load(rules)]),
     });
   }
 }
@@ -131,15 +127,28 @@ function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
     { type: "file", content: traffic, destination: file },
     {
       type: "remote-exec",
-      inline: [`if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`],
+      inline: [
+        ...SILENCE_SWITCH,
+        `if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`,
+      ],
     },
   ];
 }
 
-const OPEN: RemoteExecProvisioner[] = [{ type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall open`] }];
+/** Without this setting, packets from Weave's network may arrive at its switch. An owner's firewall allows only those at its bridge. */
+const SILENT_SWITCH = "net.ipv4.conf.datapath.arp_ignore";
+const SYSCTL_FILE = "/etc/sysctl.d/60-cdktf-mesos.conf";
+
+/** Adds that setting on hosts that an earlier release has set up. The file goes with their node. */
+const SILENCE_SWITCH = [
+  "if [ -e /sys/class/net/datapath ]; then",
+  `  grep -qs ${SILENT_SWITCH} ${SYSCTL_FILE} || echo '-${SILENT_SWITCH} = 1' | sudo tee -a ${SYSCTL_FILE} >/dev/null`,
+  `  sudo sysctl --quiet ${SILENT_SWITCH}=1`,
+  "fi",
+];
 
 /** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
-function close(rules: string): (FileProvisioner | RemoteExecProvisioner)[] {
+function load(rules: string): (FileProvisioner | RemoteExecProvisioner)[] {
   const file = `${UPLOADS}/firewall.nft`;
   return [
     { type: "file", content: rules, destination: file },

@@ -33,6 +33,15 @@ export const BALANCED_DNS_PORT = 6785;
 /** Port where an agent serves the metrics of Mesos and Weave to its own tasks. */
 export const METRICS_PORT = 6781;
 
+/** UDP port of Weave's fast data path, which is VXLAN. */
+export const FAST_PATH_PORT = 6784;
+
+/**
+ * The interfaces at which packets from Weave's network arrive, as a set of nftables. `datapath` is the switch of the fast data path. It
+ * gets broadcasts, and the packets of anyone to whom it has answered ARP.
+ */
+export const WEAVE_INTERFACES = '{ "weave", "datapath" }';
+
 /** A TCP port of the agents that is open to networks. */
 export interface OpenPort {
   readonly id: string;
@@ -131,7 +140,7 @@ function weaveRules(to: Role): PortRule[] {
     {
       id: "WeaveData",
       protocol: "udp",
-      ports: [6783, 6784],
+      ports: [6783, FAST_PATH_PORT],
       why: "Weave carries the packets of tasks between machines",
       ...weave,
     },

@@ -109,7 +109,7 @@ export class LabNamespace {
       "--ctstate",
       "NEW",
     ];
-    const weave = ["--protocol", "udp", "--dport", "6784"];
+    const weave = ["--protocol", "udp", "--dport", "6783"];
     const toRouter = ["!", "--source", subnet, "--match", "addrtype", "--dst-type", "LOCAL"];
     const passedOn = ["--match", "conntrack", "--ctstate", "DNAT"];
     for (const rule of [

@@ -5,7 +5,7 @@ import { API, apiServer } from "./api";
 import { routerFlags } from "./flags";
 import { Ipam } from "./ipam";
 import { Mesh } from "./mesh";
-import { checkBridges, Overlay, peerName } from "./overlay";
+import { checkBridges, hasSwitch, Overlay, peerName } from "./overlay";
 
 /** Time between two heartbeats, in milliseconds, as in the real router. */
 const HEARTBEAT_MS = 10_000;
@@ -21,7 +21,7 @@ function main(): void {
   const { range, subnetText, init, peers, connLimit, mtu, database, name = peerName() } = flags;
   const { WEAVE_PASSWORD: password = "" } = process.env;
   checkBridges(flags.noFastdp, flags.dockerBridge);
-  const overlay = new Overlay(name, mtu, subnetText);
+  const overlay = new Overlay(name, mtu, subnetText, !flags.noFastdp && hasSwitch());
   installPlugin();
   fs.mkdirSync(path.dirname(database), { recursive: true });
   const nick = os.hostname();

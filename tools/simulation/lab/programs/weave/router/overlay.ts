@@ -7,19 +7,26 @@ import * as fs from "node:fs";
 const BRIDGE = "weave";
 const TUNNEL = "vxlan-6784";
 
-/** Port and id of the tunnel, the same as in real Weave. */
-const TUNNEL_PORT = 6784;
+/** Port of the tunnel. It does not encrypt, so it has the port of real Weave's slower path: hosts take only IPsec at the other one. */
+const TUNNEL_PORT = 6783;
 const TUNNEL_ID = 6784;
 
 /** Port at which nobody answers. */
 const DISCARD_PORT = 9;
 
+/** The switch of the fast data path, and the two ends of its link to the bridge. */
+const [SWITCH, AT_SWITCH, AT_BRIDGE] = ["datapath", "vethwe-datapath", "vethwe-bridge"];
+
 const EVERY_MAC = "00:00:00:00:00:00";
 
 /** The data path between machines: a bridge that a VXLAN joins with the bridges of all connected peers. */
 export class Overlay {
-  /** Creates the bridge, or uses the existing one. */
-  constructor(name: string, mtu: number, subnet: string) {
+  /**
+   * Creates the bridge, or uses the existing one.
+   *
+   * @param isFast whether packets pass Open vSwitch
+   */
+  constructor(name: string, mtu: number, subnet: string, isFast: boolean) {
     if (!exists(BRIDGE)) ip("link", "add", BRIDGE, "mtu", String(mtu), "address", name, "type", "bridge");
     if (exists(TUNNEL)) ip("link", "delete", TUNNEL);
     ip(
@@ -39,7 +46,8 @@ export class Overlay {
       // the kernel spoils the checksum when such a router changes the address
       "noudpcsum",
     );
-    ip("link", "set", TUNNEL, "master", BRIDGE, "up");
+    if (isFast) connectBySwitch(mtu);
+    else ip("link", "set", TUNNEL, "master", BRIDGE, "up");
     ip("link", "set", BRIDGE, "up");
     // as real Weave: in front of the machine's own rules, and never among legacy ones
     rule("filter", "FORWARD", "-i", BRIDGE, "-j", "ACCEPT");
@@ -83,6 +91,28 @@ export class Overlay {
   }
 }
 
+/** Whether this machine can have a fast data path. A container cannot: its kernel and its modules are the host's. */
+export function hasSwitch(): boolean {
+  return fs.existsSync("/usr/bin/ovs-dpctl");
+}
+
+/** Puts the kernel's Open vSwitch between the bridge and the tunnel. As in real Weave, the switch's own interface is up and gets broadcasts. */
+function connectBySwitch(mtu: number): void {
+  if (!exists(SWITCH)) {
+    const size = ["mtu", String(mtu)];
+    ip("link", "add", AT_SWITCH, ...size, "type", "veth", "peer", "name", AT_BRIDGE, ...size);
+    ip("link", "set", AT_BRIDGE, "master", BRIDGE, "up");
+    run("ovs-dpctl", "add-dp", SWITCH, `${AT_SWITCH},port_no=1`);
+  }
+  if (run("ovs-dpctl", "show", SWITCH).includes("port 2:")) run("ovs-dpctl", "del-if", SWITCH, "2");
+  run("ovs-dpctl", "add-if", SWITCH, `${TUNNEL},port_no=2`);
+  for (const link of [SWITCH, AT_SWITCH, TUNNEL]) ip("link", "set", link, "up");
+  run("ovs-dpctl", "del-flows", SWITCH);
+  for (const [from, to] of ["1,2", "0,2", "0,1"].entries())
+    for (const type of ["eth_type(0x0800),ipv4()", "eth_type(0x0806),arp()"])
+      run("ovs-dpctl", "add-flow", SWITCH, `in_port(${from}),eth(),${type}`, to);
+}
+
 /** Name of this machine among its peers: the MAC address of its bridge, derived from the machine's id. */
 export function peerName(): string {
   const id = fs.readFileSync("/etc/machine-id", "utf8").trim();
@@ -97,7 +127,7 @@ export function peerName(): string {
  * @see https://github.com/weaveworks/weave/blob/v2.8.1/net/bridge.go
  */
 export function checkBridges(noFastdp: boolean, dockerBridge: string | undefined): void {
-  if (exists(BRIDGE) && !noFastdp) {
+  if (exists(BRIDGE) && !exists(SWITCH) && !noFastdp) {
     throw new Error(
       'Existing bridge type "bridge" is different than requested "bridged_fastdp". ' +
         "Please do 'weave reset' and try again",

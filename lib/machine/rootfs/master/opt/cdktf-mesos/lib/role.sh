@@ -16,7 +16,7 @@ ROLE_OPTIONS=(TLS_AUTHORITY_KEY)
 role_configure() {
   node_write "$NODE_ETC/zoo.cfg" 0644 zoo_cfg
   node_write /var/lib/zookeeper/myid 0644 echo "$MASTER_ID"
-  sysctl --quiet --load=/etc/sysctl.d/60-cdktf-mesos.conf
+  sysctl --quiet --ignore --load=/etc/sysctl.d/60-cdktf-mesos.conf
 }
 
 role_resolver() {
