@@ -145,6 +145,19 @@ describe("create-zookeeper-root", () => {
     expect(sandbox.calls("timeout").flat().join(" ")).not.toContain("s3cret");
   });
 
+  it("gives a slow client more time", async () => {
+    zkCli(`Created /mesos\n${OWN_ACL}`);
+    sandbox.command(
+      "timeout",
+      `if [[ $* == *srvr ]]; then echo 'Mode: leader'; elif (($1 < 60)); then exit 124; else exec "\${@:2}"; fi`,
+    );
+
+    expect(await create()).toMatchObject({
+      code: 0,
+      stderr: `${WAITING}create-zookeeper-root: ZooKeeper's client has not finished in 20 s\n`,
+    });
+  });
+
   it("is content with what it has made before", async () => {
     zkCli(`Node already exists: /mesos\n${OWN_ACL}`);
 

@@ -279,6 +279,20 @@ describe("node-status", () => {
       expect(sandbox.calls("getent")).toHaveLength(2);
     });
 
+    it("pauses longer after a round that has used much of the processor", async () => {
+      machine("agent");
+      const tried = sandbox.path("tried");
+      const busy = "perl -e '1 until (times)[0] + (times)[1] >= 1'";
+      sandbox.command(
+        "getent",
+        `[[ -e '${tried}' ]] || { touch '${tried}'; ${busy}; exit 2; }; echo 10.0.0.4`,
+      );
+      sandbox.command("sleep", "");
+
+      expect(await sandbox.node("node-status", "--wait", "600")).toMatchObject({ code: 0 });
+      expect(sandbox.calls("sleep")).toEqual([[expect.stringMatching(/^([2-9]|\d\d)$/)]]);
+    });
+
     it("shows in the end the log of what is not well, and of nothing else", async () => {
       machine("agent", { "5051/state": "exit 7" });
       sandbox.command("systemctl", "echo active");

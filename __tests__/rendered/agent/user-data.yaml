@@ -93,12 +93,12 @@
   {
    "path": "/opt/cdktf-mesos/lib/status.sh",
    "permissions": "0644",
-   "content": "STATUS_CHECKS=()\nSTATUS_STARTING=\nstatus_add() {\nSTATUS_CHECKS+=(\"$1\" \"$2\" \"${3//$'\\n'/; }\")\n}\nstatus_ask() {\nlocal name=$1 outcome=ok detail\nshift\ndetail=$(\"$@\" 2>&1) || outcome=waiting\nstatus_add \"$name\" \"$outcome\" \"${detail:-no answer}\"\n}\nstatus_unit() {\nlocal unit=$1 state words\nstate=$(systemctl show --property=ActiveState --value \"$unit.service\")\nif [[ $state == active ]]; then\nstatus_ask \"$@\"\nelse\nif [[ $state == activating ]]; then STATUS_STARTING=$unit; fi\nwords=$(journalctl --quiet --lines 1 --output cat --no-pager \"_SYSTEMD_UNIT=$unit.service\") || true\nstatus_add \"$unit\" waiting \"$state${words:+, last words: $words}\"\nfi\n}\nstatus_has() {\nlocal i\nfor ((i = 1; i < ${#STATUS_CHECKS[@]}; i += 3)); do\nif [[ ${STATUS_CHECKS[i]} == \"$1\" ]]; then return; fi\ndone\nreturn 1\n}\nstatus_is_ok() {\n! status_has waiting && ! status_has failed\n}\nstatus_await_start() {\nfor _ in {1..16}; do\n[[ $STATUS_STARTING && $(systemctl show --property=ActiveState --value \"$STATUS_STARTING.service\") == activating ]] || break\nsleep 0.25\ndone\n}\nstatus_is_settled() {\nstatus_await_start\nSTATUS_CHECKS=() STATUS_STARTING=\n\"$@\"\nstatus_is_ok || status_has failed\n}\nstatus_main() {\nlocal json='' seconds=0\nwhile [[ ${1:-} == --* ]]; do\ncase $1 in\n--json) json=1 ;;\n--wait)\n[[ ${2:-} =~ ^[0-9]+$ ]] || usage\nseconds=$2\nshift\n;;\n*) usage ;;\nesac\nshift\ndone\nwait_until \"$seconds\" status_is_settled checks \"$@\" || true\nif [[ -n $json ]]; then report_json; else report_text; fi\nif status_is_ok; then return; fi\nif ((seconds > 0)); then report_tails >&2; fi\nreturn 1\n}\n"
+   "content": "STATUS_CHECKS=()\nSTATUS_STARTING=\nSTATUS_USED=\nstatus_add() {\nSTATUS_CHECKS+=(\"$1\" \"$2\" \"${3//$'\\n'/; }\")\n}\nstatus_ask() {\nlocal name=$1 outcome=ok detail\nshift\ndetail=$(\"$@\" 2>&1) || outcome=waiting\nstatus_add \"$name\" \"$outcome\" \"${detail:-no answer}\"\n}\nstatus_unit() {\nlocal unit=$1 state words\nstate=$(systemctl show --property=ActiveState --value \"$unit.service\")\nif [[ $state == active ]]; then\nstatus_ask \"$@\"\nelse\nif [[ $state == activating ]]; then STATUS_STARTING=$unit; fi\nwords=$(journalctl --quiet --lines 1 --output cat --no-pager \"_SYSTEMD_UNIT=$unit.service\") || true\nstatus_add \"$unit\" waiting \"$state${words:+, last words: $words}\"\nfi\n}\nstatus_has() {\nlocal i\nfor ((i = 1; i < ${#STATUS_CHECKS[@]}; i += 3)); do\nif [[ ${STATUS_CHECKS[i]} == \"$1\" ]]; then return; fi\ndone\nreturn 1\n}\nstatus_is_ok() {\n! status_has waiting && ! status_has failed\n}\nstatus_rest() {\nlocal stat used seconds\nread -ra stat </proc/$$/stat\nused=$((stat[15] + stat[16]))\nseconds=$(((used - ${STATUS_USED:-$used}) * 3 / 100 - 1))\nSTATUS_USED=$used\nif ((seconds > 0)); then sleep \"$((seconds < 30 ? seconds : 30))\"; fi\n}\nstatus_await_start() {\nfor _ in {1..16}; do\n[[ $STATUS_STARTING && $(systemctl show --property=ActiveState --value \"$STATUS_STARTING.service\") == activating ]] || break\nsleep 0.25\ndone\n}\nstatus_is_settled() {\nstatus_rest\nstatus_await_start\nSTATUS_CHECKS=() STATUS_STARTING=\n\"$@\"\nstatus_is_ok || status_has failed\n}\nstatus_main() {\nlocal json='' seconds=0\nwhile [[ ${1:-} == --* ]]; do\ncase $1 in\n--json) json=1 ;;\n--wait)\n[[ ${2:-} =~ ^[0-9]+$ ]] || usage\nseconds=$2\nshift\n;;\n*) usage ;;\nesac\nshift\ndone\nwait_until \"$seconds\" status_is_settled checks \"$@\" || true\nif [[ -n $json ]]; then report_json; else report_text; fi\nif status_is_ok; then return; fi\nif ((seconds > 0)); then report_tails >&2; fi\nreturn 1\n}\n"
   },
   {
    "path": "/etc/sysctl.d/60-cdktf-mesos.conf",
    "permissions": "0644",
-   "content": "vm.max_map_count = 1048576\n"
+   "content": "vm.max_map_count = 1048576\n-net.ipv4.conf.datapath.arp_ignore = 1\n"
   },
   {
    "path": "/opt/cdktf-mesos/lib/checks.sh",
@@ -128,7 +128,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1\"\nNODE_GENERATION=\"d2e6835cab26\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4\"\nMESOS_QUORUM=\"1\"\nMESOS_RESOURCES=\"cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1\"\nNODE_GENERATION=\"551271d4cffa\"\nNODE_ROLE=\"agent\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [
