@@ -1,7 +1,7 @@
 import { TASK_DOMAIN } from "../../lib/mesos/task-definitions/task-domain";
 import type { Lab } from "../../tools/simulation/lab";
-import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab/machine";
-import { within } from "../../tools/simulation/lab/within";
+import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab";
+import { stretched, within } from "../../tools/simulation/lab/within";
 import { differences, type MesosState, type MesosTaskState, type Served, served } from "./cluster-state";
 
 /**
@@ -24,16 +24,26 @@ const FAILED_UNITS = ["list-units", "--plain", "--no-legend", "--state=failed", 
 const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mesos/secrets/curl "$1:5050/state"`;
 
 /**
- * Runs a command in namespaces of a task. Arguments: the task's id, options of nsenter, `--` and the command.
+ * Sets `pid` to a process of the task whose id is the first argument, and drops that argument.
  *
  * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id.
  */
-const IN_CONTAINER = `
+const FIND_TASK = `
 pid=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n | tail -n 1 | cut -d / -f 3)
 [ -n "$pid" ] || { echo "no process of $1" >&2; exit 99; }
 while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$child; done
-shift
+shift`;
+
+/** Joins the control group of that process. */
+const JOIN_GROUP = `
+group=$(cut -d : -f 3 "/proc/$pid/cgroup") || { echo "nsenter: cannot open /proc/$pid" >&2; exit 1; }
+echo $$ >"/sys/fs/cgroup$group/cgroup.procs" || exit 99`;
+
+/** Runs a command in its namespaces. Arguments: options of nsenter, `--` and the command. */
+const ENTER = `
 exec nsenter --target "$pid" "$@"`;
+
+const CONTAINER = ["--mount", "--net", "--root", "--wd", "--"];
 
 const ENTER_TRIES = 10;
 
@@ -46,7 +56,11 @@ export class LabCluster {
   public deployEnv: Readonly<Record<string, string>> = {};
   private before: Served = {};
 
-  constructor(private readonly lab: Lab) {}
+  /** @param checkApplication throws an error unless the application answers with all its data */
+  constructor(
+    private readonly lab: Lab,
+    public readonly checkApplication: () => Promise<void> = async () => undefined,
+  ) {}
 
   /** The masters, sorted by name. */
   public get masters(): LabMachine[] {
@@ -119,6 +133,7 @@ export class LabCluster {
     if (running.length === this.all.length) await this.untilClusterHealthy();
     await this.untilServing();
     await Promise.all(this.masters.filter((master) => master.running).map(noneFailed));
+    await this.checkApplication();
   }
 
   /**
@@ -157,7 +172,7 @@ export class LabCluster {
     const counts = [this.agents.length, this.masters.length].map(String);
     const [first] = this.masters;
     if (first !== undefined)
-      await mustSucceed(first, CLUSTER_STATUS, "--wait", String(RECOVERY_SEC), ...counts);
+      await mustSucceed(first, CLUSTER_STATUS, "--wait", String(stretched(RECOVERY_SEC)), ...counts);
   }
 
   private machines(role: string): LabMachine[] {
@@ -206,7 +221,21 @@ export function inContainer(
   task: string,
   ...command: string[]
 ): Promise<LabCommandResult> {
-  return enter(machine, task, "--mount", "--net", "--root", "--wd", "--", ...command);
+  return enter(machine, ENTER, task, ...CONTAINER, ...command);
+}
+
+/** The same, and also in its control group, so that its limits and the rules for `hostPorts` apply. */
+export function asTask(machine: LabMachine, task: string, ...command: string[]): Promise<LabCommandResult> {
+  return enter(machine, JOIN_GROUP + ENTER, task, ...CONTAINER, ...command);
+}
+
+/** Runs a program of the machine in the control group of a task. */
+export function inGroupOf(
+  machine: LabMachine,
+  task: string,
+  ...command: string[]
+): Promise<LabCommandResult> {
+  return enter(machine, JOIN_GROUP + ENTER, task, "--", ...command);
 }
 
 /** Runs a program of the machine on the network of a task. */
@@ -215,13 +244,13 @@ export function inNetworkOf(
   task: string,
   ...command: string[]
 ): Promise<LabCommandResult> {
-  return enter(machine, task, "--net", "--", ...command);
+  return enter(machine, ENTER, task, "--net", "--", ...command);
 }
 
-/** Runs {@link IN_CONTAINER}, and again if it chose a short-lived process that ended before the command began. */
-async function enter(machine: LabMachine, ...args: string[]): Promise<LabCommandResult> {
+/** Runs a script after {@link FIND_TASK}, and again if that chose a short-lived process that ended before the command began. */
+async function enter(machine: LabMachine, script: string, ...args: string[]): Promise<LabCommandResult> {
   for (let tries = 1; ; tries++) {
-    const result = await bash(machine, IN_CONTAINER, ...args);
+    const result = await bash(machine, FIND_TASK + script, ...args);
     if (tries === ENTER_TRIES || !result.stderr.startsWith("nsenter: cannot open /proc/")) return result;
   }
 }
@@ -229,7 +258,7 @@ async function enter(machine: LabMachine, ...args: string[]): Promise<LabCommand
 async function untilNodeHealthy(machine: LabMachine): Promise<void> {
   // a machine that was just switched on cannot run commands yet
   await within(RECOVERY_SEC, `machine ${machine.address}`, async () => {
-    await mustSucceed(machine, STATUS, "--wait", "30");
+    await mustSucceed(machine, STATUS, "--wait", String(stretched(30)));
   });
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Argument, Command, InvalidArgumentError } from "commander";
-import { programsOption, systemOption } from "../../tools/commands/lab";
+import { programsOption, systemOption, virtualOption } from "../../tools/commands/lab";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { onInterrupt } from "../../tools/terminal/interrupt";
 import { textTable } from "../../tools/terminal/text-table";
@@ -19,6 +19,7 @@ import { outcomeLine } from "./outcome";
 import { keepHosts, OWN_HOSTS } from "./hosts/part";
 import { DECLARED_CONNECTIONS } from "./isolation/part";
 import { COUNTED_RUNS } from "./jobs/part";
+import { REAL_KERNEL } from "./kernel/part";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/part";
 import { SERVED_ROUTES } from "./routes/part";
@@ -47,6 +48,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   alerts: SENT_ALERTS,
   upgrades: UPGRADES,
   firewalls: OWNERS_FIREWALLS,
+  kernel: REAL_KERNEL,
 };
 
 /** Drills that had other names, which still work. */
@@ -76,8 +78,9 @@ Parts, each in a lab of its own:
   alerts     stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
   upgrades   takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
   firewalls  deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
+  kernel     runs a web program and PostgreSQL on two virtual machines, and checks firewall, limits and data through restarts and a power cut
 
-Instances are Debian machines booted by systemd-nspawn on this host: docs/contributing/lab.md. At the end everything
+Instances are Debian machines booted by systemd-nspawn or qemu on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.
 
 Needs Debian, root and terraform; it installs the Debian packages it needs. No account.
@@ -89,7 +92,10 @@ Examples:
   $ sudo npm run drills -- drills --programs ~/mesos-programs      # with a real Mesos
   $ sudo npm run drills -- --masters 1 --agents 2 --only traffic agent-reboots`;
 
-interface Options extends Pick<RunOptions, "masters" | "agents" | "only" | "hours" | "system" | "programs"> {
+interface Options extends Pick<
+  RunOptions,
+  "masters" | "agents" | "only" | "hours" | "system" | "virtual" | "programs"
+> {
   readonly keep?: boolean;
   readonly list?: boolean;
   readonly write?: boolean;
@@ -117,6 +123,7 @@ function command(): Command {
       wholeNumber,
     )
     .addOption(systemOption())
+    .addOption(virtualOption())
     .addOption(programsOption())
     .option("--list", "list the drills")
     .option("--write", "update the figures in docs/contributing/lab.md from each part that passes")

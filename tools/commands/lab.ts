@@ -32,6 +32,7 @@ interface Options {
   readonly agents: number;
   readonly keep?: boolean;
   readonly system: SystemName;
+  readonly virtual?: boolean;
   readonly programs?: string;
   readonly image: readonly string[];
   readonly build: boolean;
@@ -42,6 +43,14 @@ export function systemOption(): Option {
   return new Option("--system <name>", "operating system of the machines")
     .choices(Object.keys(SYSTEMS))
     .default(DEFAULT_SYSTEM);
+}
+
+/** The option `--virtual`, which gives each machine its own kernel. */
+export function virtualOption(): Option {
+  return new Option(
+    "--virtual",
+    "boot Debian's kernel in qemu instead of containers; about 20 times slower if this host has no KVM",
+  );
 }
 
 /** The option `--programs`, which makes machines install real programs. */
@@ -64,6 +73,7 @@ export const command: Command = new Command("lab")
   .option("--masters <number>", "number of masters of the Sock Shop app on AWS", count, 1)
   .option("--agents <number>", "number of agents of the Sock Shop app on AWS", count, 2)
   .addOption(systemOption())
+  .addOption(virtualOption())
   .addOption(programsOption())
   .addOption(imageOption())
   .addOption(noBuildOption())

@@ -3,7 +3,6 @@ import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { plural } from "../../../tools/terminal/plural";
 import { isServing, type MesosState } from "../cluster-state";
 import { bash, type LabCluster } from "../lab-cluster";
-import { bootOf } from "../cluster/recoveries";
 
 /** A service with several replicas, and a page that every replica must serve. */
 export interface Visited {
@@ -117,7 +116,7 @@ class Customers {
 }
 
 function placeOf(machine: LabMachine): string {
-  return `${machine.id} ${bootOf(machine)}`;
+  return `${machine.id} ${machine.bootId}`;
 }
 
 function addressesOf({ frameworks }: MesosState, service: string): string[] {

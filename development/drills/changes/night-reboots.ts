@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { bootOf } from "../cluster/recoveries";
 import { bash, mustSucceed } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
 
@@ -20,8 +19,8 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   const { cluster } = shop;
   const [first] = cluster.masters as [LabMachine];
   await shop.deploy({}, { rebootHours: hoursAroundNow() });
-  const boots = new Map(cluster.all.map((machine) => [machine, bootOf(machine)]));
-  const kept = () => [...boots].filter(([machine, boot]) => bootOf(machine) === boot).map(([one]) => one);
+  const boots = new Map(cluster.all.map((machine) => [machine, machine.bootId]));
+  const kept = () => [...boots].filter(([machine, boot]) => machine.bootId === boot).map(([one]) => one);
   for (const machine of cluster.all) await mustSucceed(machine, "touch", FLAG);
   await untilStatusShows(shop, /was postponed: a deploy/);
   await backdate(first, 60, `${PLAN} /run/cdktf-mesos/*.service.lock`);
@@ -62,7 +61,7 @@ async function cutPowerInReboot(
   boots: ReadonlyMap<LabMachine, unknown>,
 ): Promise<LabMachine> {
   const agent = await within(TURN_SEC, "the first reboot", () => {
-    const found = agents.find((one) => bootOf(one) !== boots.get(one));
+    const found = agents.find((one) => one.bootId !== boots.get(one));
     if (found === undefined) throw new Error("no agent has rebooted");
     return found;
   });

@@ -19,6 +19,9 @@ const PROCESSES = [
   ["agent", "weave"],
 ] as const;
 
+/** Which interface answers ARP first is a matter of chance. */
+const WEAVE_RESTARTS = 8;
+
 /** A service without data. */
 export const SERVICE = "payment";
 
@@ -51,6 +54,12 @@ const OF_ANY: readonly Drill[] = [
     async (cluster) => {
       for (const [role, unit] of PROCESSES) await killProcess(cluster[`${role}s`][0] as LabMachine, unit);
     },
+  ),
+  recovery(
+    "weave-restarts",
+    `Weave restarts ${WEAVE_RESTARTS} times, on an agent and a master in turn, and no task restarts`,
+    restartWeave,
+    { short: false, tasksGoOn: true },
   ),
   recovery(
     "agent-loses-power",
@@ -182,6 +191,30 @@ export async function killProcess(machine: LabMachine, unit: string): Promise<vo
   });
 }
 
+/** After each restart, the two machines forget their neighbours, and must find each other's bridges again. */
+async function restartWeave(cluster: LabCluster): Promise<void> {
+  const [master, agent] = [(await cluster.leading()).master, cluster.agents[0] as LabMachine];
+  for (let round = 0; round < WEAVE_RESTARTS; round++) {
+    await mustSucceed(round % 2 === 0 ? agent : master, "systemctl", "restart", "weave.service");
+    for (const machine of [master, agent])
+      await mustSucceed(machine, "ip", "neighbour", "flush", "dev", "weave");
+    await reachesByBridge(master, agent, 5051);
+    await reachesByBridge(agent, master, 5050);
+    await cluster.untilServing();
+    await cluster.checkApplication();
+  }
+}
+
+/** Machines on AWS reach each other without Weave, and so have no neighbour on it. */
+async function reachesByBridge(from: LabMachine, to: LabMachine, port: number): Promise<void> {
+  const connect = ["timeout", "5", "bash", "-c", `exec 3<>/dev/tcp/${to.address}/${port}`];
+  await within(30, `${to.address}:${port}`, () => mustSucceed(from, ...connect));
+  const known = await mustSucceed(from, "ip", "neighbour", "show", to.address, "dev", "weave");
+  const bridge = (await mustSucceed(to, "cat", "/sys/class/net/weave/address")).trim();
+  if (known !== "" && !known.includes(bridge))
+    throw new Error(`${from.address} must send to the bridge ${bridge}, got ${known.trim()}`);
+}
+
 /** Kills the launcher of the leading master, and waits until all frameworks have a connection again. */
 async function killLauncher(cluster: LabCluster): Promise<void> {
   await killProcess((await cluster.leading()).master, "mesos-launcher");
@@ -214,23 +247,14 @@ async function losePower(machines: readonly LabMachine[]): Promise<void> {
 
 /** Reboots machines, and waits until they run again. */
 export async function reboot(machines: readonly LabMachine[]): Promise<void> {
-  const before = machines.map(bootOf);
+  const before = machines.map(({ bootId }) => bootId);
   await Promise.all(machines.map((machine) => machine.run(["systemctl", "reboot"])));
   // systemd waits 90 seconds for a task that ignores SIGTERM, as the writer of the drills with volumes does
   await within(180, "reboot", async () => {
-    const waiting = machines.filter((machine, index) => [undefined, before[index]].includes(bootOf(machine)));
+    const waiting = machines.filter(({ bootId }, index) => [undefined, before[index]].includes(bootId));
     if (waiting.length > 0)
       throw new Error(`${waiting.map(({ address }) => address).join(", ")} not up again`);
   });
-}
-
-/** A process id that is different after each boot of a machine; undefined while it is off. */
-export function bootOf(machine: LabMachine): string | undefined {
-  try {
-    return machine.enter()[2];
-  } catch {
-    return undefined;
-  }
 }
 
 async function otherLeads(cluster: LabCluster, { id, address }: LabMachine): Promise<void> {

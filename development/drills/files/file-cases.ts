@@ -237,6 +237,7 @@ const AGENT: readonly FileCase[] = [
   unit(`${SECRETS}/tls.pem`, "mesos-dns"),
   unit(`${SECRETS}/tls.env`, "mesos-agent"),
   unit(`${OPT}/bin/prepare-agent`, "mesos-agent"),
+  unit(`${OPT}/lib/task-limits.sh`, "mesos-agent"),
   unit(`${OPT}/bin/run-mesos`, "mesos-agent"),
   { file: `${OPT}/images/bin/mesos-containerizer`, check: TASK, words: "TASK_FAILED" },
   ...["agent-credential.json", "http-credentials.json"].map((name) =>
@@ -439,7 +440,6 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     ...Object.fromEntries(
       [
         "lib/launch-info.sh",
-        "lib/task-limits.sh",
         "lib/task-process.sh",
         "images/bin/supervise-task",
         "images/bin/check-task",

@@ -25,19 +25,20 @@ export interface PlainHost {
  * Boots Debian machines without any user-data. The last agent is alone in the second network.
  *
  * @param options.clones whether all have the same machine id
+ * @param options.together whether all are in the first network instead
  */
 export async function bootHosts(
   lab: Lab,
   counts: { readonly masters: number; readonly agents: number },
-  { clones = true } = {},
+  { clones = true, together = false } = {},
 ): Promise<PlainHost[]> {
   const roles = [
     ...Array.from({ length: counts.masters }, (_, index) => ["master", index + 1] as const),
     ...Array.from({ length: counts.agents }, (_, index) => ["agent", index + 1] as const),
   ];
   const address = (index: number) => `${networkOf(index).prefix}${11 + index}`;
-  const networkOf = (index: number) => NETWORKS[index === roles.length - 1 ? 1 : 0];
-  await lab.hide(NETWORKS[1].cidr, address(roles.length - 1));
+  const networkOf = (index: number) => NETWORKS[index === roles.length - 1 && !together ? 1 : 0];
+  if (!together) await lab.hide(NETWORKS[1].cidr, address(roles.length - 1));
   return Promise.all(
     roles.map(async ([role, number], index) => {
       const host = address(index);

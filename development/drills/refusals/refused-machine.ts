@@ -68,7 +68,7 @@ export class RefusedMachine {
   public async booted(seconds: number): Promise<BootVerdict> {
     const deadline = Date.now() + seconds * 1000;
     for (;;) {
-      const verdict = bootVerdict(this.machine);
+      const verdict = await bootVerdict(this.machine);
       if (verdict !== undefined) return verdict;
       if (Date.now() > deadline) {
         const { stdout } = await this.bash("tail -n 30 /var/log/cloud-init-output.log");

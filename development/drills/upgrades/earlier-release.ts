@@ -1,9 +1,11 @@
-import { mkdirSync } from "node:fs";
+import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { checkOutRelease } from "../../package/extract-commit";
+import { useProgram } from "../edit-project";
+import type { UpgradeContext } from "./main";
 
 /** The last commit whose nodes run Weave in Docker. */
 export const LAST_WITH_DOCKER = "602a229d";
@@ -25,4 +27,19 @@ export function startEarlier(
   mkdirSync(source);
   checkOutRelease(source, commit);
   return startProject({ source, context });
+}
+
+/** The files of the program in `main.ts`, which an earlier commit may not have. */
+const PROGRAM = ["development/drills/upgrades/main.ts", "development/drills/hosts/host-stack.ts"];
+
+/** The same with that program in place of the app. */
+export async function startEarlierProgram(
+  place: LabPlace,
+  commit: string,
+  labUpgrade: UpgradeContext,
+): Promise<SimulatedProject<Lab>> {
+  const project = await startEarlier(place, commit, { labUpgrade });
+  for (const file of PROGRAM) cpSync(join(__dirname, "../../..", file), join(project.project, file));
+  useProgram(project, "upgrades");
+  return project;
 }

@@ -1,5 +1,3 @@
-import { cpSync } from "node:fs";
-import { join } from "node:path";
 import type { Lab } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { within } from "../../../tools/simulation/lab/within";
@@ -12,23 +10,16 @@ import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
 import { inContainer, LabCluster, mustSucceed } from "../lab-cluster";
-import { BEFORE_LEVELS, startEarlier } from "./earlier-release";
+import { BEFORE_LEVELS, startEarlierProgram } from "./earlier-release";
 import { keepingIdentities } from "./identities";
 import type { UpgradeContext } from "./main";
 import type { Steps } from "./steps";
-
-const REPOSITORY = join(__dirname, "../../..");
-
-/** The files of the program, which the earlier commit does not have. */
-const PROGRAM = ["development/drills/upgrades/main.ts", "development/drills/hosts/host-stack.ts"];
 
 /** Upgrades hosts of your own whose agents have no level, and adds tasks that need one. */
 export async function newProperties(place: LabPlace): Promise<Steps> {
   const hosts = await bootHosts(place.lab, { masters: 1, agents: 2 });
   const labUpgrade: UpgradeContext = addressesByRole(hosts);
-  const project = await startEarlier(place, BEFORE_LEVELS, { labUpgrade });
-  for (const file of PROGRAM) cpSync(join(REPOSITORY, file), join(project.project, file));
-  useProgram(project, "upgrades");
+  const project = await startEarlierProgram(place, BEFORE_LEVELS, labUpgrade);
   const cluster = new LabCluster(place.lab);
   const deploy = () => cdktf(project, ["deploy", ...MESOS_STACK]);
   const refuses = (run: () => Promise<CommandRun>) =>

@@ -4,6 +4,7 @@ import { chosen, type Part, playInLab, type Run, type RunOptions } from "../part
 import { earlierCloud } from "./earlier-cloud";
 import { earlierHosts } from "./earlier-hosts";
 import { LAST_WITH_DOCKER } from "./earlier-release";
+import { liveFirewall } from "./live-firewall";
 import { newProperties } from "./new-properties";
 import { ownDocker } from "./own-docker";
 import { scaledGroup } from "./scaled-group";
@@ -20,6 +21,11 @@ const DRILLS: readonly Upgrade[] = [
     name: "new-properties",
     title: "tasks keep running while their hosts are renewed for properties that old agents would ignore",
     start: newProperties,
+  },
+  {
+    name: "live-firewall",
+    title: "a deploy corrects the firewall of live hosts, and their tasks keep running",
+    start: liveFirewall,
   },
   {
     name: "scaled-group",

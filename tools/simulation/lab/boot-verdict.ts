@@ -37,11 +37,11 @@ const RESULT = "/run/cloud-init/result.json";
 const VERDICT = "/var/lib/cdktf-mesos/verdict.json";
 
 /** Reads how a machine's boot ended; undefined until it has. */
-export function bootVerdict(machine: LabMachine): BootVerdict | undefined {
-  const result = readIfPresent(machine, RESULT);
+export async function bootVerdict(machine: LabMachine): Promise<BootVerdict | undefined> {
+  const result = await readIfPresent(machine, RESULT);
   if (result === undefined) return undefined;
   const { v1 } = JSON.parse(result) as { v1: { errors: string[] } };
-  const verdict = readIfPresent(machine, VERDICT);
+  const verdict = await readIfPresent(machine, VERDICT);
   return {
     errors: v1.errors,
     node: verdict === undefined ? undefined : (JSON.parse(verdict) as NodeVerdict),
@@ -84,7 +84,12 @@ function complaints({ errors, node }: BootVerdict): string[] {
   ];
 }
 
-function readIfPresent(machine: LabMachine, name: string): string | undefined {
-  const file = machine.file(name);
-  return file !== undefined && fs.existsSync(file) ? fs.readFileSync(file, "utf8") : undefined;
+async function readIfPresent(machine: LabMachine, name: string): Promise<string | undefined> {
+  if (machine.bootId === undefined) return undefined;
+  if (!machine.isVirtual) {
+    // A command would start three processes at each look.
+    return fs.promises.readFile(machine.file(name) as string, "utf8").catch(() => undefined);
+  }
+  const { code, stdout } = await machine.run(["cat", name]);
+  return code === 0 ? stdout : undefined;
 }

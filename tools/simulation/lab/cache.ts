@@ -31,6 +31,9 @@ const JQ_SOURCES = ["build-jq-repository"];
 /** Files here that add what real programs need to the repository, and check them. */
 const PROGRAM_SOURCES = ["build-program-repository", "packages/node.txt"];
 
+/** Files here from which the tree of virtual machines is built, besides that of containers. */
+const VIRTUAL_SOURCES = ["virtual/build-tree", "virtual/init", "repository.sh", "packages/virtual.txt"];
+
 /** Lines in the builders' output that show their progress. */
 const PROGRESS = /^(?:I: (?<step>.*?)(?:\.\.\.)?|(?<fetched>Fetched .*))$/;
 
@@ -74,6 +77,16 @@ export async function prepareRepositoryFor(
   for (const file of files) key.update(fs.readFileSync(file));
   const target = path.join(systemDirectory(system), `programs-${key.digest("hex").slice(0, 12)}`);
   await build(target, "build-program-repository", [tree, repository, ...files], print, system);
+  return target;
+}
+
+/** Makes the tree that virtual machines start from, and returns its folder. */
+export async function prepareVirtualTree(
+  { system, tree }: Cached,
+  print: (line: string) => void,
+): Promise<string> {
+  const target = `${tree}-virtual-${keyOf(VIRTUAL_SOURCES)}`;
+  await build(target, "virtual/build-tree", [tree], print, system);
   return target;
 }
 

@@ -17,6 +17,9 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   "systemd-nspawn": "systemd-container",
 };
 
+/** The same for virtual machines. */
+const VIRTUAL_PROGRAMS: typeof PROGRAMS = { "qemu-system-x86_64": "qemu-system-x86", mke2fs: "e2fsprogs" };
+
 /** Facts that decide whether a host can run the lab. */
 export interface HostFacts {
   /** As in `process.platform`. */
@@ -39,6 +42,11 @@ export function prepareHost(print: (line: string) => void): void {
   provideTerraform();
   raiseLimit(print);
   installPackages(missingPackages(host), print);
+}
+
+/** Installs what virtual machines need on this host. */
+export function provideQemu(print: (line: string) => void): void {
+  installPackages(missingPackages({ find: findProgram }, VIRTUAL_PROGRAMS), print);
 }
 
 /** Installs packages of Debian on this host. */
@@ -85,8 +93,8 @@ export function requireHost({ platform, uid, find }: HostFacts): void {
 }
 
 /** Packages whose programs are missing on a host. */
-export function missingPackages({ find }: HostFacts): string[] {
-  return Object.entries(PROGRAMS)
+export function missingPackages({ find }: Pick<HostFacts, "find">, programs = PROGRAMS): string[] {
+  return Object.entries(programs)
     .filter(([program]) => !path.isAbsolute(find(program)))
     .map(([, name]) => name);
 }

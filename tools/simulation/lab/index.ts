@@ -21,15 +21,17 @@ import { userDataOf } from "./instance-facts";
 import { LabNamespace } from "./lab-namespace";
 import { LoopDisks } from "./loop-disks";
 import { imageHost } from "./image-host";
-import { forward, LabMachine } from "./machine";
+import { forward, LabMachine, needsContainers } from "./machine";
 import { privatePlace } from "./network-settings";
 import { OwnHosts } from "./own-hosts";
 import { RESOLVER } from "./cloud-init-seed";
 import { DISKS, MACHINES, NAMES, sweepLab } from "./sweep-lab";
+import type { Accelerator } from "./virtual/accelerator";
 import { Downloads, SERVICE_ADDRESSES, VpcServices } from "./vpc-services";
 
 export type { Circumstances } from "./circumstances";
-export type { LabCommandResult, LabMachine } from "./machine";
+export type { LabMachine } from "./machine";
+export type { LabCommandResult } from "./machine-access";
 
 /** Options of a lab. */
 export interface LabOptions extends Downloads {
@@ -37,6 +39,12 @@ export interface LabOptions extends Downloads {
   readonly directory: string;
   /** The tree of files machines start from. */
   readonly tree: string;
+  /**
+   * Makes the machines virtual ones. The tree must then have a kernel.
+   *
+   * @default - they are containers
+   */
+  readonly accelerator?: Accelerator;
 }
 
 /** A port in the network of a lab. */
@@ -92,7 +100,7 @@ async function openAccount(
   services: VpcServices,
   circumstances: CircumstancesByAddress,
 ): Promise<Lab> {
-  const { directory, tree } = options;
+  const { directory, tree, accelerator } = options;
   const key = keptKeyPair(directory, "lab");
   const mode = await namespaceMode();
   const network = await LoopbackNetwork.claim();
@@ -104,6 +112,7 @@ async function openAccount(
       group: controlGroupOf(directory),
       lab,
       tree,
+      accelerator,
       id: object.id,
       place,
       privateDns: String(object.private_dns),
@@ -114,7 +123,7 @@ async function openAccount(
     });
   });
   const disks = new LoopDisks(lab, path.join(directory, DISKS));
-  const hooks = withDisks(hooksOf(cloud, services, circumstances), disks);
+  const hooks = (accelerator ? withoutDisks : withDisks)(hooksOf(cloud, services, circumstances), disks);
   const machine = (id: string) => cloud.instance(id);
   const own = new OwnHosts({ hooks, machine, names: services.names, publicKey: key.publicKey });
   const bastions = new Bastions({ ...key, directory, mode, forwardTo: forwardingTo(own, cloud) });
@@ -143,6 +152,17 @@ async function openAccount(
       await lab.close();
       await sweepLab(directory);
       unlockDirectory(directory, "lab");
+    },
+  };
+}
+
+/** Virtual machines cannot use the lab's disks. */
+function withoutDisks(hooks: CloudHooks): CloudHooks {
+  return {
+    ...hooks,
+    created: async (type, ...rest) => {
+      if (type === "aws_ebs_volume") throw needsContainers("a volume on a disk of AWS");
+      return hooks.created?.(type, ...rest);
     },
   };
 }

@@ -41,10 +41,14 @@ export function howToReach({ project, directory, stacks, settings, url }: KeptLa
         "",
         `  ${name}`,
         ...(address === undefined ? [] : [`    ${sshCommand(lab, address)}`]),
-        `    ${[...(lab.machine(id)?.enter() ?? []), "bash", "--login"].join(" ")}`,
+        ...rootShell(lab.machine(id)?.enter()),
       ]),
     ...(url === undefined
       ? []
       : ["", `Your routes, over HTTP: ${url}`, `With a host name: curl --header 'Host: NAME' ${url}`]),
   ];
+}
+
+function rootShell(enter: readonly string[] | undefined): string[] {
+  return enter === undefined ? [] : [`    ${[...enter, "bash", "--login"].join(" ")}`];
 }

@@ -9,6 +9,7 @@ import { howToReach } from "./keep-instructions";
 import type { Lab } from "./index";
 import { keepAllLogs } from "./machine-logs";
 import { openRoutes } from "./open-routes";
+import { stretched } from "./within";
 
 /** Options of a run of the lab. */
 export interface LabRunOptions {
@@ -65,7 +66,7 @@ export class LabRun {
     );
     const deployed = await this.change("deploy");
     // after a failure, the verdicts show how far each machine got
-    const verdicts = await this.verdicts(deployed ? BOOT_TIMEOUT_MS : 0);
+    const verdicts = await this.verdicts(deployed ? stretched(BOOT_TIMEOUT_MS) : 0);
     verdictLines(verdicts).forEach(print);
     const booted = deployed && verdicts.every(({ verdict }) => verdict !== undefined && isHealthy(verdict));
     const healthy = booted && (await this.whileUp());
@@ -101,13 +102,13 @@ export class LabRun {
     const machine = this.project.account.machine(id);
     const address = machine?.address ?? "";
     while (machine?.running) {
-      const verdict = bootVerdict(machine);
+      const verdict = await bootVerdict(machine);
       if (verdict !== undefined) {
         this.printTimed(`${name} has booted${isHealthy(verdict) ? "" : ", with errors"}`);
         return { name, address, verdict };
       }
       if (this.interrupt.happened || Date.now() >= deadline) break;
-      await sleep(LOOK_AGAIN_MS);
+      await sleep(stretched(LOOK_AGAIN_MS));
     }
     return { name, address, verdict: undefined };
   }

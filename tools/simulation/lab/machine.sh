@@ -3,7 +3,8 @@
 #
 # Runs in the lab's namespaces. Takes MACHINE_DIRECTORY, MACHINE_NAME, MACHINE_MAC, MACHINE_GATEWAY (address/bits), TREE,
 # CONTROL_GROUPS (directories), MACHINE_HIERARCHY (v1, v2 or hybrid), and MACHINE_IMAGE (the disk of another machine),
-# LENT_NODE (Node.js for the simulators), MACHINE_PERSONALITY and MACHINE_VAR_MIB, which may be empty, from its environment.
+# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY and MACHINE_VAR_MIB, which may be
+# empty, from its environment.
 set -euo pipefail
 
 # Exit code of systemd-nspawn when the machine wants to reboot.
@@ -15,8 +16,16 @@ readonly NOT_STARTED='^(1|255)$'
 # Its /dev/disk, into which attach-disk.sh puts devices.
 readonly DISKS=/run/disks/$MACHINE_NAME
 
+# Its link to the lab's bridge. It is named after the machine's address: a destroyed machine leaves its end of the link, which would
+# answer for its successor at the same address.
+readonly LINK=v${MACHINE_MAC//:/}
+
 VAR=()
+# Pairs of HOST_PATH:MACHINE_PATH.
 LENT=()
+
+# shellcheck source=virtual/qemu.sh
+source "$(dirname "${BASH_SOURCE[0]}")/virtual/qemu.sh"
 
 # Joins control groups of the machine's own. Otherwise two machines would share the groups that systemd-nspawn creates beside the
 # one it is started in.
@@ -81,23 +90,29 @@ lend_programs() {
   local program
   # The last is the folder with the templates of Debian's Alertmanager.
   for program in /usr/bin/prometheus /usr/bin/prometheus-{node-exporter,alertmanager} /usr/share/prometheus/alertmanager; do
-    if [[ -x $program ]]; then LENT+=(--bind-ro="$program"); fi
+    if [[ -x $program ]]; then LENT+=("$program:$program"); fi
   done
-  if [[ -n $LENT_NODE ]]; then LENT+=(--bind-ro="$LENT_NODE:/usr/bin/node"); fi
+  if [[ -n $LENT_NODE ]]; then LENT+=("$LENT_NODE:/usr/bin/node"); fi
 }
 
-# Creates a new network at each boot, because the addresses and rules of the last boot end with it. The link is named after the
-# machine's address: a destroyed machine leaves its end of the link, which would answer for its successor at the same address.
+# Creates a new network at each boot, because the addresses and rules of the last boot end with it.
 connect_network() {
-  local link=v${MACHINE_MAC//:/}
-  ip address replace "$MACHINE_GATEWAY" dev lab
-  ip link delete "$link" 2>/dev/null || true
+  remove_link
   ip netns delete "$MACHINE_NAME" 2>/dev/null || true
   ip netns add "$MACHINE_NAME"
-  ip link add "$link" mtu 9001 type veth peer name eth0 mtu 9001 address "$MACHINE_MAC" netns "$MACHINE_NAME"
-  ip link set "$link" master lab up
+  ip link add "$LINK" mtu 9001 type veth peer name eth0 mtu 9001 address "$MACHINE_MAC" netns "$MACHINE_NAME"
+  add_link
+}
+
+remove_link() {
+  ip link delete "$LINK" 2>/dev/null || true
+}
+
+add_link() {
+  ip address replace "$MACHINE_GATEWAY" dev lab
+  ip link set "$LINK" master lab up
   # a VPC delivers no multicast
-  bridge link set dev "$link" mcast_flood off
+  bridge link set dev "$LINK" mcast_flood off
 }
 
 # Gives the attached disks other names, as a boot may do with NVMe devices.
@@ -122,7 +137,7 @@ boot() {
   esac
   SYSTEMD_NSPAWN_API_VFS_WRITABLE=network systemd-nspawn --quiet \
     --register=no --keep-unit --machine="$MACHINE_NAME" --directory="$MACHINE_DIRECTORY/root" \
-    ${MACHINE_PERSONALITY:+--personality="$MACHINE_PERSONALITY"} "${VAR[@]}" "${LENT[@]}" \
+    ${MACHINE_PERSONALITY:+--personality="$MACHINE_PERSONALITY"} "${VAR[@]}" "${LENT[@]/#/--bind-ro=}" \
     --network-namespace-path="/run/netns/$MACHINE_NAME" \
     --capability=CAP_NET_ADMIN --system-call-filter="@keyring bpf" \
     --bind-ro="$MACHINE_DIRECTORY/seed:/var/lib/cloud/seed/nocloud" \
@@ -134,9 +149,10 @@ boot() {
 main() {
   local status=$REBOOT tries=1
   join_control_groups
+  lend_programs
+  if [[ -n $MACHINE_ACCELERATOR ]]; then boot_virtual; fi
   mount_disk
   mount_var
-  lend_programs
   while ((status == REBOOT)); do
     connect_network
     rename_disks

@@ -1,5 +1,4 @@
-import { ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import type { ChildProcess } from "node:child_process";
 import * as fs from "node:fs";
 import type * as net from "node:net";
 import * as path from "node:path";
@@ -7,14 +6,19 @@ import type { Duplex } from "node:stream";
 import { eventually } from "../aws/account/eventually";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { refuse } from "../aws/account/loopback-network";
-import { firstProcessBelow, followPauses, innerPidOf, signalProcess } from "../aws/account/process-family";
+import { signalProcess } from "../aws/account/process-family";
 import { findProgram } from "../../terminal/find-program";
 import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
+import { ContainerAccess, runOnHost } from "./container-access";
 import { hostNode } from "./host-node";
 import { controlGroups, processesOf, removeGroups } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
 import { SeedOptions, seedFiles } from "./cloud-init-seed";
+import type { LabCommandResult, MachineAccess } from "./machine-access";
+import type { Accelerator } from "./virtual/accelerator";
+import { GuestAgent } from "./virtual/guest-agent";
+import { stretched } from "./within";
 
 /** Options of a machine. */
 export interface LabMachineOptions extends SeedOptions {
@@ -31,14 +35,12 @@ export interface LabMachineOptions extends SeedOptions {
    * @default - nothing
    */
   readonly image?: OddImage;
-}
-
-/** Exit code and output of a command. */
-export interface LabCommandResult {
-  /** Exit code; undefined if a signal ended it. */
-  readonly code: number | undefined;
-  readonly stdout: string;
-  readonly stderr: string;
+  /**
+   * Makes it a virtual machine, with the kernel in its tree.
+   *
+   * @default - a container with the host's kernel
+   */
+  readonly accelerator?: Accelerator;
 }
 
 const SSH_PORT = 22;
@@ -47,16 +49,13 @@ const SWITCH_ON_TIMEOUT_MS = 60_000;
 const POWER_OFF_TIMEOUT_MS = 60_000;
 const UNPLUG_TIMEOUT_MS = 30_000;
 
-/** SIGRTMIN+4, which makes systemd power off. */
-const POWER_OFF_SIGNAL = 34 + 4;
-
-/** Capabilities that reach beyond a machine. Its own processes do not have them either. */
-const FORBIDDEN = ["sys_boot", "sys_module", "sys_rawio", "sys_time"].map((right) => `-${right}`).join(",");
-
 /** A machine with a real systemd as its first process, a disk and a network of its own. */
 export class LabMachine implements CloudMachine {
   /** Creates a machine and switches it on, without waiting for the end of its boot. */
   public static async boot(options: LabMachineOptions): Promise<LabMachine> {
+    const { disk, personality, varMiB } = options.image ?? {};
+    if (options.accelerator !== undefined && (disk ?? personality ?? varMiB) !== undefined)
+      throw needsContainers("an image with another disk or architecture");
     const machine = new LabMachine(options);
     try {
       machine.writeSeed();
@@ -71,7 +70,7 @@ export class LabMachine implements CloudMachine {
   private readonly folder: string;
   private readonly groups: readonly string[];
   private supervisor: ChildProcess | undefined;
-  private first: number | undefined;
+  private access: MachineAccess | undefined;
 
   private constructor(private readonly options: LabMachineOptions) {
     this.folder = path.join(options.directory, options.id);
@@ -96,6 +95,11 @@ export class LabMachine implements CloudMachine {
     return path.join(this.folder, "console.log");
   }
 
+  /** Whether it has a kernel of its own. */
+  public get isVirtual(): boolean {
+    return this.options.accelerator !== undefined;
+  }
+
   /** Whether it is on. */
   public get running(): boolean {
     return this.supervisor !== undefined && !hasEnded(this.supervisor);
@@ -110,14 +114,19 @@ export class LabMachine implements CloudMachine {
     if (this.running) return;
     const console = fs.openSync(this.consoleLog, "a");
     const supervisor = this.options.lab.start(["bash", path.join(__dirname, "machine.sh")], {
-      stdio: ["ignore", console, console],
+      stdio: ["ignore", console, console, this.isVirtual ? "pipe" : "ignore"],
       env: this.environment(),
     });
     fs.closeSync(console);
     this.supervisor = supervisor;
-    const started = () => hasEnded(supervisor) || this.firstProcess() !== undefined;
-    await eventually(started, SWITCH_ON_TIMEOUT_MS);
-    if (this.firstProcess() === undefined) {
+    this.access = this.isVirtual
+      ? new GuestAgent(supervisor.stdio[3] as Duplex, this.consoleLog)
+      : new ContainerAccess(supervisor.pid ?? 0);
+    await eventually(
+      () => hasEnded(supervisor) || this.bootId !== undefined,
+      stretched(SWITCH_ON_TIMEOUT_MS),
+    );
+    if (this.bootId === undefined) {
       const seen = fs.readFileSync(this.consoleLog, "utf8").trim().split("\n").slice(-3).join("\n");
       throw new Error(`lab: machine ${this.id} must start, got ${JSON.stringify(seen)} on its console`);
     }
@@ -125,9 +134,8 @@ export class LabMachine implements CloudMachine {
 
   /** Shuts it down, and cuts the power if that takes more than a minute. */
   public async powerOff(): Promise<void> {
-    const first = this.firstProcess();
-    if (first !== undefined) process.kill(first, POWER_OFF_SIGNAL);
-    if (!(await this.untilOff(POWER_OFF_TIMEOUT_MS))) await this.pullPlug();
+    if (this.running) await this.access?.shutDown();
+    if (!(await eventually(() => !this.running, stretched(POWER_OFF_TIMEOUT_MS)))) await this.pullPlug();
   }
 
   /**
@@ -154,26 +162,13 @@ export class LabMachine implements CloudMachine {
    * @throws Error when it is off
    */
   public async run(argv: readonly string[]): Promise<LabCommandResult> {
-    return runOnHost([...this.enter(), ...argv]);
+    return this.requireOn().run(argv);
   }
 
-  /** Command line for running a command in it from the host, as root: append that command. */
-  public enter(): string[] {
-    const pid = this.firstProcess();
-    if (pid === undefined)
-      throw new Error(`lab: machine ${this.id} is off; switch it on before running a command`);
-    const namespaces = ["--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup"];
-    return [
-      findProgram("nsenter"),
-      "--target",
-      String(pid),
-      ...namespaces,
-      "--",
-      "setpriv",
-      "--bounding-set",
-      FORBIDDEN,
-      "--",
-    ];
+  /** Command line for running a command in it from the host, as root: append that command. A virtual machine has none. */
+  public enter(): string[] | undefined {
+    const access = this.requireOn();
+    return access instanceof ContainerAccess ? access.enter() : undefined;
   }
 
   /**
@@ -199,14 +194,19 @@ export class LabMachine implements CloudMachine {
     forward(socket, this.connect(port));
   }
 
-  /** Id of its systemd on the host, which changes at each boot; undefined if it is off. */
-  public get pid(): number | undefined {
-    return this.firstProcess();
+  /** A number that is different after each boot; undefined if it is off. Of a container, it is the id of its systemd on the host. */
+  public get bootId(): number | undefined {
+    return this.running ? this.access?.boot() : undefined;
   }
 
-  /** Path at which the host can read one of its files; undefined if it is off. */
+  /**
+   * Path at which the host can read one of its files; undefined if it is off.
+   *
+   * @throws Error for a virtual machine
+   */
   public file(name: string): string | undefined {
-    const pid = this.firstProcess();
+    if (this.isVirtual) throw needsContainers("a drill that reads the files of machines");
+    const pid = this.bootId;
     return pid === undefined ? undefined : path.join(`/proc/${pid}/root`, name);
   }
 
@@ -230,7 +230,7 @@ export class LabMachine implements CloudMachine {
   }
 
   private environment(): Record<string, string> {
-    const { id, place, tree, image = {} } = this.options;
+    const { id, place, tree, image = {}, accelerator = "" } = this.options;
     return {
       MACHINE_DIRECTORY: this.folder,
       MACHINE_NAME: id,
@@ -240,27 +240,26 @@ export class LabMachine implements CloudMachine {
       CONTROL_GROUPS: this.groups.join(" "),
       MACHINE_IMAGE: image.disk ?? "",
       MACHINE_HIERARCHY: image.controlGroups ?? "v2",
+      MACHINE_ACCELERATOR: accelerator,
       LENT_NODE: hostNode() ?? "",
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),
     };
   }
 
-  /** Its systemd. The kernel's list of children may lack one while others end, so a process that was found is not sought again. */
-  private firstProcess(): number | undefined {
-    const pid = this.supervisor?.pid;
-    if (pid === undefined || !this.running) return undefined;
-    if (this.first === undefined || innerPidOf(this.first) !== 1) this.first = firstProcessBelow(pid);
-    return this.first;
+  private requireOn(): MachineAccess {
+    if (this.access !== undefined && this.bootId !== undefined) return this.access;
+    throw new Error(`lab: machine ${this.id} is off; switch it on before running a command`);
   }
 
   private processes(): number[] {
     return this.groups.flatMap(processesOf);
   }
+}
 
-  private untilOff(timeoutMs: number): Promise<boolean> {
-    return eventually(() => !this.running, timeoutMs);
-  }
+/** The error for something that virtual machines cannot do. */
+export function needsContainers(what: string): Error {
+  return new Error(`lab: ${what} needs machines in containers, got virtual ones; omit '--virtual'`);
 }
 
 function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
@@ -273,25 +272,4 @@ export function forward(socket: Duplex, inside: Promise<net.Socket>): void {
     (other) => joinSockets(socket, other),
     () => refuse(socket),
   );
-}
-
-async function runOnHost([program = "", ...args]: readonly string[]): Promise<LabCommandResult> {
-  const child = spawn(program, args, {
-    stdio: ["ignore", "pipe", "pipe"],
-    env: {
-      PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-      LANG: "C.UTF-8",
-      HOME: "/root",
-    },
-    detached: true,
-  });
-  let stdout = "";
-  let stderr = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
-  child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
-  const closed = once(child, "close");
-  // A shutdown stops all processes before it kills them, and cannot end until nsenter has noticed the end of its command.
-  followPauses(child.pid ?? 0, closed);
-  const [code] = (await closed) as [number | null];
-  return { code: code ?? undefined, stdout, stderr };
 }

@@ -46,8 +46,8 @@ export async function bootPlainMachine(lab: MachineMaker, plain: PlainMachine): 
     associate_public_ip_address: true,
   });
   const machine = lab.machine(id) as LabMachine;
-  await within(BOOT_SEC, address, () => {
-    const { errors } = bootVerdict(machine) ?? { errors: ["it has not ended"] };
+  await within(BOOT_SEC, address, async () => {
+    const { errors } = (await bootVerdict(machine)) ?? { errors: ["it has not ended"] };
     if (errors.length > 0) throw new Error(`cloud-init: ${errors.join("; ")}`);
   });
   return machine;

@@ -5,8 +5,8 @@ import { makeRunDirectory } from "../project/run-directory";
 import { SimulatedProject, type SimulatedProjectOptions } from "../project/simulated-project";
 import { addImageArchive } from "../mesos/registry/image-archive";
 import { type Interrupt, onInterrupt } from "../../terminal/interrupt";
-import { prepareCache } from "./cache";
-import { prepareHost } from "./host";
+import { type Cached, prepareCache, prepareVirtualTree } from "./cache";
+import { prepareHost, provideQemu } from "./host";
 import { type Lab, startLab } from "./index";
 import { LabRun, LabRunOptions } from "./lab-run";
 import { labLeftovers } from "./leftovers";
@@ -15,6 +15,8 @@ import { providePrograms } from "./real-programs/provide-programs";
 import { type StandInArtifacts, standInArtifacts } from "./stand-in-artifacts";
 import { sweepKilledLab } from "./sweep-lab";
 import type { SystemName } from "./systems";
+import { type Accelerator, hostAccelerator, SLOWDOWN } from "./virtual/accelerator";
+import { stretchTimeLimits } from "./within";
 
 /** A running lab, and its surroundings. */
 export interface LabPlace {
@@ -39,6 +41,12 @@ export interface LabOptions {
    * @default "debian-12"
    */
   readonly system?: SystemName;
+  /**
+   * Whether machines boot Debian's kernel in qemu.
+   *
+   * @default - they are containers with the host's kernel
+   */
+  readonly virtual?: boolean;
   /**
    * Folder with real programs, which machines install instead of the simulated ones.
    *
@@ -107,17 +115,19 @@ export async function inLab(
     return await labUntil(interrupt, options, use);
   } finally {
     interrupt.stop();
+    stretchTimeLimits(1);
   }
 }
 
 async function labUntil(
   interrupt: Interrupt,
-  { source, system, programs, images = [], print }: LabOptions,
+  { source, system, virtual, programs, images = [], print }: LabOptions,
   use: (place: LabPlace) => Promise<boolean>,
 ): Promise<boolean> {
   prepareHost(print);
   const found = programs === undefined ? {} : await readProgramFolder(programs);
   const real = await providePrograms(found, await prepareCache(print, system), print);
+  const machines = virtual ? await prepareVirtual(real.cached, print) : {};
   const directory = await makeRunDirectory(path.join(source, ".lab"), sweepKilledLab);
   let succeeded = false;
   let sshPort: number;
@@ -128,7 +138,7 @@ async function labUntil(
       print(
         `images that run as they are: ${(await addImageArchive(archive, standIns.artifacts)).join(", ")}`,
       );
-    const lab = await startLab({ directory, artifacts: standIns.artifacts, ...real.cached });
+    const lab = await startLab({ directory, artifacts: standIns.artifacts, ...real.cached, ...machines });
     ({ sshPort } = lab);
     succeeded = await useAndClose({ lab, standIns, directory, interrupt }, source, use);
   } finally {
@@ -139,6 +149,21 @@ async function labUntil(
   if (leftovers.length === 0)
     print("nothing is left: no process, no mount, no control group, no listener, no file");
   return succeeded && leftovers.length === 0 && !interrupt.happened;
+}
+
+async function prepareVirtual(
+  cached: Cached,
+  print: (line: string) => void,
+): Promise<{ tree: string; accelerator: Accelerator }> {
+  provideQemu(print);
+  const accelerator = hostAccelerator();
+  print(
+    accelerator === "kvm"
+      ? "machines boot in qemu, with KVM"
+      : "machines boot in qemu. This host has no usable KVM, so they are about 20 times slower",
+  );
+  stretchTimeLimits(SLOWDOWN[accelerator]);
+  return { tree: await prepareVirtualTree(cached, print), accelerator };
 }
 
 async function useAndClose(

@@ -93,8 +93,8 @@ async function labOfTwo(
 const PATIENCE_SEC = 120;
 
 function booted(machine: LabMachine) {
-  return within(PATIENCE_SEC, `boot of ${machine.id}`, () => {
-    const verdict = bootVerdict(machine);
+  return within(PATIENCE_SEC, `boot of ${machine.id}`, async () => {
+    const verdict = await bootVerdict(machine);
     if (verdict === undefined) throw new Error("it goes on");
     return verdict;
   });
@@ -106,15 +106,6 @@ function sshAnswers(machine: LabMachine) {
     `sshd of ${machine.id}`,
     async () => void (await machine.connect(22)).destroy(),
   );
-}
-
-/** Its process id on the host, which is another after each boot. */
-function firstProcess(machine: LabMachine): string | undefined {
-  try {
-    return machine.enter()[2];
-  } catch {
-    return undefined;
-  }
 }
 
 async function output(machine: LabMachine, ...argv: string[]): Promise<string> {
@@ -142,7 +133,7 @@ describe("machines of a lab", () => {
   });
 
   it("do what the user-data says, by cloud-init", async () => {
-    expect(bootVerdict(two.master)).toEqual({ errors: [], node: undefined });
+    expect(await bootVerdict(two.master)).toEqual({ errors: [], node: undefined });
     expect(await output(two.master, "cat", "/etc/told")).toBe("by user-data");
     expect(await output(two.master, "ls", "/ran")).toBe("/ran");
   });
@@ -241,11 +232,11 @@ describe("machines of a lab", () => {
 
   it("keep their disk and start anew when they reboot", async () => {
     await output(two.master, "sh", "-c", "touch /kept; ip address add 10.9.9.9/32 dev eth0");
-    const before = firstProcess(two.master);
+    const before = two.master.bootId;
 
     await two.master.run(["systemctl", "reboot"]);
     await within(PATIENCE_SEC, "reboot", () => {
-      if ([undefined, before].includes(firstProcess(two.master))) throw new Error("it is not up again");
+      if ([undefined, before].includes(two.master.bootId)) throw new Error("it is not up again");
     });
     await sshAnswers(two.master);
 

@@ -1,0 +1,11 @@
+/** Host name of the route. */
+export const ROUTE = "notes.example.com";
+
+/** Port of the web program. */
+export const WEB_PORT = 3000;
+
+/** The port that the task `host` has on its agent. */
+export const HOST_PORT = 31080;
+
+/** Memory of the task `small`. */
+export const SMALL_MIB = 64;

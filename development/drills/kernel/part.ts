@@ -1,0 +1,55 @@
+import { DRILLS } from "../cluster";
+import { playDrills } from "../cluster/play";
+import { changedSince, footprints } from "../hosts/footprint";
+import { buildImages } from "../images/image-layout";
+import { chosen, type Listed, type Part, playInLab, type Run, type RunOptions } from "../part";
+import { POSTGRES } from "../volumes/declared";
+import { KernelStack } from "./kernel-stack";
+import { checkMemory, checkProcesses } from "./limit-checks";
+import { checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
+
+/** A check that needs a kernel of the machine's own. */
+interface KernelCheck extends Listed {
+  /** @throws Error with what it has seen, if that is wrong */
+  readonly play: (stack: KernelStack) => Promise<void>;
+}
+
+const CHECKS: readonly KernelCheck[] = [
+  { name: "fast-path", title: "packets between the machines pass Open vSwitch", play: checkFastPath },
+  { name: "vxlan-port", title: "the port of the fast data path takes only IPsec", play: checkVxlanPort },
+  { name: "host-port", title: "a master reaches a task with `hostPorts`", play: checkHostPort },
+  { name: "links", title: "tasks find each other by name, and reach only their links", play: checkIsolation },
+  { name: "process-limit", title: "the number of a task's processes is limited", play: checkProcesses },
+  { name: "memory-limit", title: "a task cannot exceed its memory, also with swap", play: checkMemory },
+];
+
+/** The cluster's drills that are played here. After each, the database must have all its rows. */
+const FAULTS = DRILLS.filter(({ name }) =>
+  ["weave-restarts", "agent-mesos-agent-killed", "agent-reboots", "all-lose-power"].includes(name),
+);
+
+/** A small application on two virtual machines, whatever numbers of machines the run names. */
+export const REAL_KERNEL: Part = { drills: [...CHECKS, ...FAULTS], play };
+
+async function play(options: RunOptions): Promise<Run> {
+  const images = await buildImages([POSTGRES], options.source, options.print);
+  return playInLab({ ...options, images, virtual: true }, async (place) => {
+    const { interrupt, step, keepLogsOfFailure } = place;
+    const stack = await KernelStack.start(place);
+    const before = await footprints(stack.hosts);
+    if (await step("a web program and a database with a volume run behind a route", () => stack.deploy())) {
+      for (const { title, play } of chosen(CHECKS, options))
+        if (!interrupt.happened) await step(title, () => play(stack));
+      await playDrills(chosen(FAULTS, options), stack.cluster, place);
+      if (options.only === undefined && !interrupt.happened)
+        await step("the firewall and the links still hold", () =>
+          checkVxlanPort(stack).then(() => checkIsolation(stack)),
+        );
+    }
+    await keepLogsOfFailure();
+    await step("a destroy leaves the hosts as they were", async () => {
+      await stack.destroy();
+      await changedSince(stack.hosts, before);
+    });
+  });
+}
