@@ -161,15 +161,17 @@ function arriving({ policy, from }: Permissions, onlyAt = ""): string[] {
  * The executor shares the task's network, and is connected to its agent before the task starts. It connects again only when an agent
  * that has restarted calls it. So such a call opens the agent's port for a moment.
  */
-function noteReconnect(fromAgent: string, { routed = [] }: Member, { linked }: Permissions): string {
-  const others = [...new Set([...routed, ...linked])].filter((port) => port >= FIRST_FREE_PORT);
+function noteReconnect(fromAgent: string, { routed }: Member, { linked }: Permissions): string {
+  // Stryker disable next-line ArrayDeclaration: a text in place of a missing list is no port
+  const served = routed ?? [];
+  const others = [...new Set([...served, ...linked])].filter((port) => port >= FIRST_FREE_PORT);
   const notOthers = others.length === 0 ? "" : ` tcp dport != { ${others.join(", ")} }`;
   return `${fromAgent} tcp dport >= ${FIRST_FREE_PORT}${notOthers} update @reconnecting { meta l4proto }`;
 }
 
 /** The connections that a task may open in the cluster. */
 function declared(member: Member, { policy, to }: Permissions, addresses: Addresses): string[] {
-  const { mode, access = [] } = policy;
+  const { mode, access } = policy;
   const executor = `ip daddr $agent tcp dport ${AGENT_PORT} meta skuid 0`;
   const opened = {
     routes: `ip daddr $machines tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
@@ -180,7 +182,7 @@ function declared(member: Member, { policy, to }: Permissions, addresses: Addres
     ...allow("daddr", to),
     "ip daddr $machines meta l4proto { tcp, udp } th dport 53 accept",
     ...closedHostPorts(member, addresses),
-    ...access.flatMap((name) => opened[name] ?? []),
+    ...(access?.flatMap((name) => opened[name] ?? []) ?? []),
     `${executor} meta l4proto @reconnecting accept`,
     // Not recorded: the executor tries this while its agent is down.
     `${executor} ${mode === "enforce" ? "reject with tcp reset" : "accept"}`,
