@@ -1,0 +1,40 @@
+/** A file of the launcher whose mutants the tests must kill. */
+export interface RuleFile {
+  /** Below `launcher`. */
+  readonly file: string;
+  /** Below `__tests__/launcher`. It runs once for each mutant, so it must be quick. */
+  readonly test: string;
+  /** Whether it decides who writes to a volume, or which connections are open. If so, no mutant may survive. */
+  readonly isCritical?: true;
+}
+
+export const RULE_FILES: readonly RuleFile[] = [
+  // volumes
+  { file: "model/volume-use.ts", test: "services/volume-rules.test.ts", isCritical: true },
+  { file: "services/volumes.ts", test: "services/volume-rules.test.ts", isCritical: true },
+  { file: "daemon/volume-claims.ts", test: "services/volume-rules.test.ts", isCritical: true },
+  { file: "services/attempt.ts", test: "services/attempts.test.ts", isCritical: true },
+  { file: "jobs/start-run.ts", test: "services/attempts.test.ts", isCritical: true },
+  // updates and restarts
+  {
+    file: "services/restart-and-update-rules.ts",
+    test: "services/restart-and-update-rules.test.ts",
+    isCritical: true,
+  },
+  { file: "services/turn.ts", test: "services/restart-and-update-rules.test.ts" },
+  { file: "services/backoff.ts", test: "services/restart-order.test.ts" },
+  { file: "services/precedence.ts", test: "services/restart-order.test.ts" },
+  { file: "services/followers.ts", test: "services/restart-order.test.ts" },
+  // jobs
+  { file: "jobs/plan.ts", test: "jobs/plan.test.ts" },
+  { file: "jobs/runs.ts", test: "jobs/plan.test.ts" },
+  { file: "jobs/census.ts", test: "jobs/run-once.test.ts" },
+  { file: "jobs/listed-runs.ts", test: "jobs/run-once.test.ts" },
+  { file: "jobs/follower.ts", test: "jobs/run-once.test.ts" },
+  { file: "jobs/starter.ts", test: "jobs/run-once.test.ts" },
+  // permissions
+  { file: "protection/members.ts", test: "protection/permissions.test.ts", isCritical: true },
+  { file: "protection/policies.ts", test: "protection/permissions.test.ts", isCritical: true },
+  { file: "protection/permissions.ts", test: "protection/permissions.test.ts", isCritical: true },
+  { file: "protection/rules.ts", test: "protection/rules.test.ts", isCritical: true },
+];
