@@ -79,14 +79,7 @@ describe(".ci/run", () => {
 
     expect(begun.slice(0, 6)).toEqual(["test", ...CHECKS]);
     expect(begun).toEqual(
-      expect.arrayContaining([
-        "package",
-        "takeover",
-        "real-provider-defaults",
-        "lab-hosts",
-        "lab-isolation",
-        "clean",
-      ]),
+      expect.arrayContaining(["package", "takeover", "lab-hosts", "machines", "slow", "clean"]),
     );
     expect([status, last]).toEqual([1, `${begun.length - 1} passed, 1 failed`]);
   });

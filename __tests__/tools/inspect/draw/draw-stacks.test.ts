@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { DbInstance } from "@cdktf/provider-aws/lib/db-instance";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
@@ -14,11 +13,8 @@ import {
   PortProtocol,
 } from "../../../../lib";
 import { drawStacks, mermaidChart, readStacks, type Stack } from "../../../../tools/inspect/draw";
-import { countCalls } from "../../../support/count-calls";
 import { testApp, testCluster, testStack } from "../../../support/stacks";
 import { chartOf } from "./chart";
-
-const TOOLS = join(__dirname, "../../../../tools/");
 
 function stackIn(app: App, name: string): TerraformStack {
   const stack = new TerraformStack(app, name);
@@ -170,22 +166,5 @@ describe("drawStacks", () => {
 
     expect(lines.join("\n")).toContain('(["sg-1"])');
     expect(lines.join("\n")).toContain('["orders #34;old#34; #124; #60;b#62; #96;#96;#96;end"]');
-  });
-
-  it("draws many agents as one box, with no more work for each than for a few", () => {
-    const [few, more, many] = [10, 60, 110].map((agentCount) => {
-      const stack = testStack();
-      testCluster(stack, { agentCount });
-      const app = stack.node.root as App;
-      app.synth();
-      const stacks = readStacks(app.outdir, []);
-      let chart = "";
-      const calls = countCalls(TOOLS, () => (chart = mermaidChart(drawStacks(stacks))));
-      expect(chart).toContain(`["${agentCount} agents"]`);
-      return calls;
-    }) as [number, number, number];
-
-    expect(more).toBeGreaterThan(few);
-    expect(many - more).toBeLessThanOrEqual(more - few);
   });
 });

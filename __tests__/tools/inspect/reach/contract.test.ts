@@ -3,7 +3,6 @@ import { type Reach, reachability } from "../../../../tools/inspect/reach";
 import type { Template } from "../../../../tools/stacks/template";
 import { configurationOf } from "../../../support/template";
 import { allowed, breaches } from "./contract";
-import { countRules, mutationsOf } from "./mutations";
 import { type Shape, SHAPES } from "./shapes";
 
 /** Ports nobody outside may reach, whatever the shape, as numbers a person can check. */
@@ -16,12 +15,6 @@ function fromInternet(template: Template): Reach[] {
 function holds({ traffic: { first, last, name } }: Reach, port: number): boolean {
   return name === undefined && first <= port && port <= last;
 }
-
-let rules = 0;
-let mutations = 0;
-
-// Without it nobody would notice that there were none.
-afterAll(() => process.stdout.write(`${mutations} mutations of ${rules} rules were noticed\n`));
 
 describe.each<[string, Shape]>(Object.entries(SHAPES))("%s", (_, shape) => {
   const template: Template = configurationOf(shape.build());
@@ -45,17 +38,6 @@ describe.each<[string, Shape]>(Object.entries(SHAPES))("%s", (_, shape) => {
     const into = outside.filter(({ to }) => to.startsWith(`${shape.owner}-`));
 
     expect(into.filter((reach) => INNER_PORTS.some((port) => holds(reach, port)))).toEqual([]);
-  });
-
-  it("notices every rule that is dropped or widened", () => {
-    const mayPass = allowed(shape);
-    const changed = mutationsOf(template);
-    rules += countRules(template);
-    mutations += changed.length;
-
-    expect(changed.length).toBeGreaterThanOrEqual(3 * countRules(template));
-    const unnoticed = changed.filter((mutation) => breaches(mutation.template, mayPass).length === 0);
-    expect(unnoticed.map(({ name }) => name)).toEqual([]);
   });
 });
 

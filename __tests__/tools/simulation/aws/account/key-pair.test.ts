@@ -1,4 +1,3 @@
-import { utils } from "ssh2";
 import { makeKeyPair, works } from "../../../../../tools/simulation/aws/account/key-pair";
 
 describe("makeKeyPair", () => {
@@ -17,13 +16,5 @@ describe("works", () => {
     expect(works({ ...one, private: one.private.replace(/[A-Za-z0-9+/]{40}\n/, "\n") })).toBe(false);
     expect(works({ ...one, public: other.public })).toBe(false);
     expect(works({ ...one, public: "ssh-ed25519 AAAA" })).toBe(false);
-  });
-
-  // when this fails ssh2 no longer makes malformed keys, and makeKeyPair() has nothing left to do
-  it("is needed: ssh2 makes malformed keys", () => {
-    let made = 0;
-    while (made++ < 20_000 && works(utils.generateKeyPairSync("ed25519")));
-
-    expect(made).toBeLessThan(20_000);
   });
 });

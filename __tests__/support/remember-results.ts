@@ -1,0 +1,41 @@
+// Every cluster reads the scripts of machines, packs them, and hashes the launcher's sources: a sixth of the time of a test that
+// synthesizes one. No test changes the repository, so each test file does this work once.
+import { join } from "node:path";
+
+type Rootfs = typeof import("../../lib/machine/rootfs");
+type Tar = typeof import("../../lib/machine/tar");
+type LauncherFolder = typeof import("../../lib/mesos/launcher-folder");
+
+const REPOSITORY = join(__dirname, "../../");
+
+function remembered<Value>(known: Map<string, Value>, key: string, make: () => Value): Value {
+  if (!known.has(key)) known.set(key, make());
+  return known.get(key) as Value;
+}
+
+jest.mock("../../lib/machine/rootfs", (): Rootfs => {
+  const real = jest.requireActual<Rootfs>("../../lib/machine/rootfs");
+  const known = new Map<string, ReturnType<Rootfs["rootfsFiles"]>>();
+  return {
+    ...real,
+    rootfsFiles: (directory) =>
+      directory.startsWith(REPOSITORY)
+        ? [...remembered(known, directory, () => real.rootfsFiles(directory))]
+        : real.rootfsFiles(directory),
+  };
+});
+
+jest.mock("../../lib/machine/tar", (): Tar => {
+  const real = jest.requireActual<Tar>("../../lib/machine/tar");
+  const known = new Map<string, Buffer>();
+  return {
+    ...real,
+    tarGzip: (files) => Buffer.from(remembered(known, JSON.stringify(files), () => real.tarGzip(files))),
+  };
+});
+
+jest.mock("../../lib/mesos/launcher-folder", (): LauncherFolder => {
+  const real = jest.requireActual<LauncherFolder>("../../lib/mesos/launcher-folder");
+  let folder: string | undefined;
+  return { ...real, launcherFolder: () => (folder ??= real.launcherFolder()) };
+});
