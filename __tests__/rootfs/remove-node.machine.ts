@@ -5,6 +5,7 @@ const OF_NODE = [
   "etc/cdktf-mesos/artifacts.json",
   "etc/cdktf-mesos/firewall.nft",
   "etc/needrestart/conf.d/cdktf-mesos.conf",
+  "etc/systemd/network/10-cdktf-mesos.link",
   "etc/systemd/system/cdktf-mesos-firewall.service",
   "etc/systemd/system/cdktf-mesos.target",
   "etc/systemd/system/mesos-agent.service",

@@ -12,6 +12,9 @@ import { HOST_PORT, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 /** Each check starts a process, which takes an emulated processor seconds. */
 const CHECKS = { graceSec: 900, intervalSec: 30, timeoutSec: 25 };
 
+/** An emulated processor needs minutes to unpack an image. */
+const PATIENT = { cpus: 0.1, startTimeoutSec: 1800 };
+
 /** A web program behind a route, its database with a volume, and two protected tasks that link to nothing. */
 function main(): void {
   const app = new App();
@@ -20,7 +23,14 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new MesosTask(cluster, "Database", {
-    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432], cpus: 0.1, memoryMiB: 256 },
+    ...{
+      cluster,
+      taskName: "database",
+      image: pullName(POSTGRES),
+      ports: [5432],
+      ...PATIENT,
+      memoryMiB: 256,
+    },
     environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
     healthCheck: HealthCheck.tcp(5432, CHECKS),
     volumes: [
@@ -28,7 +38,7 @@ function main(): void {
     ],
   });
   // The image has Node.js.
-  const common = { cluster, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1 };
+  const common = { cluster, image: "weaveworksdemos/front-end:0.3.12", ...PATIENT };
   const server = (port: number) => ({
     ...{ ...common, memoryMiB: 128 },
     command: [

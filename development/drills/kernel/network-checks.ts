@@ -6,6 +6,7 @@ import { stretched, within } from "../../../tools/simulation/lab/within";
 import { requireText } from "../containers/container-stack";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { asTask, bash, mustSucceed, runScript } from "../lab-cluster";
+import { weaveReport } from "../weave-report";
 import { HOST_PORT, WEB_PORT } from "./declared";
 import type { KernelStack } from "./kernel-stack";
 
@@ -35,6 +36,17 @@ export async function checkFastPath({ cluster }: KernelStack): Promise<void> {
       const connections = await mustSucceed(machine, "weave", "status", "connections");
       requireText("its connections", connections, /established +encrypted +fastdp/);
     });
+  }
+}
+
+/** The bridge of each machine has the name of its router as its address, which udev leaves alone. */
+export async function checkBridges({ cluster }: KernelStack): Promise<void> {
+  for (const machine of cluster.all) {
+    const address = await mustSucceed(machine, "cat", "/sys/class/net/weave/address");
+    requireText("the address of the bridge", address.trim(), (await weaveReport(machine)).Router.Name);
+    // Whether udev would have changed it is a matter of chance.
+    const properties = await mustSucceed(machine, "udevadm", "info", "/sys/class/net/weave");
+    requireText("the settings of udev", properties, /ID_NET_LINK_FILE=.*cdktf-mesos/);
   }
 }
 

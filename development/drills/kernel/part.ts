@@ -6,7 +6,7 @@ import { chosen, type Listed, type Part, playInLab, type Run, type RunOptions } 
 import { POSTGRES } from "../volumes/declared";
 import { KernelStack } from "./kernel-stack";
 import { checkMemory, checkProcesses } from "./limit-checks";
-import { checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
+import { checkBridges, checkFastPath, checkHostPort, checkIsolation, checkVxlanPort } from "./network-checks";
 
 /** A check that needs a kernel of the machine's own. */
 interface KernelCheck extends Listed {
@@ -16,6 +16,7 @@ interface KernelCheck extends Listed {
 
 const CHECKS: readonly KernelCheck[] = [
   { name: "fast-path", title: "packets between the machines pass Open vSwitch", play: checkFastPath },
+  { name: "bridges", title: "udev leaves the address of Weave's bridge alone", play: checkBridges },
   { name: "vxlan-port", title: "the port of the fast data path takes only IPsec", play: checkVxlanPort },
   { name: "host-port", title: "a master reaches a task with `hostPorts`", play: checkHostPort },
   { name: "links", title: "tasks find each other by name, and reach only their links", play: checkIsolation },
@@ -42,9 +43,9 @@ async function play(options: RunOptions): Promise<Run> {
         if (!interrupt.happened) await step(title, () => play(stack));
       await playDrills(chosen(FAULTS, options), stack.cluster, place);
       if (options.only === undefined && !interrupt.happened)
-        await step("the firewall and the links still hold", () =>
-          checkVxlanPort(stack).then(() => checkIsolation(stack)),
-        );
+        await step("bridges, firewall and links are as before", async () => {
+          for (const check of [checkBridges, checkVxlanPort, checkIsolation]) await check(stack);
+        });
     }
     await keepLogsOfFailure();
     await step("a destroy leaves the hosts as they were", async () => {

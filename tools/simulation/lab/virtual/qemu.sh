@@ -26,7 +26,8 @@ boot_virtual() {
   if [[ $MACHINE_ACCELERATOR == tcg ]]; then
     # qemu needs longer for the instructions of newer processors than programs need without them
     processor=(-accel 'tcg,tb-size=512' -cpu qemu64 -smp 1)
-    options+=' mitigations=off no_timer_check cryptomgr.notests'
+    # With random addresses, a program needs almost twice as long to start.
+    options+=' norandmaps mitigations=off init_on_alloc=0 no_timer_check cryptomgr.notests'
   fi
   if [[ $MACHINE_HIERARCHY != v2 ]]; then options+=' systemd.unified_cgroup_hierarchy=0'; fi
   make_disk
