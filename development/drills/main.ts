@@ -51,6 +51,9 @@ const PARTS: Readonly<Record<string, Part>> = {
   kernel: REAL_KERNEL,
 };
 
+/** Parts that need EBS disks, or read the files of machines from the host. */
+const ONLY_CONTAINERS = ["refusals", "volumes", "isolation", "jobs", "soak", "alerts"];
+
 /** Drills that had other names, which still work. */
 const FORMER_NAMES: Readonly<Record<string, string>> = {
   "group-added": "groups-added",
@@ -78,7 +81,7 @@ Parts, each in a lab of its own:
   alerts     stops a database, and switches off agents and the only master, and counts the messages in a mailbox and a webhook
   upgrades   takes over clusters of earlier releases, on AWS and on hosts, and checks that an owner's Docker stays as it is
   firewalls  deploys to hosts with ufw, firewalld, nftables and iptables, runs the commands that it prints, and reloads each
-  kernel     runs a web program and PostgreSQL on two virtual machines, and checks firewall, limits and data through restarts and a power cut
+  kernel     runs a web program and PostgreSQL, always on two virtual machines, and checks firewall, limits and data through restarts and a power cut
 
 Instances are Debian machines booted by systemd-nspawn or qemu on this host: docs/contributing/lab.md. At the end everything
 is destroyed and checked for leftovers. After a failure, the logs of all machines are in .lab/logs.
@@ -134,6 +137,7 @@ function command(): Command {
 async function main(parts: readonly string[], options: Options): Promise<void> {
   if (options.list) return list(parts);
   refuseUnknown(options);
+  if (options.virtual && !options.keep) refuseVirtual(parts, options);
   if (options.keep) {
     const keep = parts.join() === "hosts" ? keepHosts : keepCluster;
     if (!(await keep({ source: REPOSITORY, print, ...options }))) process.exitCode = 1;
@@ -169,6 +173,16 @@ function refuseUnknown({ only, write }: Options): void {
   if (unknown !== undefined)
     throw new Error(`'--only' must name drills, got ${JSON.stringify(unknown)}; '--list' lists them`);
   if (write) throw new Error("'--write' must be used with whole parts, got '--only'; omit one of them");
+}
+
+function refuseVirtual(parts: readonly string[], options: Options): void {
+  const refused = parts.filter(
+    (name) => ONLY_CONTAINERS.includes(name) && chosen((PARTS[name] as Part).drills, options).length > 0,
+  );
+  if (refused.length === 0) return;
+  throw new Error(
+    `'--virtual' must be used with parts that need no containers, got ${refused.join(", ")}; name other parts`,
+  );
 }
 
 function wholeNumber(text: string): number {

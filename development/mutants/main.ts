@@ -6,6 +6,10 @@ import { verdictOf } from "./verdict";
 
 async function main(names: readonly string[]): Promise<boolean> {
   const all = RULE_FILES.map(({ file }) => file);
+  if (names.includes("--help")) {
+    console.log(`usage: npm run mutants [-- PART_OF_A_FILE_NAME…]\nfiles: ${all.join(" ")}`);
+    return true;
+  }
   const unknown = names.find((name) => !all.some((file) => file.includes(name)));
   if (unknown !== undefined)
     throw new Error(

@@ -10,7 +10,7 @@ import { print } from "../terminal/print";
 const require = createRequire(__filename);
 
 const HELP = `
-Instances are Debian machines that systemd-nspawn boots on this host, with the user-data from the stacks and the real
+Instances are Debian machines that systemd-nspawn or qemu boots on this host, with the user-data from the stacks and the real
 cloud-init, systemd, sshd and apt. Their network has no connection to any other. Packages come from a repository that is
 created once, from the mirror that this host uses. At the end everything is destroyed and checked for leftovers. If a boot
 fails, the logs of all machines are kept in .lab/logs.

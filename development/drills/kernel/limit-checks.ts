@@ -24,17 +24,17 @@ export async function checkMemory({ cluster, agent, project }: KernelStack): Pro
   requireText("`events`", await sockShop(project, ["events"]), new RegExp(`small.*\\b${SMALL_MIB} MiB`));
 }
 
-/** Prints the limit of the caller's container, and how many threads the machine allows. */
+/** Prints the processes of the caller's container and its limit, the limit of all tasks, and that of the machine. */
 const LIMITS = `group=/sys/fs/cgroup$(cut -d : -f 3 /proc/self/cgroup)
-cat "$group/../pids.max" /proc/sys/kernel/threads-max`;
+cat "$group"/../pids.{current,max} "$group/../../pids.max" /proc/sys/kernel/threads-max`;
 
-/** The kernel limits the processes of a task to a part of those that the machine allows. */
+/** The kernel counts the processes of a task, and has limits that leave room for the others. To reach one would take minutes here. */
 export async function checkProcesses({ cluster, agent }: KernelStack): Promise<void> {
   const { id } = await cluster.taskOf("small");
   const { stdout } = await inGroupOf(agent, id, "bash", "-c", LIMITS);
-  const [limit = NaN, all = NaN] = stdout.split("\n").map(Number);
-  if (limit >= 1000 && limit <= all / 4) return;
+  const [current = NaN, limit = NaN, ofTasks = NaN, all = NaN] = stdout.split("\n").map(Number);
+  if (current > 0 && limit >= 1000 && limit <= all / 4 && ofTasks > limit && ofTasks <= (all * 3) / 4) return;
   throw new Error(
-    `a task must be limited to between 1000 and ${all / 4} processes, got ${JSON.stringify(stdout)}`,
+    `a task must be limited to a quarter of the machine's processes, and all to three quarters, got ${JSON.stringify(stdout)}`,
   );
 }

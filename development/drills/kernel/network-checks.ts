@@ -26,11 +26,17 @@ const ENCRYPT = `ip xfrm state add src "$1" dst "$2" proto esp spi 1 mode transp
 /** Packets between the machines pass the kernel's Open vSwitch. The real Weave also encrypts them. */
 export async function checkFastPath({ cluster }: KernelStack): Promise<void> {
   for (const machine of cluster.all) {
-    requireText(
-      "the flows of the switch",
-      await mustSucceed(machine, "ovs-dpctl", "dump-flows"),
-      /packets:[1-9]/,
+    // Not with ovs-dpctl: it changes how the switch calls its program, and the real Weave then gets no more packets.
+    const link = await mustSucceed(
+      machine,
+      "ip",
+      "-details",
+      "-statistics",
+      "link",
+      "show",
+      "vethwe-datapath",
     );
+    requireText("the link to the switch", link, /master datapath [^]*openvswitch_slave[^]*TX:.*\n *[1-9]/);
     if ((await bash(machine, "test -e /opt/weave/router")).code === 0) continue;
     await within(60, "Weave", async () => {
       const connections = await mustSucceed(machine, "weave", "status", "connections");

@@ -1,4 +1,5 @@
 import { FAST_PATH_PORT } from "../../../lib/mesos/node/ports";
+import type { LabMachine } from "../../../tools/simulation/lab";
 import type { LabPlace } from "../../../tools/simulation/lab/run-lab";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { FOURTH_RELEASE } from "../../package/extract-commit";
@@ -15,6 +16,8 @@ import type { Steps } from "./steps";
 
 /** In a container, Weave has no switch. A link of that name has the same settings. */
 const ADD_SWITCH = "[ -e /sys/class/net/datapath ] || ip link add datapath type veth peer name vethwe-lab";
+
+const REMOVE_SWITCH = "[ ! -e /sys/class/net/vethwe-lab ] || ip link delete datapath";
 
 /** A new link has the kernel's default, unless a file of the host says otherwise. */
 const AFTER_BOOT = `sysctl --values net.ipv4.conf.datapath.arp_ignore
@@ -51,6 +54,10 @@ export async function liveFirewall(place: LabPlace): Promise<Steps> {
           requireText("arp_ignore, now and after a boot", await runScript(machine, AFTER_BOOT), "1\n1\n");
         }
       },
+    "the old boot command of the master still works without a switch": async () => {
+      const [master] = cluster.masters as [LabMachine];
+      await runScript(master, `${REMOVE_SWITCH}; /opt/cdktf-mesos/bin/configure-node`);
+    },
     "a destroy leaves the hosts as they were, but for the volume": async () => {
       await cdktf(project, ["destroy", ...MESOS_STACK, SKIP_SYNTH]);
       await changedSince(hosts, plain, /cdktf-mesos-volumes/);

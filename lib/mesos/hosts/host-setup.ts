@@ -139,10 +139,16 @@ function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
 const SILENT_SWITCH = "net.ipv4.conf.datapath.arp_ignore";
 const SYSCTL_FILE = "/etc/sysctl.d/60-cdktf-mesos.conf";
 
-/** Adds that setting on hosts that an earlier release has set up. The file goes with their node. */
+/**
+ * Adds that setting on hosts that an earlier release has set up. The file goes with their node. Their `boot-node` loads it too, and must
+ * not fail while there is no switch.
+ */
 const SILENCE_SWITCH = [
   "if [ -e /sys/class/net/datapath ]; then",
-  `  grep -qs ${SILENT_SWITCH} ${SYSCTL_FILE} || echo '-${SILENT_SWITCH} = 1' | sudo tee -a ${SYSCTL_FILE} >/dev/null`,
+  `  if ! grep -qs ${SILENT_SWITCH} ${SYSCTL_FILE}; then`,
+  `    sudo sed -i 's/sysctl --quiet --load/sysctl --quiet --ignore --load/' ${ROOT}/lib/role.sh`,
+  `    echo '-${SILENT_SWITCH} = 1' | sudo tee -a ${SYSCTL_FILE} >/dev/null`,
+  "  fi",
   `  sudo sysctl --quiet ${SILENT_SWITCH}=1`,
   "fi",
 ];

@@ -7,6 +7,6 @@ test("a deploy corrects the firewall of hosts that 0.3.0 has set up, and restart
     print: (line) => void process.stderr.write(`${line}\n`),
   });
 
-  expect(outcomes.map(({ failure }) => failure ?? "passed")).toEqual(Array(3).fill("passed"));
+  expect(outcomes.map(({ failure }) => failure ?? "passed")).toEqual(Array(4).fill("passed"));
   expect(succeeded).toBe(true);
 }, 1_700_000);
