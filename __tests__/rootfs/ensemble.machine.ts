@@ -108,6 +108,38 @@ describe("check-ensemble", () => {
   });
 });
 
+describe("close-early-clients", () => {
+  let sandbox: NodeSandbox;
+
+  afterEach(() => sandbox.remove());
+
+  function master(masters: string): void {
+    sandbox = new NodeSandbox("master");
+    sandbox.settings({ MASTERS: masters });
+    const tried = sandbox.path("tried");
+    sandbox.command(
+      "timeout",
+      `[[ -e '${tried}' ]] || { touch '${tried}'; exit 1; }; echo 'Mode: standalone'`,
+    );
+    sandbox.command("ss", "");
+  }
+
+  it("closes the connections of a single ZooKeeper once it serves", async () => {
+    master("10.0.0.4");
+
+    expect((await sandbox.node("close-early-clients")).code).toBe(0);
+    expect(sandbox.calls("timeout")).toHaveLength(2);
+    expect(sandbox.calls("ss")).toEqual([["--kill", "--tcp", "state", "established", "sport", "=", ":2181"]]);
+  });
+
+  it("does not wait for an ensemble, which may lack its majority", async () => {
+    master("10.0.0.4 10.0.0.20 10.0.0.36");
+
+    expect((await sandbox.node("close-early-clients")).code).toBe(0);
+    expect([...sandbox.calls("timeout"), ...sandbox.calls("ss")]).toEqual([]);
+  });
+});
+
 describe("create-zookeeper-root", () => {
   const WAITING = "create-zookeeper-root: waiting for a ZooKeeper that serves\n";
   const OWN_ACL = "'digest,'mesos:x\n: cdrwa\n'world,'anyone\n: r";

@@ -416,6 +416,8 @@ const ANSWERS = {
 export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string>>>> = {
   master: {
     ...ANSWERS,
+    [`${OPT}/bin/close-early-clients`]:
+      "only helps clients that connect in the moment in which ZooKeeper starts",
     ...forReboots(
       ...["hold-reboots", "order-reboots", "reboot-status"].map((name) => `${OPT}/bin/${name}`),
       ...["hours", "obstacles", "turn"].map((name) => `${OPT}/lib/reboot-${name}.sh`),
