@@ -1,6 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const PROGRAM = join(__dirname, "../../lib/machine/rootfs/agent/opt/cdktf-mesos/images/bin/supervise-task");
@@ -18,6 +19,24 @@ describe("supervise-task", () => {
   ])("ends as the main process does: %s", (script, end) => {
     expect(spawnSync(PROGRAM, argumentsFor(15, script))).toMatchObject(end);
   });
+
+  test.each([
+    [0, [137, null]],
+    [1, [null, "SIGKILL"]],
+  ])(
+    "leaves the end of a failed task to Mesos only after a kill for lack of memory: %s kills",
+    async (kills, end) => {
+      const folder = mkdtempSync(join(tmpdir(), "events-"));
+      writeFileSync(join(folder, "events"), `oom 0\noom_kill ${kills}\noom_group_kill 0\n`);
+      const env = { ...process.env, CDKTF_MESOS_MEMORY_EVENTS: join(folder, "events") };
+      const front = spawn(PROGRAM, argumentsFor(15, "exit 137"), { env, stdio: "ignore" });
+      const mesos = kills === 0 ? undefined : setTimeout(() => front.kill("SIGKILL"), 1000);
+
+      expect(await once(front, "close")).toEqual(end);
+      clearTimeout(mesos);
+      rmSync(folder, { recursive: true });
+    },
+  );
 
   it("copies all output, also that of processes which outlive the main one", () => {
     const script =

@@ -31,6 +31,7 @@ limit_threads() {
 limit_memory() {
   local limit reserved=0
   [[ -e $memory/memory.max ]] || return 0
+  export CDKTF_MESOS_MEMORY_EVENTS=$memory/memory.events
   limit=$(<"$memory/../memory.max")
   if [[ -e $memory/../memory.low ]]; then reserved=$(<"$memory/../memory.low"); fi
   if [[ $limit != max ]] && ((0 < reserved && reserved < limit)); then
