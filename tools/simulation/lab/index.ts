@@ -108,13 +108,8 @@ async function openAccount(
     const place = privatePlace(object.private_ip, subnet?.cidr_block, subnet?.gateway);
     services.register(object);
     return LabMachine.boot({
-      directory: path.join(directory, MACHINES),
-      group: controlGroupOf(directory),
-      lab,
-      tree,
-      accelerator,
-      id: object.id,
-      place,
+      ...{ directory: path.join(directory, MACHINES), group: controlGroupOf(directory) },
+      ...{ lab, tree, accelerator, id: object.id, place },
       privateDns: String(object.private_dns),
       publicKey: key.publicKey,
       certificate: services.certificate,
