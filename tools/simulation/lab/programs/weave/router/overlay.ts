@@ -104,7 +104,6 @@ function connectBySwitch(mtu: number): void {
     ip("link", "set", AT_BRIDGE, "master", BRIDGE, "up");
     run("ovs-dpctl", "add-dp", SWITCH, `${AT_SWITCH},port_no=1`);
   }
-  if (run("ovs-dpctl", "show", SWITCH).includes("port 2:")) run("ovs-dpctl", "del-if", SWITCH, "2");
   run("ovs-dpctl", "add-if", SWITCH, `${TUNNEL},port_no=2`);
   for (const link of [SWITCH, AT_SWITCH, TUNNEL]) ip("link", "set", link, "up");
   run("ovs-dpctl", "del-flows", SWITCH);
