@@ -121,15 +121,18 @@ describe("close-early-clients", () => {
       "timeout",
       `[[ -e '${tried}' ]] || { touch '${tried}'; exit 1; }; echo 'Mode: standalone'`,
     );
-    sandbox.command("ss", "");
+    const clients = ["10.0.0.5:4000 cubic segs_out:1", "10.0.0.6:4000 cubic segs_out:3 data_segs_out:2"];
+    sandbox.command("ss", `[[ $1 == --kill ]] || printf '0 0 10.0.0.4:2181 %s\\n' '${clients.join("' '")}'`);
   }
 
-  it("closes the connections of a single ZooKeeper once it serves", async () => {
+  it("closes the unanswered connections of a single ZooKeeper once it serves", async () => {
     master("10.0.0.4");
 
     expect((await sandbox.node("close-early-clients")).code).toBe(0);
     expect(sandbox.calls("timeout")).toHaveLength(2);
-    expect(sandbox.calls("ss")).toEqual([["--kill", "--tcp", "state", "established", "sport", "=", ":2181"]]);
+    expect(sandbox.calls("ss").slice(1)).toEqual([
+      ["--kill", "--tcp", "sport", "=", ":2181", "dst", "10.0.0.5:4000"],
+    ]);
   });
 
   it("does not wait for an ensemble, which may lack its majority", async () => {

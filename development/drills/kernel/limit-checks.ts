@@ -13,7 +13,7 @@ export async function checkMemory({ cluster, agent, project }: KernelStack): Pro
   const { id, framework } = await cluster.taskOf("small");
   await runScript(agent, SWAP_ON);
   try {
-    await inContainer(agent, id, "touch", "/tmp/grow");
+    await inContainer(agent, id, "touch", "/dev/shm/grow");
     await within(30, "a task with three times its memory", async () => {
       if ((await cluster.taskOf("small")).framework === framework) throw new Error("it still runs");
     });
