@@ -5,7 +5,6 @@ const INSTALLED = ["opt/weave/home/weave/weaver", "var/lib/cdktf-mesos/artifacts
 const OF_THIS_NODE = [
   "etc/apt/apt.conf.d/60cdktf-mesos",
   "etc/needrestart/conf.d/cdktf-mesos.conf",
-  "etc/systemd/network/10-cdktf-mesos.link",
   "etc/cdktf-mesos/artifacts.json",
   "etc/cdktf-mesos/node.env",
   "etc/cdktf-mesos/facts.env",

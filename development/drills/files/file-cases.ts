@@ -408,6 +408,7 @@ const ANSWERS = {
   "/usr/local/bin/weave": "is for people, and each start of Weave creates it again",
   "/etc/ssh/sshd_config.d/10-cdktf-mesos.conf":
     "forbids what the lab's image, like those on AWS, forbids already",
+  [`${OPT}/lib/status-pauses.sh`]: "only spares the processor while checks wait",
   "/etc/systemd/network/10-cdktf-mesos.link": "is read by udev, which only virtual machines run",
   "/etc/needrestart/conf.d/cdktf-mesos.conf": "is read on Ubuntu, and the lab's machines are Debian",
 };

@@ -1,11 +1,13 @@
 # shellcheck shell=bash
-# Checks, each with an outcome: ok; waiting, for what may come by itself; failed. Sourced after node.sh.
+# shellcheck disable=SC2034 # status-pauses.sh reads STATUS_STARTING
+# Checks, each with an outcome: ok; waiting, for what may come by itself; failed. Sourced after node.sh, with ROOT.
 
 STATUS_CHECKS=()
 # The last unit that the checks have found starting.
 STATUS_STARTING=
-# Processor time that commands had used before the last round, in hundredths of a second.
-STATUS_USED=
+
+# shellcheck source=status-pauses.sh
+if [[ -e $ROOT/lib/status-pauses.sh ]]; then source "$ROOT/lib/status-pauses.sh"; fi
 
 status_add() {
   STATUS_CHECKS+=("$1" "$2" "${3//$'\n'/; }")
@@ -46,29 +48,9 @@ status_is_ok() {
   ! status_has waiting && ! status_has failed
 }
 
-# Pauses for three times the processor time of the last round, so that checks leave most of a slow machine to the units that start.
-# wait_until has paused for a second already.
-status_rest() {
-  local stat used seconds
-  read -ra stat </proc/$$/stat
-  used=$((stat[15] + stat[16]))
-  seconds=$(((used - ${STATUS_USED:-$used}) * 3 / 100 - 1))
-  STATUS_USED=$used
-  if ((seconds > 0)); then sleep "$((seconds < 30 ? seconds : 30))"; fi
-}
-
-# The next round waits up to four seconds for a unit that starts.
-status_await_start() {
-  for _ in {1..16}; do
-    [[ $STATUS_STARTING && $(systemctl show --property=ActiveState --value "$STATUS_STARTING.service") == activating ]] || break
-    sleep 0.25
-  done
-}
-
 # Nothing is left to wait for: all checks pass, or one has failed permanently.
 status_is_settled() {
-  status_rest
-  status_await_start
+  if [[ -e $ROOT/lib/status-pauses.sh ]]; then status_pause; fi
   STATUS_CHECKS=() STATUS_STARTING=
   "$@"
   status_is_ok || status_has failed
