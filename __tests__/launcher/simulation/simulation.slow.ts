@@ -6,9 +6,10 @@ const SEEDS = [...seedsFrom(1, 30), /* these have found faults */ 3531, 3966];
 
 describe("the launchers against a model of Mesos", () => {
   let results: Result[];
+  // They only compute, and share the processor with machines that boot in another stage.
   beforeAll(async () => {
     results = await playSeeds([...SEEDS, ...SEEDS.slice(0, 3)], { keepsTraces: true });
-  });
+  }, 300_000);
 
   it("break no rule, and recover from all faults", () => {
     const failed = results.filter(({ violation }) => violation !== undefined);
