@@ -15,11 +15,8 @@ import {
   withProtection,
 } from "../../../launcher/protection/policies";
 import { TestHost } from "../support/test-host";
+import { AGENT, member } from "./member";
 
-const AGENT = "10.0.0.5";
-const member = (service: string, last: number, more: Partial<Member> = {}): Member => ({
-  ...{ container: `c${last}`, service, agent: AGENT, address: `10.32.0.${last}`, startedAt: 100, ...more },
-});
 const link = (port: number, to = "db"): PolicyLink => ({ to, protocol: "tcp", port });
 type PolicyOf = Record<string, Policy>;
 

@@ -11,11 +11,8 @@ import {
 import { isDeclared, refusalsIn, refusalText } from "../../../launcher/protection/refusals";
 import { indexText, ruleFiles } from "../../../launcher/protection/rule-files";
 import type { Files } from "../../../launcher/system/ports";
+import { AGENT, member } from "./member";
 
-const AGENT = "10.0.0.5";
-const member = (service: string, last: number, more: Partial<Member> = {}): Member => ({
-  ...{ container: `c${last}`, service, agent: AGENT, address: `10.32.0.${last}`, startedAt: 100, ...more },
-});
 const link = (port: number) => ({ to: "db", protocol: "tcp", port }) as const;
 const MEMBERS = [member("db", 2), member("db", 3), member("web", 4), member("other", 5)];
 const POLICIES = new Map<string, Policy>([

@@ -6,7 +6,7 @@ export type Accelerator = "kvm" | "tcg";
 /** Factor by which the lab's time limits grow. An emulated processor is about 20 times slower, but machines also wait. */
 export const SLOWDOWN: Readonly<Record<Accelerator, number>> = { kvm: 1, tcg: 8 };
 
-/** What this host offers. */
+/** The fastest accelerator that works on this host. */
 export function hostAccelerator(): Accelerator {
   return acceleratorOf(fs.existsSync("/dev/kvm"), fs.readFileSync("/proc/cpuinfo", "utf8"));
 }
