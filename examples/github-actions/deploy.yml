@@ -39,8 +39,6 @@ jobs:
       - uses: hashicorp/setup-terraform@dfe3c3f87815947d99a8997f908cb6525fc44e9e # v4.0.1
         with:
           terraform_version: 1.15.5
-          # The wrapper adds to Terraform's output, which the deploy reads.
-          terraform_wrapper: false
       - run: npm ci --ignore-scripts
 
       - id: aws

@@ -6,7 +6,7 @@ import type { Template } from "../stacks/template";
 import { variableFiles } from "../stacks/variable-files";
 import { print } from "../terminal/print";
 import { Narrator, printLastLines } from "../terraform/narrator";
-import { runTerraform, type TerraformRun } from "../terraform/run-terraform";
+import { jsonIn, runTerraform, type TerraformRun } from "../terraform/run-terraform";
 import { SafeStop } from "../terraform/safe-stop";
 
 /** Terraform in the folder of a synthesized stack. */
@@ -72,6 +72,15 @@ export class StackFolder {
     if (code === 0) return output.join("\n");
     const end = stripVTControlCharacters(all.slice(-30).join("\n"));
     throw new Error(`terraform ${args[0]} failed in ${this.stack}:\n${end}`);
+  }
+
+  /**
+   * Reads a saved plan or, without one, the state.
+   *
+   * @throws Error if Terraform fails
+   */
+  public async show<T>(...planFile: string[]): Promise<T> {
+    return jsonIn<T>((await this.read("show", "-json", ...planFile)).split("\n"));
   }
 
   private async start(

@@ -3,8 +3,8 @@ import * as path from "node:path";
 import { dataFolder, readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
-import type { Plan } from "../terraform/plan";
-import { type RunOptions, runTerraform, type TerraformRun } from "../terraform/run-terraform";
+import { hasChanges, type Plan } from "../terraform/plan";
+import { jsonIn, type RunOptions, runTerraform, type TerraformRun } from "../terraform/run-terraform";
 import { variableArguments, type VariableOptions } from "./variables";
 
 /** Options for Terraform from the command line. */
@@ -105,10 +105,13 @@ export class StackRunner {
       await this.init(signal);
       run = await plan();
     }
-    if (run.code === 0) return { name, folder, template, lines: run.output };
-    if (run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
-    const shown = await this.run(["show", "-json", planFile], { signal });
-    return { name, folder, template, lines: run.output, plan: JSON.parse(shown.output.join("\n")) as Plan };
+    if (run.code !== 0 && run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
+    const unchanged = { name, folder, template, lines: run.output };
+    // A wrapper around Terraform may turn the exit code for changes into 0. Reading the plan takes seconds.
+    if (run.code === 0 && run.output.some((line) => line.startsWith("No changes. "))) return unchanged;
+    const { output } = await this.run(["show", "-json", planFile], { signal });
+    const shown = jsonIn<Plan>(output);
+    return run.code === CHANGES || hasChanges(shown) ? { ...unchanged, plan: shown } : unchanged;
   }
 
   /**

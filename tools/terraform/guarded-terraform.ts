@@ -1,9 +1,8 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { findOriginal } from "../terminal/find-program";
 import { shellWord } from "../terminal/shell-word";
-import { terraformProgram } from "./provide-terraform";
+import { originalTerraform, terraformProgram } from "./provide-terraform";
 
 /** A Terraform that refuses to deploy or destroy stacks that log in to machines. */
 export interface GuardedTerraform {
@@ -20,7 +19,7 @@ export function guardTerraform(): GuardedTerraform {
   const check = [process.execPath, "--require", require.resolve("tsx/cjs")];
   const lines = [
     "#!/usr/bin/env bash",
-    `PROGRAM=${shellWord(findOriginal(binary))}`,
+    `PROGRAM=${shellWord(originalTerraform())}`,
     `CHECK=(${[...check, path.join(__dirname, "refuse-connections.ts")].map(shellWord).join(" ")})`,
     `source ${shellWord(path.join(__dirname, "bin/guarded-terraform.sh"))}`,
   ];

@@ -86,6 +86,16 @@ function parse(text: string): unknown {
   }
 }
 
+/** Whether applying a plan would change a resource, its address or an output. */
+export function hasChanges({ resource_changes = [], output_changes = {} }: Plan): boolean {
+  const acts = ({ actions }: { readonly actions: readonly string[] }) => actions[0] !== "no-op";
+  return (
+    resource_changes.some(
+      ({ change, previous_address }) => acts(change) || change.importing || previous_address,
+    ) || Object.values(output_changes).some(acts)
+  );
+}
+
 /** All existing resources, without data sources. */
 export function existingResources({ prior_state }: Plan): StateResource[] {
   const below = ({ resources = [], child_modules = [] }: StateModule): StateResource[] => [

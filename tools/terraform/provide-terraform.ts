@@ -1,12 +1,23 @@
 import { spawnSync } from "node:child_process";
 import * as path from "node:path";
-import { isOnPath } from "../terminal/find-program";
+import { findOriginal, isOnPath } from "../terminal/find-program";
+import { withoutActionWrapper } from "./action-wrapper";
 
 const SCRIPT = path.join(__dirname, "bin/private-terraform");
 
 /** The program that cdktf runs as Terraform: `terraform`, or the one that `TERRAFORM_BINARY_NAME` names, such as `tofu`. */
 export function terraformProgram(environment: NodeJS.ProcessEnv = process.env): string {
   return environment.TERRAFORM_BINARY_NAME || "terraform";
+}
+
+/** The name or path with which to start that program. */
+export function terraformToStart(): string {
+  return withoutActionWrapper(terraformProgram());
+}
+
+/** The path of that program on this computer, also inside a rehearsal. */
+export function originalTerraform(): string {
+  return withoutActionWrapper(findOriginal(terraformProgram()));
 }
 
 /**

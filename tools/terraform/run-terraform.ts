@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { totalmem } from "node:os";
 import { createInterface } from "node:readline";
 import { interruptOnAbort } from "./interrupted-terraform";
-import { terraformProgram } from "./provide-terraform";
+import { terraformToStart } from "./provide-terraform";
 
 /** With this, Go collects garbage less often. A plan then takes a fifth less time, but Terraform and its providers need more memory. */
 const LESS_COLLECTING = totalmem() > 12 * 2 ** 30 ? { GOGC: "400" } : {};
@@ -42,7 +42,7 @@ export async function runTerraform(
   { folder, environment, signal, onLine, onStart }: RunOptions,
 ): Promise<TerraformRun> {
   if (signal.aborted) return { code: 1, output: [], errors: [] };
-  const program = terraformProgram();
+  const program = terraformToStart();
   const env = { ...LESS_COLLECTING, ...process.env, ...environment };
   const child = spawn(program, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], detached: true });
   if (child.pid !== undefined) onStart?.(child.pid);
@@ -60,6 +60,23 @@ export async function runTerraform(
     throw new Error(
       `${program} could not be started (${(error as Error).message}); install it, and put it on PATH`,
       { cause: error },
+    );
+  }
+}
+
+/**
+ * Parses the JSON object that Terraform has printed. A wrapper or a version manager may print lines around it.
+ *
+ * @throws Error if there is none; it quotes nothing, because plans and states contain sensitive values
+ */
+export function jsonIn<T>(output: readonly string[]): T {
+  const start = output.findIndex((line) => line.startsWith("{"));
+  const end = output[start] === "{" ? output.indexOf("}", start) : start;
+  try {
+    return JSON.parse(output.slice(start, end + 1).join("\n")) as T;
+  } catch {
+    throw new Error(
+      `${terraformToStart()} must print JSON, got other text; if it is a wrapper, set TERRAFORM_BINARY_NAME to Terraform itself`,
     );
   }
 }

@@ -94,6 +94,18 @@ it("takes the first Terraform on PATH, past its own copies and a version manager
   });
 });
 
+it.each([
+  ["terraform", "TERRAFORM_CLI_PATH"],
+  ["tofu", "TOFU_CLI_PATH"],
+])("goes past the wrapper that GitHub's action installs as %s", (name, variable) => {
+  install(`real/${name}`, "echo wrapper");
+  install(`real/${name}-bin`, "echo real");
+  const run = (env: object) =>
+    spawnSync(name, ["plan"], { ...options(), env: { ...options().env, ...env } }).stdout;
+
+  expect([run({ [variable]: path("real") }), run({})]).toEqual(["real\n", "wrapper\n"]);
+});
+
 it("lets a script of Terraform run Terraform", () => {
   install("real/terraform", 'if [[ $1 == apply ]]; then terraform show; fi; echo "$1"');
 

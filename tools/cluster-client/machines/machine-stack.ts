@@ -136,7 +136,7 @@ export async function withPlan<T>(
   try {
     const file = path.join(directory, "plan");
     await folder.read("plan", "-input=false", `-out=${file}`, ...options);
-    return await use(JSON.parse(await folder.read("show", "-json", file)) as Plan, file);
+    return await use(await folder.show<Plan>(file), file);
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }

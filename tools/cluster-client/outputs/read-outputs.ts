@@ -4,7 +4,8 @@ import * as path from "node:path";
 import { dataFolder, hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { progress } from "../../terminal/print";
-import { provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
+import { provideTerraform, terraformToStart } from "../../terraform/provide-terraform";
+import { jsonIn } from "../../terraform/run-terraform";
 import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
 import { missingOutputs } from "./missing-outputs";
 
@@ -24,7 +25,7 @@ export function readOutputs(project: string, stack: string): StackOutputs {
   if (hasStack(folder)) provideTerraform();
   const first = terraform(folder, OUTPUT);
   const { status, stdout, stderr, error } = (first.status !== 0 && readWithoutProviders(folder)) || first;
-  const outputs = status === 0 ? (JSON.parse(stdout) as StackOutputs) : {};
+  const outputs = status === 0 ? jsonIn<StackOutputs>(stdout.split("\n")) : {};
   if (hasDeclared(outputs) || ownOutputs(outputs).length > 0) return outputs;
 
   throw missingOutputs(project, stack, { status, printed: error?.message ?? stderr });
@@ -64,7 +65,7 @@ function terraform(
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): SpawnSyncReturns<string> {
-  return spawnSync(terraformProgram(), [`-chdir=${folder}`, ...args], {
+  return spawnSync(terraformToStart(), [`-chdir=${folder}`, ...args], {
     encoding: "utf8",
     env: { ...process.env, ...env },
     maxBuffer: 64 * 1024 * 1024,

@@ -48,7 +48,7 @@ interface UnknownMachines {
  */
 async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> {
   await stack.read("init", "-input=false");
-  const clusters = deployedClusters(await readState(stack));
+  const clusters = deployedClusters(await stack.show<State>());
   const [first] = clusters;
   if (first === undefined) {
     throw new Error(
@@ -64,12 +64,8 @@ async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> 
   // Takes the lock that every deploy holds, and changes nothing. The state is read after that, and lists all machines that were
   // created by a deploy before.
   await stack.read("state", "rm", "-dry-run", first.address);
-  const known = knownMachines(await readState(stack));
+  const known = knownMachines(await stack.show<State>());
   return found.map(({ cluster, machines }) => unknownMachines(cluster, machines, known));
-}
-
-async function readState(stack: StackFolder): Promise<State> {
-  return JSON.parse(await stack.read("show", "-json")) as State;
 }
 
 /** Splits the unknown machines with a cluster's name into lost ones, and those that may belong to another cluster. */

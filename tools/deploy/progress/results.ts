@@ -4,7 +4,7 @@ import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { print, progress } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
-import { runTerraform } from "../../terraform/run-terraform";
+import { jsonIn, runTerraform } from "../../terraform/run-terraform";
 import type { Session } from "../session";
 import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } from "./urls";
 
@@ -100,7 +100,7 @@ export class Results {
       folder: stackFolder(project, stack),
       signal: stop.signal,
     })
-      .then(({ code, output }) => (code === 0 ? (JSON.parse(output.join("\n")) as StackOutputs) : undefined))
+      .then(({ code, output }) => (code === 0 ? jsonIn<StackOutputs>(output) : undefined))
       .catch(() => undefined);
   }
 }

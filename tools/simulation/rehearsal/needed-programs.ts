@@ -1,7 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { provideSystemPrograms } from "../../system/programs";
-import { findOriginal } from "../../terminal/find-program";
-import { provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
+import { originalTerraform, provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
 
 /** The oldest Terraform with everything that the stacks use, such as ephemeral variables. */
 const OLDEST_TERRAFORM = { major: 1, minor: 10 };
@@ -17,7 +16,7 @@ const INSTALL_TERRAFORM = "https://developer.hashicorp.com/terraform/install";
 export function requirePrograms(): string {
   provideSystemPrograms();
   provideTerraform();
-  const { error, status, stdout, stderr } = spawnSync(findOriginal(terraformProgram()), ["version", "-json"]);
+  const { error, status, stdout, stderr } = spawnSync(originalTerraform(), ["version", "-json"]);
   // 127 is from the wrapper in node_modules/.bin, if it finds no program either
   if (error !== undefined || status === 127) {
     throw new Error(

@@ -4,7 +4,7 @@ import * as path from "node:path";
 import type { NamespaceMode } from "../aws/account/namespace";
 import { findOriginal, findProgram } from "../../terminal/find-program";
 import { shellWord } from "../../terminal/shell-word";
-import { terraformProgram } from "../../terraform/provide-terraform";
+import { originalTerraform } from "../../terraform/provide-terraform";
 import { withUserSettings } from "./user-settings";
 
 /** Programs that would connect to port 22 of this computer when they are given the address of a machine. */
@@ -62,7 +62,7 @@ export function writePrograms(options: ProgramsOptions): void {
     fs.writeFileSync(path.join(folder, name), `${lines.join("\n")}\n`, { mode: 0o755 });
   };
   const scp = writeCopyProgram(path.join(folder, "inside"));
-  write("terraform", findOriginal(terraformProgram()), "terraform.sh");
+  write("terraform", originalTerraform(), "terraform.sh");
   for (const name of SSH_PROGRAMS) write(name, name === "scp" ? scp : findOriginal(name), "ssh.sh");
 }
 

@@ -5,8 +5,8 @@ import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { formatAddress, parseAddress } from "../../stacks/ipv4";
 import { readStacksAround, writeStacksAround } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
-import { findOriginal, OWN_PROGRAMS } from "../../terminal/find-program";
-import { terraformProgram } from "../../terraform/provide-terraform";
+import { OWN_PROGRAMS } from "../../terminal/find-program";
+import { originalTerraform } from "../../terraform/provide-terraform";
 import type { RealProvider } from "./real-provider/real-provider";
 import { addressesIn } from "./connections";
 import { adoptHostsWith, declaredHosts } from "./declared-hosts";
@@ -158,7 +158,7 @@ export class TerraformSandbox {
   private evaluatorOf(stack: Template, variables: Project["variables"]): Evaluate {
     const { directory, home } = this.options;
     const env = { PATH: process.env.PATH, HOME: home, CHECKPOINT_DISABLE: "1", ...variables };
-    const terraform = findOriginal(terraformProgram());
+    const terraform = originalTerraform();
     return (texts) => evaluate(texts, { stack, env, terraform, directory });
   }
 
