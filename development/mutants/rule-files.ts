@@ -11,6 +11,7 @@ export interface RuleFile {
 export const RULE_FILES: readonly RuleFile[] = [
   // volumes
   { file: "model/volume-use.ts", test: "services/volume-rules.test.ts", isCritical: true },
+  { file: "model/sharers.ts", test: "services/former-sharers.test.ts", isCritical: true },
   { file: "services/volumes.ts", test: "services/volume-rules.test.ts", isCritical: true },
   { file: "daemon/volume-claims.ts", test: "services/volume-rules.test.ts", isCritical: true },
   { file: "services/attempt.ts", test: "services/attempts.test.ts", isCritical: true },

@@ -6,6 +6,7 @@
  * - `NAME.paused`: the service was stopped by hand.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
+ * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
 import type { Host } from "../system/ports";
 import { labelOf, parseJson, type TaskInfo } from "./definition";

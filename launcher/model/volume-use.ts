@@ -1,14 +1,8 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
 import type { Host } from "../system/ports";
-import {
-  labelOf,
-  parseJson,
-  type TaskInfo,
-  volumeResources,
-  sharedResource,
-  type Sharers,
-} from "./definition";
+import { labelOf, type TaskInfo, volumeResources, sharedResource } from "./definition";
 import type { Amounts } from "./mesos-json";
+import { sharersOf } from "./sharers";
 
 /** The least amount that Mesos counts, so a thousand tasks can share a volume. */
 const SHARE = 0.001;
@@ -22,16 +16,15 @@ export interface ListedMount {
   readonly subPath?: string;
 }
 
-/** The sharers come from the amendment, so a running task keeps its definition when they change. */
+/** The sharers are no part of the definition, so a running task keeps that when they change. */
 export function readVolumeUse(
-  { files, paths }: Pick<Host, "files" | "paths">,
+  host: Pick<Host, "files" | "paths">,
   service: string,
   definition: TaskInfo,
 ): VolumeUse {
-  const amendment = parseJson<{ sharers?: Sharers }>(files.read(`${paths.tasks}/${service}.amendment`));
   return new Map(
     volumeResources(definition.resources).map((resource) => {
-      const others = amendment?.sharers?.[resource] ?? [];
+      const others = sharersOf(host, service, resource);
       return [resource, isConcurrent(definition, resource) ? [...others, service] : others];
     }),
   );

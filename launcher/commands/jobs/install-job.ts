@@ -1,9 +1,10 @@
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import { jobFile, parseSettings, type Settings, statusFiles } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
-import { labelOf, LABELS, parseJson, type TaskInfo } from "../../model/definition";
+import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
+import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
@@ -43,7 +44,9 @@ async function install(context: Context, job: string, upload: Upload, generation
 
   installFiles(context, job, definition, upload);
   // A run of the old definition may be about to start.
-  pruneArchives(context, job, () => [definition, parseJson(files.read(jobFile(context, job, "json")))]);
+  const old = parseJson<TaskInfo>(files.read(jobFile(context, job, "json")));
+  pruneArchives(context, job, () => [definition, old]);
+  dropFormerSharers(context, job, () => volumeResources(old?.resources ?? []));
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);

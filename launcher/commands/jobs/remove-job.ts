@@ -1,6 +1,7 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { NAMES_ASSET } from "../../names/name-table";
 import { unlinkAsset } from "../assets";
+import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { amendmentFile } from "../../protection/policies";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
@@ -35,7 +36,7 @@ export function removeJob(context: Context, job: string): Promise<void> {
     if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
     files.remove(statusFiles(context).folderOf(job));
     pruneArchives(context, job);
-    files.remove(amendmentFile(context, job));
+    for (const fileOf of [amendmentFile, formerSharersFile]) files.remove(fileOf(context, job));
     // The definition goes last: if this fails, the next try finds the job by it.
     for (const kind of ["asked", "paused", "runs", "json"] as const)
       files.remove(jobFile(context, job, kind));

@@ -1,4 +1,5 @@
 import { readDefinition, readService } from "../../model/declared";
+import { keepFormerSharers } from "../../model/sharers";
 import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
 import { ALL_POLICIES, rulesFolder } from "../../protection/publisher";
 import { RULES_ASSET } from "../../protection/rule-files";
@@ -18,11 +19,12 @@ export const amendServices: Command = {
   async run(context, [file = ""]) {
     const upload = context.files.read(file);
     if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
-    for (const line of upload.split("\n").filter((one) => one !== "")) {
-      const name = requireName(line.split(" ", 1)[0]);
-      const text = line.slice(name.length).trim();
+    const lines = upload.split("\n").filter((one) => one !== "");
+    const stack = lines.map((line) => requireName(line.split(" ", 1)[0]));
+    for (const [index, name] of stack.entries()) {
+      const text = lines[index]?.slice(name.length).trim() ?? "";
       if (text !== amendmentText(context, name))
-        await changing(context, name, () => amendService(context, name, text));
+        await changing(context, name, () => amendService(context, name, text, stack));
     }
     await servePolicies(context);
   },
@@ -38,7 +40,7 @@ async function servePolicies(context: Context): Promise<void> {
     );
 }
 
-async function amendService(context: Context, name: string, text: string): Promise<void> {
+async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {
   const amendment = parseAmendment(name, text);
   const { installed } = readService(context, name);
   for (const { id } of installed) {
@@ -49,6 +51,7 @@ async function amendService(context: Context, name: string, text: string): Promi
   }
   if (installed.length > 0) await context.launcher.reload(name);
   keepFormerLinks(context, name, amendment.policy);
+  keepFormerSharers(context, name, amendment.sharers ?? {}, stack);
   // Written last, so that a retry amends the definitions that this try missed.
   context.files.write(amendmentFile(context, name), `${text}\n`);
 }

@@ -1,7 +1,8 @@
 import { readService, type Service } from "../../model/declared";
-import { parseJson, LABELS, type TaskInfo } from "../../model/definition";
+import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
+import { dropFormerSharers } from "../../model/sharers";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { noteVersion } from "../images/versions";
@@ -48,6 +49,11 @@ async function install(context: Context, name: string, upload: Upload, generatio
   const wishes = await wishesOf(context, service, upload, generation);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, parseJson(upload.definition.split("\n", 1)[0]), upload);
+  dropFormerSharers(context, name, () =>
+    [...service.installed, ...readPrevious(context, name)].flatMap((one) =>
+      volumeResources(one.resources ?? []),
+    ),
+  );
   if (isUpdate(service, wishes)) {
     keepPrevious(context, service, await context.launcher.view(0, name));
     const [served] = readPrevious(context, name);

@@ -1,5 +1,6 @@
 import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
+import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { groupBy } from "../../model/view";
 import { amendmentFile } from "../../protection/policies";
@@ -83,7 +84,8 @@ export function mayStillRun(name: string): string {
 async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
   await installRoutes(context, name);
-  for (const fileOf of [amendmentFile, previousFile, pausedFile]) context.files.remove(fileOf(context, name));
+  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile])
+    context.files.remove(fileOf(context, name));
   pruneArchives(context, name);
   await context.launcher.reload(name);
 }

@@ -1,0 +1,162 @@
+import { INSTALL_JOB } from "../../../launcher/commands/jobs/install-job";
+import { readDefinition, readService } from "../../../launcher/model/declared";
+import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { sharersOf } from "../../../launcher/model/sharers";
+import { viewOf } from "../../../launcher/model/view";
+import { readVolumeUse } from "../../../launcher/model/volume-use";
+import { volumesObstacle } from "../../../launcher/services/volumes";
+import { agentJson, masterState, taskJson } from "../support/mesos-state";
+import { VOLUME, WITH_VOLUME } from "../support/scripted-launcher";
+import { FIRST, Master, SECOND, SILENT, THIRD, uploaded, UPLOADS } from "./master";
+
+const LOGS = "volume-logs@a";
+const IMAGE = { mesos: { image: { docker: { name: "web:1" } } } };
+const MOUNTING = { ...WITH_VOLUME, container: { ...WITH_VOLUME.container, ...IMAGE } };
+
+let master: Master;
+beforeEach(() => {
+  master = new Master();
+  master.state = masterState([], { slaves: [agentJson(1, { resources: { [VOLUME]: 1 } })] });
+});
+
+/** Deploys the amendments of a stack in which some services mount a volume together, and others do not. */
+async function declare(sharing: string[], others: string[] = [], volume = VOLUME): Promise<void> {
+  const lineOf = (name: string): string => {
+    const sharers = sharing.includes(name) ? sharing.filter((one) => one !== name) : [];
+    return `${name} ${JSON.stringify(sharers.length > 0 ? { sharers: { [volume]: sharers } } : {})}\n`;
+  };
+  master.files.put(`${UPLOADS}/amendments`, [...sharing, ...others].map(lineOf).join(""));
+  expect(await master.command("amend-services", [`${UPLOADS}/amendments`])).toEqual(SILENT);
+}
+
+const sharers = (...names: string[]): string[][] => names.map((name) => sharersOf(master, name, VOLUME));
+
+/** Why the wanted version of web cannot start while another service has the volume. */
+function obstacleBeside(other: string): Promise<string | undefined> {
+  const id = `${other}-1-${FIRST}`;
+  const executors = [{ id, tasks: [taskJson(id, { resources: { [VOLUME]: 1 } })] }];
+  master.mesos.agentState = async () => ({ id: "A-1", frameworks: [{ id: "F", executors }] });
+  const [task] = readService(master, "web").wanted;
+  if (task === undefined) throw new Error("web is not installed");
+  const use = readVolumeUse(master, "web", readDefinition(master, task.id) as TaskInfo);
+  expect([...use.keys()]).toEqual([VOLUME]);
+  return volumesObstacle(master, viewOf(master.state, 0), task, use);
+}
+
+describe("an update takes the volume from web, which shared it with db", () => {
+  beforeEach(async () => {
+    await declare(["db", "web"]);
+    await master.deploy(FIRST, uploaded("web-1", "1", MOUNTING));
+    master.runs({ id: `web-1-${FIRST}`, hash: readService(master, "web").wanted[0]?.hash });
+  });
+
+  async function updateAndGoBack(): Promise<void> {
+    await master.deploy(SECOND, uploaded("web-1", "2"));
+    const { stdout } = await master.command("previous-version", ["web", SECOND]);
+    expect(await master.command("roll-back", ["web", SECOND], stdout)).toEqual(SILENT);
+  }
+
+  it("and is undone: the old version starts beside db, and db restarts beside it", async () => {
+    await declare(["db"], ["web"]);
+    await updateAndGoBack();
+
+    expect([await obstacleBeside("db"), sharers("db")]).toEqual([undefined, [["web"]]]);
+  });
+
+  it("and is undone after two tries, of which the first has ended the old version", async () => {
+    await declare(["db"], ["web"]);
+    await master.deploy(SECOND, uploaded("web-1", "2"));
+    master.files.remove(`${master.paths.tasks}/web-1-${FIRST}.json`);
+    master.runs();
+    await master.deploy(THIRD, uploaded("web-1", "3"));
+
+    expect(sharers("db", "web")).toEqual([["web"], ["db"]]);
+  });
+
+  it("and is undone: a rollback to an earlier image starts beside db too", async () => {
+    await declare(["db"], ["web"]);
+    await updateAndGoBack();
+
+    expect((await master.command("set-image", ["web", "web:0123456789abcdef", THIRD])).code).toBe(0);
+    expect(await obstacleBeside("db")).toBeUndefined();
+  });
+
+  it("and gives it to cache: the old version never runs beside that", async () => {
+    await declare(["db", "cache"], ["web"]);
+    await updateAndGoBack();
+
+    expect(await obstacleBeside("cache")).toMatch("has not ended");
+    expect(sharers("db", "cache", "web")).toEqual([["cache", "web"], ["db"], ["db"]]);
+  });
+
+  it("for good: they no longer share it when web mounts it from another stack", async () => {
+    await declare(["db"], ["web"]);
+    await master.deploy(SECOND, uploaded("web-1", "2"));
+    for (const file of [`web-1-${FIRST}.json`, "web.previous"])
+      master.files.remove(`${master.paths.tasks}/${file}`);
+    await master.deploy(THIRD, uploaded("web-1", "3", MOUNTING));
+
+    expect(sharers("db", "web")).toEqual([[], []]);
+    expect(master.names()).not.toContain("web.sharers");
+  });
+
+  it("by removing web: db restarts beside it until it is gone", async () => {
+    await declare(["db"]);
+    expect(sharers("db", "web")).toEqual([["web"], ["db"]]);
+
+    await master.command("stop-service", ["web"]);
+    expect(sharers("db")).toEqual([[]]);
+  });
+
+  it("and then removes web, which leaves no file", async () => {
+    await declare(["db"], ["web"]);
+    await master.command("stop-service", ["web"]);
+
+    expect([sharers("db"), master.names().filter((file) => file.startsWith("web"))]).toEqual([[[]], []]);
+  });
+
+  it.each([
+    ["db", "web"],
+    ["web", "db"],
+  ])(
+    "by moving it to another stack: they no longer share it (%s is deployed first)",
+    async (first, second) => {
+      await declare([first]);
+      await declare([second]);
+
+      expect(sharers("db", "web")).toEqual([[], []]);
+    },
+  );
+});
+
+it("a job that loses a volume shares it while its old version may run, and no longer", async () => {
+  const labels = { labels: [{ key: LABELS.job, value: "1 100 600 UTC" }] };
+  const install = async (generation: string, more: object = {}): Promise<void> => {
+    master.files.put(`${UPLOADS}/job.json`, uploaded("job", generation, { labels, ...more }));
+    await master.run("install-job", INSTALL_JOB, ["job", `${UPLOADS}/job.json`, generation]);
+  };
+  await declare(["db", "job"]);
+  await install(FIRST, MOUNTING);
+  await declare(["db"], ["job"]);
+  await install(SECOND);
+  expect(sharers("db", "job")).toEqual([["job"], ["db"]]);
+
+  await install(THIRD, MOUNTING);
+  expect(sharers("db", "job")).toEqual([[], []]);
+});
+
+it("keeps the sharers that several deploys take away, each for its own volume", async () => {
+  await declare(["db", "web", "job"]);
+  await declare(["db", "web"], ["job"]);
+  expect(JSON.parse(master.read("db.sharers"))).toEqual({ [VOLUME]: ["job"] });
+  await declare(["db", "web"], ["job"], LOGS);
+
+  expect([sharers("db"), sharersOf(master, "db", LOGS)]).toEqual([[["job", "web"]], ["web"]]);
+});
+
+it("keeps no file while no sharer is lost", async () => {
+  await declare(["db", "web"]);
+  await declare(["db", "web", "job"]);
+
+  expect(master.names().filter((file) => file.endsWith(".sharers"))).toEqual([]);
+});
