@@ -22,6 +22,8 @@ export const RULE_FILES: readonly RuleFile[] = [
     test: "services/restart-and-update-rules.test.ts",
     isCritical: true,
   },
+  { file: "daemon/strays.ts", test: "daemon/strays.test.ts" },
+  { file: "model/removals.ts", test: "daemon/strays.test.ts" },
   { file: "services/turn.ts", test: "services/restart-and-update-rules.test.ts" },
   { file: "services/backoff.ts", test: "services/restart-order.test.ts" },
   { file: "services/precedence.ts", test: "services/restart-order.test.ts" },

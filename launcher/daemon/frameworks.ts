@@ -59,7 +59,7 @@ export class Frameworks {
         isListed: listed.has(id),
         heldSec: held && askedAt - (held.subscribedAt ?? askedAt),
         lostSec: askedAt - (this.lostAt.get(id) ?? -Infinity),
-        aloneSec: askedAt - (this.aloneSince.get(id) ?? askedAt),
+        aloneSec: this.aloneSec(id),
       };
       const action = custodyOf(framework, facts, periods);
       if (action === "end") this.end(id, view.leader);
@@ -67,6 +67,12 @@ export class Frameworks {
     }
     for (const [id, at] of this.lostAt) if (askedAt - at > periods.TICK_SEC) this.lostAt.delete(id);
     for (const [id, at] of this.ending) if (askedAt > at) this.ending.delete(id);
+  }
+
+  /** For how long a framework had been without a connection at the last step. */
+  public aloneSec(framework: string): number {
+    const { askedAt } = this.watcher;
+    return askedAt - (this.aloneSince.get(framework) ?? askedAt);
   }
 
   /** Subscribes to a framework and replaces its current subscriber, unless that is this launcher. */

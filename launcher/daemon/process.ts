@@ -1,12 +1,14 @@
 import type { ClusterEvent } from "../events/event";
 import { leads, readService, readServices, type Service } from "../model/declared";
 import type { TaskId } from "../model/ids";
+import { readRemovals, type Removals } from "../model/removals";
 import type { Task, View } from "../model/view";
 import type { Host } from "../system/ports";
 import { Frameworks } from "./frameworks";
 import { Launches } from "./launches";
 import { Leftovers } from "./leftovers";
 import type { Haste, Launcher, LaunchRequest, LaunchResult, Part, RunResult, Update } from "./part";
+import { isStray, type StrayFacts } from "./strays";
 import { VolumeClaims } from "./volume-claims";
 import { Watcher } from "./watcher";
 
@@ -28,6 +30,7 @@ export class LauncherProcess implements Launcher {
   private readonly launches: Launches;
   private readonly leftovers: Leftovers;
   private parts: readonly Part[] = [];
+  private removals: Removals = new Map();
   /** Whether this host leads, according to the view. */
   private isLeader = false;
   private next?: { readonly at: number; readonly cancel: () => void };
@@ -79,6 +82,7 @@ export class LauncherProcess implements Launcher {
       if (service.installed.length > 0) this.services.set(name, service);
       else this.services.delete(name);
     }
+    if (name === undefined || !this.services.has(name)) this.removals = readRemovals(this.host);
     this.tell((part) => part.reload?.(name));
     this.launches.step();
     this.wake();
@@ -140,7 +144,10 @@ export class LauncherProcess implements Launcher {
     // Until the first answer, the leader only seems to be missing. That answer brings a step.
     if (this.watcher.askedAt === -Infinity) return;
     const owns = (name: string): boolean => this.parts.some((part) => part.owns?.(name));
-    if (this.isRecent) this.frameworks.step(this.isLeader, this.leftovers.exist, owns);
+    if (this.isRecent) {
+      this.frameworks.step(this.isLeader, this.leftovers.exist, owns);
+      this.endStrays(owns);
+    }
     this.leftovers.step(owns);
     this.claims.step();
     const isUnsettled = this.view.leader?.lacking !== 0 || this.leftovers.exist;
@@ -154,6 +161,18 @@ export class LauncherProcess implements Launcher {
     // Each view triggers a step, so an idle launcher needs no others.
     const stepSec = least("stepSec", periods.TICK_SEC);
     this.stepWithin(stepSec < periods.VIEW_SEC ? stepSec : 2 * stepSec);
+  }
+
+  private endStrays(owns: (name: string) => boolean): void {
+    const facts: StrayFacts = {
+      removals: this.removals,
+      kindOf: (name) => (this.services.has(name) ? "service" : owns(name) ? "job" : undefined),
+      aloneSec: (framework) => this.frameworks.aloneSec(framework),
+      leads: this.leads,
+      periods: this.host.periods,
+    };
+    for (const task of this.view.tasks)
+      if (isStray(task, facts)) this.end(task, "it was removed, and has come back with its agent");
   }
 
   /** A part that fails, as on a full disk, does not stop the others. */

@@ -3,7 +3,7 @@
  *
  * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
- * - `NAME.paused`: the service was stopped by hand.
+ * - `NAME.paused`: the service was stopped by hand, at this time. Earlier releases left it empty.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
@@ -41,6 +41,8 @@ export interface Service {
   /** One for each replica, in their order. */
   readonly wanted: readonly Wanted[];
   readonly isPaused: boolean;
+  /** When it was stopped, in seconds since 1970, or 0 if that is unknown. */
+  readonly pausedAt: number;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
 }
@@ -101,11 +103,13 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
     }
   }
   const inOrder = (a: TaskId, b: TaskId): number => a.number - b.number || a.generation - b.generation;
+  const paused = host.files.read(`${host.paths.tasks}/${name}.paused`);
   return {
     name,
     installed: installed.sort(inOrder),
     wanted: wanted.sort(inOrder),
-    isPaused: files.includes(`${name}.paused`),
+    isPaused: paused !== undefined,
+    pausedAt: Number(paused) || 0,
     hasPrevious: files.includes(`${name}.previous`),
   };
 }

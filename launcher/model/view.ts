@@ -82,6 +82,8 @@ export interface Task extends TaskId {
   readonly checkPassed?: boolean;
   /** Whether it is to end once another task runs its replica. */
   readonly isMoving: boolean;
+  /** Only present if it is the run of a job. */
+  readonly isRun?: true;
   /** Only present if it has a memory limit above its reservation. */
   readonly mayGrow?: true;
   /** The hash of its definition, or `-`. */
@@ -209,6 +211,7 @@ function taskOf(id: TaskId, json: TaskJson, owner: Framework, isReachable: boole
     isHealthy,
     checkPassed: last?.healthy,
     isMoving: owner.isMoving,
+    isRun: labelIn(json.labels, "job") !== undefined || undefined,
     mayGrow: json.limits !== undefined || undefined,
     hash: labelIn(json.labels, "definition") ?? "-",
     since: last?.timestamp ?? now,

@@ -53,7 +53,7 @@ interface Replica {
 /** @param tasks those of the service */
 export function planService(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
   const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
-  if (service.isPaused) return plan;
+  if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
   plan.isChanging = replicas.some(
     ({ wanted, earlier, live }) =>
@@ -76,6 +76,13 @@ export function planService(service: Service, tasks: readonly Task[], at: Circum
   if (at.leads)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
   return plan;
+}
+
+/** Tasks that have outlasted the stop of their service, as on an agent that was away. A later one shows that this host has missed a start. */
+function stoppedOf({ pausedAt }: Service, tasks: readonly Task[]): Ending[] {
+  return tasks
+    .filter(({ isLive, startedAt }) => isLive && startedAt > 0 && startedAt < pausedAt)
+    .map((task) => ({ task, why: "the service was stopped" }));
 }
 
 /** Tasks of replicas that a deploy has removed. The deploy's command ends them, unless no leader knew them then, or another host led. */

@@ -29,6 +29,7 @@ const CONDITIONS = {
   up: { since: NOW - 4 },
   ahead: { since: NOW + 60 },
   starts: { state: "TASK_STARTING" },
+  staged: { state: "TASK_STAGING", statuses: [] },
   unhealthy: { healthy: false },
   ended: { state: "TASK_FAILED" },
   moves: {},
@@ -108,6 +109,7 @@ const STOP = { stopsFirst: true };
 const FOLLOWS = { leads: false };
 const WENT_BACK = { declaredAt: GENERATIONS.new + 1 };
 const UPDATING = { files: { "web.previous": "" } };
+const STOPPED = { files: { "web.paused": `${NOW}\n` } };
 const FILL = `web-1-fill-${GENERATIONS.mine}`;
 
 describe("the wanted definition of a replica", () => {
@@ -120,6 +122,11 @@ describe("the wanted definition of a replica", () => {
     ["one agent is not back", [], { isSettled: false, leader: { ...LEADER, lacking: 1 } }, "wait 1 agent has not come back to the new leader", []],
     ["a deploy has not written it yet", [], { files: { [`${MINE}.json`]: undefined } }, undefined, []],
     ["the service was stopped by hand", [["old", "serves"]], { ...STOP, files: { "web.paused": "" } }, undefined, []],
+    ["it has outlasted a stop", [["mine", "up"]], STOPPED, undefined, ["F0"]],
+    ["it has outlasted a stop, and another host leads", [["mine", "up"]], { ...STOPPED, ...FOLLOWS }, undefined, []],
+    ["it has ended after a stop", [["mine", "ended"]], STOPPED, undefined, []],
+    ["it runs since a start that this host has missed", [["mine", "up"]], { files: { "web.paused": `${NOW - 4}\n` } }, undefined, []],
+    ["it is launched after a start that this host has missed", [["mine", "staged"]], STOPPED, undefined, []],
     ["only the task that fills its volumes runs", [["mine", "serves", FILL]], {}, "start", []],
     ["it runs", [["mine", "serves"]], {}, "go", []],
     ["it runs, and another host leads", [["mine", "starts"]], FOLLOWS, `standby ${MINE} runs`, []],
@@ -252,6 +259,7 @@ describe("a task ends", () => {
     ["if a later version must be alone", [["mine", "serves"], ["new", "starts"]], STOP, `${NEW} runs, and must be alone`],
     ["if it must stop first", [["old", "serves"]], STOP, `${MINE} replaces it`],
     ["if a deploy has removed its replica", [["old", "serves", SECOND]], {}, "it is no longer wanted"],
+    ["if it has outlasted a stop", [["mine", "serves"]], STOPPED, "the service was stopped"],
     ["not again if its removed replica has ended", [["old", "ended", SECOND]], {}, undefined],
     ["not by a host that does not lead", [["old", "serves", SECOND], ["mine", "serves"]], FOLLOWS, undefined],
     ["not if the last deploy has added its replica", [["mine", "serves", id("mine", 2)]], {}, undefined],

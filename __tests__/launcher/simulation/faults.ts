@@ -144,6 +144,10 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
     scene.world.note("FAULT", `so many other tasks end on ${agent.id} that it forgets ours`);
     agent.forget(Infinity);
   },
+  endOtherFrameworks({ world, cluster }) {
+    world.note("FAULT", "so many other frameworks end that the leader forgets ours");
+    cluster.elected?.completed.splice(0);
+  },
   jumpClock(scene) {
     const { random } = scene.world;
     const { machine } = random.chance(0.6) ? someMaster(scene) : someAgent(scene);
@@ -184,6 +188,30 @@ export function rename(scene: Scene): Promise<void> {
   );
 }
 
+/** Removes a service, or a replica of one, while an agent is away. Mesos has forgotten that when the agent is back. */
+export function removeUnheard(scene: Scene): Promise<void> {
+  const { world, cluster, workload, operator } = scene;
+  const spec = world.random.pick(workload.services);
+  const agent = cluster.agents.find(({ executors }) =>
+    [...executors.values()].some(({ task }) => task.id.replica === `${spec.name}-${spec.replicas}`),
+  );
+  if (agent === undefined || (spec.name !== REMOVABLE && spec.replicas < 3)) return Promise.resolve();
+  return alone(scene, "network", () =>
+    alone(scene, spec.name, async () => {
+      world.note("FAULT", `${agent.id} is cut off during a removal`);
+      agent.machine.isCutOff = true;
+      await world.sleep(world.random.period(1, 160));
+      await (spec.name === REMOVABLE
+        ? operator.remove(spec.name)
+        : operator.install({ ...spec, replicas: 2 }));
+      await world.random.pick([HARMLESS.killMaster, HARMFUL.endOtherFrameworks])?.(scene);
+      await world.sleep(world.random.period(1, 160));
+      world.note("FAULT", `${agent.id} is back`);
+      agent.machine.isCutOff = false;
+    }),
+  );
+}
+
 /** Deploys a new version, often a bad one, or another number of replicas, or removes a service. */
 export function deploy(scene: Scene): Promise<void> {
   const { world, workload, operator } = scene;
@@ -202,8 +230,13 @@ export function deploy(scene: Scene): Promise<void> {
   return alone(scene, spec.name, async () => {
     if (removes) return operator.remove(spec.name);
     const isInterrupted = random.chance(0.4);
-    // A removal has taken its amendment along.
-    if (spec.volume === SHARED) await operator.amend([...workload.services, ...workload.jobs]);
-    return operator.deploy(next, isInterrupted);
+    if (spec.volume !== SHARED) return operator.deploy(next, isInterrupted);
+    const declared = spec.name === REMOVABLE && random.chance(0.5) ? { ...next, volume: undefined } : next;
+    // Also because a removal has taken its amendment along.
+    await operator.amend([
+      ...workload.services.map((one) => (one === spec ? declared : one)),
+      ...workload.jobs,
+    ]);
+    return operator.deploy(declared, isInterrupted);
   });
 }

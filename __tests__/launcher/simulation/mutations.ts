@@ -58,4 +58,12 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     violation: "needless start",
     seed: 5,
   },
+  {
+    name: "forgets which services were removed",
+    file: "daemon/process.ts",
+    from: "this.endStrays(owns);",
+    to: "",
+    violation: "no recovery",
+    seed: 1,
+  },
 ];

@@ -12,6 +12,8 @@ const START_TIMEOUT_SEC = 45;
 export class Operator {
   /** The chance that a call does not reach a master, or is killed on the way. */
   public clumsiness = 0;
+  /** The services whose removal has succeeded on all masters. */
+  public readonly removed = new Set<string>();
   private readonly world: World;
   private lastDeploy = 0;
 
@@ -40,6 +42,7 @@ export class Operator {
   public install(spec: ServiceSpec, generation = this.nextGeneration()): Promise<Outcome[]> {
     this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
     this.judge.declare(spec);
+    this.removed.delete(spec.name);
     return this.upload("install-service", spec.name, serviceUpload(spec), generation);
   }
 
@@ -53,9 +56,11 @@ export class Operator {
     });
   }
 
-  public remove(name: string): Promise<Outcome[]> {
+  public async remove(name: string): Promise<Outcome[]> {
     this.judge.undeclare(name);
-    return this.onAll((master) => master.run("stop-service", [name]));
+    const outcomes = await this.onAll((master) => master.run("stop-service", [name]));
+    if (outcomes.every(({ code }) => code === 0)) this.removed.add(name);
+    return outcomes;
   }
 
   public installJob(spec: JobSpec): Promise<Outcome[]> {

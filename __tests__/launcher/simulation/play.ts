@@ -1,4 +1,4 @@
-import { askRun, deploy, type Fault, HARMFUL, HARMLESS, rename, type Scene } from "./faults";
+import { askRun, deploy, type Fault, HARMFUL, HARMLESS, removeUnheard, rename, type Scene } from "./faults";
 import { Judge } from "./judge";
 import { LauncherMachine, type Outcome } from "./launcher-machine";
 import { Cluster } from "./mesos/cluster";
@@ -70,7 +70,7 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
   const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
   const renames = scene.workload.services.some(({ volume }) => volume === SHARED) ? [rename, rename] : [];
-  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, ...renames])];
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {
@@ -87,18 +87,18 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
 }
 
 /** Declares a good version of each service again, which is often the one that was deployed last. */
-async function lastDeploy({ world, cluster, operator, workload }: Scene, judge: Judge): Promise<unknown> {
+async function lastDeploy({ world, operator, workload }: Scene, judge: Judge): Promise<unknown> {
   await insist(world, () => operator.amend([...workload.services, ...workload.jobs]));
   const formerNames = workload.services
     .filter(({ name }) => RENAMED.includes(name))
     .map((spec) => ({ ...spec, name: RENAMED.find((name) => name !== spec.name) as string }));
-  const deploys = [...workload.services, ...formerNames].map(async ({ name, version }) => {
+  const deploys = [...workload.services, ...formerNames].map(async ({ name, version, volume }) => {
     const spec = judge.services.get(name);
-    // A removal waits only so long for agents. No launcher looks after a task of an unknown service that one brings back later.
-    while (spec === undefined && !cluster.isWhole) await world.sleep(1);
-    if (spec === undefined) return insist(world, () => operator.remove(name));
+    // Terraform does not repeat a removal that has succeeded.
+    if (spec === undefined)
+      return operator.removed.has(name) ? undefined : insist(world, () => operator.remove(name));
     const good = spec.version.startsWith("good") ? spec.version : world.random.pick([version, "good-99999"]);
-    return insist(world, () => operator.install({ ...spec, version: good }));
+    return insist(world, () => operator.install({ ...spec, version: good, volume }));
   });
   return Promise.all(deploys);
 }

@@ -97,9 +97,11 @@ export function sharingWorkloadOf(random: Random): Workload {
 /** The amendments that let the users of the shared volume run side by side. */
 export function amendmentsOf(specs: readonly (ServiceSpec | JobSpec)[]): string {
   const names = specs.filter(({ volume }) => volume === SHARED).map(({ name }) => name);
-  const lineOf = (name: string): string =>
-    `${name} ${JSON.stringify({ sharers: { [SHARED]: names.filter((other) => other !== name) } })}\n`;
-  return names.map(lineOf).join("");
+  const lineOf = ({ name, volume }: ServiceSpec | JobSpec): string => {
+    const sharers = volume === SHARED ? { [SHARED]: names.filter((other) => other !== name) } : undefined;
+    return `${name} ${JSON.stringify({ sharers })}\n`;
+  };
+  return names.length === 0 ? "" : specs.map(lineOf).join("");
 }
 
 /** What a deploy uploads: a definition for each replica. */

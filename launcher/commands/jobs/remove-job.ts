@@ -1,6 +1,7 @@
-import { jobFile, statusFiles } from "../../jobs/job-files";
+import { jobFile, readJob, statusFiles } from "../../jobs/job-files";
 import { NAMES_ASSET } from "../../names/name-table";
 import { unlinkAsset } from "../assets";
+import { noteRemoval } from "../../model/removals";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { amendmentFile } from "../../protection/policies";
@@ -26,6 +27,8 @@ async function leaveHost(context: Context): Promise<void> {
 export function removeJob(context: Context, job: string): Promise<void> {
   const { files } = context;
   return changing(context, job, async () => {
+    const { asked = 0, runs = [] } = readJob(context, job) ?? {};
+    noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
     files.remove(jobFile(context, job, "job"));
     await context.launcher.reload(job);
     const left = await awaitGone(context, job);

@@ -23,7 +23,7 @@ export const pauseService: Command = {
       if (isJob(context, name) || readService(context, name).installed.length > 0) {
         context.files.write(
           isJob(context, name) ? jobFile(context, name, "paused") : pausedFile(context, name),
-          "",
+          `${context.clock.now()}\n`,
         );
         await context.launcher.reload(name);
       }

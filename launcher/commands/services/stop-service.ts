@@ -1,5 +1,6 @@
 import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
+import { noteRemoval } from "../../model/removals";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { groupBy } from "../../model/view";
@@ -51,7 +52,13 @@ async function stopServices(context: Context, names: readonly string[]): Promise
   if (names.length === 0) return;
   const stopped: string[] = [];
   for (const name of names) {
-    const tasks = readService(context, name).installed.map(({ id }) => id);
+    const { installed } = readService(context, name);
+    noteRemoval(
+      context,
+      name,
+      installed.map(({ generation }) => generation),
+    );
+    const tasks = installed.map(({ id }) => id);
     await removeDefinitions(context, name, tasks);
     stopped.push(...tasks);
   }

@@ -22,6 +22,8 @@ export class Agent {
   /** By their frameworks. One is listed until its processes have ended and its last update is acknowledged. */
   public readonly executors = new Map<string, Executor>();
   public readonly completed: Executor[] = [];
+  /** The tasks that masters have sent to it, and that have not arrived. */
+  public readonly expected = new Set<Task>();
   public link?: Link;
   /** Until then, its process restarts. Its tasks keep running. */
   public downUntil = 0;
@@ -68,6 +70,7 @@ export class Agent {
   }
 
   public launch(task: Task, framework: FrameworkInfo): void {
+    this.expected.delete(task);
     this.executors.set(task.framework, new Executor(this, task, framework));
   }
 

@@ -28,6 +28,11 @@ export class Executor implements Known {
     if (this.task.hasProcesses) this.end(0, "TASK_FAILED", { message: "Command exited with status 1" });
   }
 
+  /** Runs until it is ended. */
+  public hang(): void {
+    this.cancelNext?.();
+  }
+
   /** Fails its health check for a while. */
   public falter(seconds: number): void {
     if (!this.task.serves || this.task.info.health_check === undefined) return;

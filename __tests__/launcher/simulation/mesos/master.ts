@@ -112,6 +112,7 @@ export class Master {
     this.cluster.witness.launched(task, this.awaited.size > 0 ? this.machine.now() - this.electedAt : 0);
     framework.listed = { task, state: "TASK_STAGING", statuses: [], list: "tasks", changedAt: this.time };
     const { info } = framework;
+    task.agent.expected.add(task);
     this.toAgent(task.agent, () => task.agent.launch(task, info));
   }
 
@@ -162,8 +163,8 @@ export class Master {
         this.conclude(listed, "TASK_KILLED", "REASON_FRAMEWORK_REMOVED");
       }
       listed.list = "completed_tasks";
-      this.shutDown(listed.task);
     }
+    this.shutDown(id);
     framework.stream?.end();
     framework.stream = undefined;
     this.frameworks.delete(id);
@@ -178,6 +179,7 @@ export class Master {
     if (registry.gone.has(agent)) return link.down.send(() => agent.switchOff());
     if (!registry.admitted.has(agent) && !this.cluster.canWrite(this)) return void (agent.link = undefined);
     this.note(`registers ${agent.id}`);
+    const isKnown = this.agents.has(agent);
     registry.admitted.add(agent);
     this.awaited.delete(agent);
     this.agents.set(agent, { link, isConnected: true, heardAt: this.age });
@@ -187,7 +189,7 @@ export class Master {
         this.notify(listed.task, this.conclude(listed, "TASK_LOST", "REASON_RECONCILIATION"));
       listed.list = "completed_tasks";
     }
-    for (const { framework: info, ...known } of reports) this.recover(known, info);
+    for (const { framework: info, ...known } of reports) this.recover(known, info, isKnown);
     if (registry.draining.has(agent)) this.toAgent(agent, () => agent.drain());
   }
 
@@ -216,12 +218,17 @@ export class Master {
     return true;
   }
 
-  private recover(known: Known, info: FrameworkInfo): void {
+  /**
+   * @param isKnown whether the agent was only disconnected. Mesos then takes its frameworks, but no tasks that it has dropped itself.
+   * @see https://github.com/apache/mesos/blob/1.11.0/src/master/master.cpp `Master::___reregisterSlave`
+   */
+  private recover(known: Known, info: FrameworkInfo, isKnown: boolean): void {
     const { task } = known;
     const id = task.framework;
-    if (this.completed.some((one) => one.id === id)) return this.shutDown(task);
+    if (this.completed.some((one) => one.id === id)) return this.shutDown(id);
     const framework = this.frameworks.get(id) ?? { id, info };
     this.frameworks.set(id, framework);
+    if (isKnown && framework.listed === undefined) return;
     if (framework.listed?.list !== "tasks")
       framework.listed = { ...known, list: "tasks", changedAt: this.time };
     if (framework.listed.isSilent) Object.assign(framework.listed, { isSilent: false, changedAt: this.time });
@@ -253,6 +260,7 @@ export class Master {
     if (!this.cluster.canWrite(this)) return;
     this.note(`gives up ${agent.id}`);
     for (const { task } of [...agent.executors.values(), ...agent.completed]) task.isUntraceable = true;
+    for (const task of agent.expected) task.isUntraceable = true;
     for (const listed of this.listedOn(agent)) {
       listed.task.isUntraceable = true;
       this.notify(listed.task, this.conclude(listed, "TASK_LOST", "REASON_AGENT_REMOVED"));
@@ -286,8 +294,10 @@ export class Master {
     this.frameworks.get(task.framework)?.stream?.send({ type: "UPDATE", update: { status } });
   }
 
-  private shutDown({ agent, framework }: Task): void {
-    this.toAgent(agent, () => agent.executors.get(framework)?.shutDown());
+  private shutDown(framework: string): void {
+    for (const agent of this.agents.keys())
+      if (agent.executors.has(framework) || this.frameworks.get(framework)?.listed?.task.agent === agent)
+        this.toAgent(agent, () => agent.executors.get(framework)?.shutDown());
   }
 
   private toAgent(agent: Agent, action: () => void): void {

@@ -1,0 +1,124 @@
+/** Single sequences of faults, on the model of Mesos that the seeds use. */
+import { Judge } from "./judge";
+import { LauncherMachine } from "./launcher-machine";
+import type { Agent } from "./mesos/agent";
+import { Cluster } from "./mesos/cluster";
+import { Operator } from "./operator";
+import { AGENTS, type ServiceSpec, SHARED } from "./workload";
+import { World } from "./world/world";
+
+const WEB: ServiceSpec = {
+  name: "cache",
+  replicas: 1,
+  version: "good-0",
+  update: "STOP_FIRST",
+  isChecked: false,
+};
+
+/** A cluster with one master. */
+class Story {
+  public readonly world = new World(1);
+  public readonly judge = new Judge(this.world);
+  public readonly cluster = new Cluster(this.world, 1, this.judge);
+  public readonly masters = this.cluster.machines.map(
+    (machine) => new LauncherMachine(this.cluster, machine),
+  );
+  public readonly master = this.masters[0] as LauncherMachine;
+  public readonly operator = new Operator(this.cluster, this.masters, this.judge);
+
+  public static async play(steps: (story: Story) => Promise<void>): Promise<void> {
+    const story = new Story();
+    for (const resources of AGENTS) story.cluster.addAgent(resources);
+    await story.world.run(story.world.sleep(20).then(() => steps(story)));
+    expect(story.world.violation).toBeUndefined();
+  }
+
+  /** The tasks that have processes, like `web-1:good-0`. */
+  public get running(): string[] {
+    const tasks = this.cluster.agents.flatMap(({ executors }) =>
+      [...executors.values()].map(({ task }) => task),
+    );
+    return tasks
+      .flatMap(({ id, version, hasProcesses }) => (hasProcesses ? `${id.replica}:${version}` : []))
+      .sort();
+  }
+
+  public agentOf(replica: string): Agent {
+    const runsIt = ({ executors }: Agent) =>
+      [...executors.values()].some(({ task }) => task.id.replica === replica);
+    return this.cluster.agents.find(runsIt) as Agent;
+  }
+}
+
+describe.each<[string, number, (story: Story) => unknown]>([
+  ["the leader changes", 5, ({ cluster }) => cluster.elected?.process.kill()],
+  ["it is given up, and 50 other frameworks end", 100, ({ cluster }) => cluster.elected?.completed.splice(0)],
+  ["50 other frameworks end", 0, ({ cluster }) => cluster.elected?.completed.splice(0)],
+])("an agent is away while %s", (_, awaySec, forget) => {
+  /** Leaves the agent of a replica out of a change. Its tasks keep running. */
+  async function missChange(story: Story, replica: string, change: () => Promise<unknown>): Promise<void> {
+    const agent = story.agentOf(replica);
+    agent.restart(1e9);
+    await story.world.sleep(awaySec);
+    await change();
+    forget(story);
+    await story.world.sleep(20);
+    expect(story.running).toContain(`${replica}:good-0`);
+    agent.downUntil = 0;
+    await story.world.sleep(120);
+  }
+
+  it("and brings back no removed service", () =>
+    Story.play(async (story) => {
+      await story.operator.deploy(WEB, false);
+      await missChange(story, "cache-1", () => story.operator.remove("cache"));
+
+      expect(story.running).toEqual([]);
+    }));
+
+  it("and brings back no stopped service", () =>
+    Story.play(async (story) => {
+      await story.operator.deploy(WEB, false);
+      await missChange(story, "cache-1", () => story.master.run("pause-service", ["cache"]));
+
+      expect(story.running).toEqual([]);
+    }));
+
+  it("and brings back no replica that was scaled away", () =>
+    Story.play(async (story) => {
+      await story.operator.deploy({ ...WEB, replicas: 2 }, false);
+      await missChange(story, "cache-2", () => story.operator.install(WEB));
+
+      expect(story.running).toEqual(["cache-1:good-0"]);
+    }));
+
+  it("and brings back no run of a removed job", () =>
+    Story.play(async (story) => {
+      await story.operator.installJob({ name: "migrate", tries: 1, isScheduled: false });
+      await story.operator.askRun("migrate");
+      while (story.running.length === 0) await story.world.sleep(0.01);
+      for (const executor of story.agentOf("migrate-1").executors.values()) executor.hang();
+      await story.world.sleep(5);
+      await missChange(story, "migrate-1", () => story.operator.remove("migrate"));
+
+      expect(story.running).toEqual([]);
+    }));
+});
+
+it("a failed update that takes a shared volume away goes back beside the other task", () =>
+  Story.play(async ({ operator, world, cluster, judge }) => {
+    const [cache, store] = [
+      { ...WEB, volume: SHARED },
+      { ...WEB, name: "store", volume: SHARED },
+    ];
+    await operator.amend([cache, store]);
+    for (const spec of [cache, store]) await operator.deploy(spec, false);
+    await world.sleep(60);
+    const bad = { ...WEB, version: "missing-1" };
+    await operator.amend([bad, store]);
+    await operator.deploy(bad, false);
+    judge.declare(cache);
+    await world.sleep(120);
+
+    expect(judge.lacks(cluster)).toBeUndefined();
+  }));
