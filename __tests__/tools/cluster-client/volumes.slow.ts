@@ -235,13 +235,81 @@ describe("the script volume-data", () => {
     expect(fs.readdirSync(box.path("volumes"))).toEqual(["a"]);
   });
 
+  /** Starts the task, and returns the id of its process. */
+  async function startTask(): Promise<number> {
+    const { pid } = box.start(box.write("task", `: >'${box.path("runs")}'; exec sleep 60`), [], {
+      MESOS_EXECUTOR_ID: id,
+    });
+    await eventually(() => fs.existsSync(box.path("runs")));
+    return pid;
+  }
+
   it.each([
     [
-      "a task starts meanwhile",
-      "tar",
-      () => `sed -i 's/"F"/"G"/' '${box.path("state")}'`,
-      "started or restarted",
+      "a health check enters its container",
+      () => `MESOS_EXECUTOR_ID=${id} sleep 60 &>/dev/null 3>&- 4>&- 5>&- 6>&- & sleep 0.1`,
     ],
+    ["the agent stops listing a task that has ended", () => `echo '{}' >'${box.path("state")}'`],
+    ["something reads the data", () => `cat '${folder}/data/rows' >/dev/null`],
+  ])("prints a copy although %s meanwhile", async (_, body) => {
+    await startTask();
+    box.command("tar", `${body()}\necho archive`);
+
+    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "archive\n", stderr: "" });
+  });
+
+  it.each([
+    ["overwrites a file", "printf new >rows"],
+    ["overwrites a file and restores its time", "cp -p rows ..; printf new >rows; touch -r ../rows rows"],
+    ["deletes a file", "rm rows"],
+    ["makes tar fail", "echo more >>rows; exit 1"],
+  ])("prints no copy if a short job %s meanwhile", async (_, body) => {
+    await startTask();
+    box.command("tar", `cd '${folder}/data'; echo archive; ${body}`);
+
+    expect(await run("copy", folder, "volume-a")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: expect.stringMatching(/^a job, a restarted task or a command has written to a during the copy/),
+    });
+  });
+
+  it("prints no copy if its task is resumed meanwhile", async () => {
+    box.command("tar", `kill -CONT ${await startTask()}; echo archive`);
+
+    expect(await run("copy", folder, "volume-a")).toEqual({
+      code: 1,
+      stdout: "",
+      stderr: expect.stringMatching(/^another program has resumed a task of a during the copy/),
+    });
+  });
+
+  it("stops a task that starts while it lists the files", async () => {
+    const pid = await startTask();
+    fs.renameSync(box.path("state"), box.path("later"));
+    box.write("state", "{}");
+    box.command("find", `cp '${box.path("later")}' '${box.path("state")}'`);
+    box.command("tar", `grep ^State /proc/${pid}/status | cut -f 2 | cut -c 1`);
+
+    expect(await run("copy", folder, "volume-a")).toEqual({ code: 0, stdout: "T\n", stderr: "" });
+  });
+
+  it("copies one volume at a time, as the end of a copy resumes a task that may have both", async () => {
+    await startTask();
+    box.write("volumes/b/data/rows", "old");
+    box.write("opt/cdktf-mesos/bin/volumes", '#!/bin/sh\necho "a ok"; echo "b ok"', 0o755);
+    const steps = box.path("steps");
+    box.command("tar", `echo begin >>'${steps}'; sleep 0.5; echo end >>'${steps}'`);
+
+    const both = await Promise.all(
+      [folder, box.path("volumes/b")].map((one) => run("copy", one, "volume-a")),
+    );
+
+    expect(both).toMatchObject([{ code: 0 }, { code: 0 }]);
+    expect(box.read("steps")).toBe("begin\nend\nbegin\nend\n");
+  });
+
+  it.each([
     ["there is no room", "stat", () => "echo '4096 * 1'", "which has less free"],
     ["the agent does not answer", "jq", () => "exit 5", "does not say what runs"],
   ])("prints no copy if %s", async (_, command, body, words) => {

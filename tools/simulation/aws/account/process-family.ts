@@ -129,6 +129,7 @@ export function followPauses(entering: number, ended: Promise<unknown>): void {
   ended.then(end, end);
 }
 
-function isStopped(pid: number): boolean {
+/** Whether a signal has stopped a process. */
+export function isStopped(pid: number): boolean {
   return statOf(pid)?.state === "T";
 }

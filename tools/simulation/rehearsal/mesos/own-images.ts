@@ -2,7 +2,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { eventually } from "../../aws/account/eventually";
 import type { NamespaceMode } from "../../aws/account/namespace";
-import { childrenOf, firstProcessBelow, signalProcess } from "../../aws/account/process-family";
+import {
+  childrenOf,
+  descendantsOf,
+  firstProcessBelow,
+  isStopped,
+  signalProcess,
+} from "../../aws/account/process-family";
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, type RunnableImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
@@ -166,9 +172,11 @@ export class OwnTask implements TaskProcess {
     await this.command.end(0);
   }
 
-  public probe(check: HealthCheck, task: TaskInfo): ReturnType<TaskProcess["probe"]> {
+  public async probe(check: HealthCheck, task: TaskInfo): ReturnType<TaskProcess["probe"]> {
     const first = firstProcessBelow(this.command.child.pid ?? 0);
-    if (first === undefined) return Promise.resolve({ error: "the container has not started yet" });
+    if (first === undefined) return { error: "the container has not started yet" };
+    // A backup stops the real executor with its task, so no checks begin meanwhile.
+    await eventually(() => !descendantsOf([first]).some(isStopped), Infinity);
     const asRoot = ["nsenter", "--target", String(first), ...this.mode.network, "--"] as const;
     return probeHealth(check, task, {
       network: (argv) => [...asRoot, ...argv],

@@ -5,6 +5,7 @@ import { modesFor } from "../../../../../tools/simulation/aws/account/namespace"
 import { OwnImages } from "../../../../../tools/simulation/rehearsal/mesos/own-images";
 import { within } from "../../../../../tools/simulation/lab/within";
 import { addImageArchive } from "../../../../../tools/simulation/mesos/registry/image-archive";
+import { shipped } from "../../../../rootfs/sandbox";
 import { OWN_IMAGE_SAYS, ownImage } from "../../mesos/own-image";
 import { NodeCluster } from "../node-cluster";
 import { temporaryDirectory } from "../support";
@@ -49,6 +50,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     look = () => Promise.resolve([""]),
     program = {},
     network: object = { name: "weave" },
+    check = {},
   ) {
     const variables = [
       { name: "CDKTF_MESOS_USER", value: "" },
@@ -71,6 +73,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
         http: { port: 8080, path: "/file" },
         delay_seconds: 0,
         interval_seconds: 0.1,
+        ...check,
       },
     };
     cluster.write(master, "/task.json", JSON.stringify(task));
@@ -98,6 +101,18 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     );
     const left = `ip -oneline link | grep --invert-match ' lo:' || true; ls ${MESOS}/provisioner/containers || true`;
     await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
+  });
+
+  it("gets no health checks while a backup has stopped it", async () => {
+    const script = fs.readFileSync(shipped("mesos/volumes/backups/bin/volume-data"), "utf8");
+    const functions = script.slice(0, script.lastIndexOf("\ntrap "));
+    const pause = `${functions}\nif [[ $(processes web) ]]; then freeze web; sleep 5; thaw; sleep 0.5; echo paused; fi`;
+    const check = { timeout_seconds: 1, consecutive_failures: 3 };
+    const look = () => onAgents(pause);
+    const { seen, said } = await run("registry.example/me/web:1", "healthy?: 1", look, {}, undefined, check);
+
+    expect(seen.join("")).toBe("paused\n");
+    expect(said).not.toContain("TASK_KILL");
   });
 
   it("has its own programs in PATH", async () => {
