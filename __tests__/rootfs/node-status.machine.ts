@@ -3,6 +3,7 @@ import { execSync } from "node:child_process";
 import { NodeSandbox } from "./node-sandbox";
 
 const STATE = "var/lib/cdktf-mesos";
+const NEEDED = "2 of 3 masters must be up, and all in a new cluster";
 
 interface Check {
   readonly name: string;
@@ -35,6 +36,8 @@ describe("node-status", () => {
     const served: Record<string, string> = {
       "6784/report": `echo '{"Router":{"Connections":[{"State":"established"},{"State":"failed"}]}}'`,
       "/redirect": "printf '307 http://10.0.0.36:5050/'",
+      "10.0.0.36:5050/metrics/snapshot": `echo '{"registrar/log/recovered":1.0,"registrar/registry_size_bytes":247.0}'`,
+      "10.0.0.20:5050/metrics/snapshot": `echo '{"registrar/log/recovered":1.0}'`,
       "--write-out*/state": "printf 401",
       "5051/state": `echo '{"id":"S1","master_hostname":"10.0.0.36"}'`,
       ...answers,
@@ -178,6 +181,24 @@ describe("node-status", () => {
       "/state must refuse strangers, got 200",
     ],
     ["master", "mesos-master", { "/redirect": "true" }, "no leader yet; 2 of 3 masters must be up"],
+    [
+      "master",
+      "mesos-master",
+      { "10.0.0.36:5050/metrics/snapshot": `echo '{"master/elected":1.0,"registrar/log/recovered":1.0}'` },
+      `the leader 10.0.0.36 cannot read the registry; ${NEEDED}`,
+    ],
+    [
+      "master",
+      "mesos-master",
+      { "10.0.0.36:5050/metrics/snapshot": "exit 7" },
+      `the leader 10.0.0.36 cannot read the registry; ${NEEDED}`,
+    ],
+    [
+      "master",
+      "mesos-master",
+      { "10.0.0.20:5050/metrics/snapshot": `echo '{"registrar/log/recovered":0.0}'` },
+      `this master has no copy of the registry yet; ${NEEDED}`,
+    ],
     ["agent", "mesos-agent", { "--write-out*/state": "printf 200" }, "/state must refuse strangers, got 200"],
     ["agent", "mesos-agent", { "5051/state": 'echo \'{"id":""}\'' }, "not registered yet"],
     [

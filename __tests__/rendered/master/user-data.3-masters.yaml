@@ -108,7 +108,7 @@
   {
    "path": "/opt/cdktf-mesos/lib/checks.sh",
    "permissions": "0644",
-   "content": "source \"$ROOT/lib/services.sh\"\nsource \"$ROOT/lib/zookeeper.sh\"\nmaster_detail() {\nlocal leader\nmesos_refuses_strangers \"$NODE_ADDRESS:5050\" || return\nleader=$(mesos_get \"$NODE_ADDRESS:5050/redirect\" --output /dev/null --write-out '%{redirect_url}') || true\nif [[ $leader =~ //([0-9.]+) ]]; then\necho \"the leader is ${BASH_REMATCH[1]}\"\nelse\necho \"no leader yet; $MESOS_QUORUM of $(wc -w <<<\"$MASTERS\") masters must be up\"\nreturn 1\nfi\n}\nrole_checks_before_secrets() {\nlocal words\nif words=$(\"$ROOT/bin/check-ensemble\" 2>&1); then\nstatus_add ensemble ok \"no master says otherwise\"\nelse\nstatus_add ensemble failed \"$words\"\nfi\n}\nzookeeper_detail() {\nlocal master silent=()\nif zookeeper_mode \"$NODE_ADDRESS\"; then return; fi\nif \"$ROOT/bin/node-weave\" refused; then return 1; fi\nfor master in $MASTERS; do\n[[ -n $(zookeeper_ask \"$master\" srvr) ]] || silent+=(\"$master\")\ndone\necho \"serves nobody; $MESOS_QUORUM of $(wc -w <<<\"$MASTERS\") masters must be up, no answer from ${silent[*]:-none}\"\nreturn 1\n}\nrole_checks() {\nstatus_unit weave weave_detail\nstatus_unit zookeeper zookeeper_detail\nstatus_unit mesos-master master_detail\n}\n"
+   "content": "source \"$ROOT/lib/services.sh\"\nsource \"$ROOT/lib/zookeeper.sh\"\nmaster_detail() {\nlocal leader\nmesos_refuses_strangers \"$NODE_ADDRESS:5050\" || return\nleader=$(mesos_get \"$NODE_ADDRESS:5050/redirect\" --output /dev/null --write-out '%{redirect_url}') || true\nif [[ ! $leader =~ //([0-9.]+) ]]; then\necho \"no leader yet; $(quorum)\"\nreturn 1\nfi\nleader=${BASH_REMATCH[1]}\nhas_metric \"$leader\" registry_size_bytes \"the leader $leader cannot read the registry\" || return\nhas_metric \"$NODE_ADDRESS\" log/recovered \"this master has no copy of the registry yet\" || return\necho \"the leader is $leader\"\n}\nhas_metric() {\n[[ $(mesos_get \"$1:5050/metrics/snapshot\" | jq \".[\\\"registrar/$2\\\"] > 0\") == true ]] && return\necho \"$3; $(quorum), and all in a new cluster\"\nreturn 1\n}\nquorum() {\necho \"$MESOS_QUORUM of $(wc -w <<<\"$MASTERS\") masters must be up\"\n}\nrole_checks_before_secrets() {\nlocal words\nif words=$(\"$ROOT/bin/check-ensemble\" 2>&1); then\nstatus_add ensemble ok \"no master says otherwise\"\nelse\nstatus_add ensemble failed \"$words\"\nfi\n}\nzookeeper_detail() {\nlocal master silent=()\nif zookeeper_mode \"$NODE_ADDRESS\"; then return; fi\nif \"$ROOT/bin/node-weave\" refused; then return 1; fi\nfor master in $MASTERS; do\n[[ -n $(zookeeper_ask \"$master\" srvr) ]] || silent+=(\"$master\")\ndone\necho \"serves nobody; $(quorum), no answer from ${silent[*]:-none}\"\nreturn 1\n}\nrole_checks() {\nstatus_unit weave weave_detail\nstatus_unit zookeeper zookeeper_detail\nstatus_unit mesos-master master_detail\n}\n"
   },
   {
    "path": "/opt/cdktf-mesos/lib/role.sh",
@@ -143,7 +143,7 @@
   {
    "path": "/etc/cdktf-mesos/node.env",
    "permissions": "0644",
-   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMASTER_ID=\"3\"\nMESOS_QUORUM=\"2\"\nNODE_GENERATION=\"d3ca453388ca\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
+   "content": "CLUSTER_NAME=\"demo\"\nMASTERS=\"10.0.0.4 10.0.0.20 10.0.0.5\"\nMASTER_ID=\"3\"\nMESOS_QUORUM=\"2\"\nNODE_GENERATION=\"4bfcda8e1148\"\nNODE_ROLE=\"master\"\nWEAVE_ENCRYPTED=\"true\"\nWEAVE_MTU=\"8916\"\nWEAVE_RANGE=\"10.32.0.0/12\"\n"
   }
  ],
  "runcmd": [

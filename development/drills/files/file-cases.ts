@@ -313,8 +313,8 @@ export const KEY_CASES: Readonly<Record<NodeRole, readonly KeyCase[]>> = {
     setting("MESOS_QUORUM", "2", {
       read: restart("mesos-master"),
       // ZooKeeper elects the master all the same, but it cannot read its registry
-      check: CLUSTER,
-      words: "^waiting +agents +(0 of 2 are registered|no master leads)",
+      check: STATUS,
+      words: "^waiting +mesos-master +the leader .* cannot read the registry",
     }),
     setting("WEAVE_ENCRYPTED", "false", {
       read: restart("weave"),

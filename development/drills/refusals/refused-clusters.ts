@@ -25,13 +25,18 @@ const MASTER_MISSING: Refusal = {
       expectRefusal(first, await first.status(IN_VAIN_SEC), [
         /^waiting +zookeeper +serves nobody; 2 of 3 masters must be up, no answer from 10\.\d+\.\d+\.\d+ 10\./m,
       ]);
-      await expectReady(second, SECRET);
-      await expectReady(first, SECRET);
+      await expectJoined(second, SECRET);
+      for (const master of [second, first]) {
+        // The leader gives up on the registry after a minute, and restarts.
+        expectRefusal(master, await master.status(IN_VAIN_SEC), [
+          /^ok +zookeeper /m,
+          /^waiting +mesos-master +(the leader \S+ cannot read the registry|no leader yet|activating|\/state must)/m,
+        ]);
+      }
       await expectJoined(agent, SECRET);
       expectRefusal(agent, await agent.status(IN_VAIN_SEC), [/^waiting +mesos-agent +not registered/m]);
       const missing = `10\\.${world.range}\\.0\\.5`;
       expectRefusal(first, await first.clusterStatus(1, 3, IN_VAIN_SEC), [
-        // The leader gives up on the registry after a minute, and restarts.
         new RegExp(`^waiting +mesos-master +no answer from (.* )?${missing}$`, "m"),
         /^waiting +weave +3 of 4 machines: /m,
         /^last lines of mesos-master\.service:$/m,

@@ -9,6 +9,9 @@ const LIVE_STATES = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILL
 /** An agent counts these resources for the executor of each task, and a master does not. */
 const EXECUTOR = parseResources("cpus:0.1;mem:32");
 
+/** Rough size of the entry of a master or an agent in the registry. */
+const ENTRY_BYTES = 250;
+
 const NOTHING_KNOWN: Pick<ClusterState, "agents" | "frameworks" | "lostAgents"> = {
   agents: [],
   frameworks: [],
@@ -19,8 +22,15 @@ const NOTHING_KNOWN: Pick<ClusterState, "agents" | "frameworks" | "lostAgents"> 
  * `/metrics/snapshot` of a master, with current counts only. One that does not lead knows no agents or frameworks.
  *
  * @param address of the master
+ * @param registry whether it has a copy of the registry, and whether it has read that as the leader
+ * @see https://github.com/apache/mesos/blob/1.11.0/src/master/registrar.cpp
  */
-export function metricsSnapshot(state: ClusterState, address: string, now: number): JsonObject {
+export function metricsSnapshot(
+  state: ClusterState,
+  address: string,
+  now: number,
+  registry = { hasCopy: true, isRead: true },
+): JsonObject {
   const elected = state.leader?.address === address;
   const { agents, frameworks, lostAgents } = elected ? state : NOTHING_KNOWN;
   const startedAt = state.up.find((master) => master.address === address)?.startedAt ?? now;
@@ -41,6 +51,8 @@ export function metricsSnapshot(state: ClusterState, address: string, now: numbe
     "master/frameworks_inactive": count(frameworks, (framework) => !framework.active),
     ...Object.fromEntries(LIVE_STATES.map((name) => [metric(name), countTasks(frameworks, name)])),
     "master/tasks_unreachable": frameworks.flatMap(({ unreachable }) => unreachable).length,
+    "registrar/log/recovered": registry.hasCopy ? 1 : 0,
+    ...(elected && registry.isRead && { "registrar/registry_size_bytes": ENTRY_BYTES * (1 + agents.length) }),
     ...resourceMetrics(
       "master",
       sum(agents.map(({ total }) => ({ resources: total }))),

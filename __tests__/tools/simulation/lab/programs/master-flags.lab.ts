@@ -175,6 +175,9 @@ describe("mesos-master", () => {
     startMaster({ quorum: "2", work_dir: "/var/lib/mesos/other" });
     await answers("/state", 503, "operator");
     expect((await ask("/state", "operator")).body).toBe("Master has not finished recovery");
+    const metrics = JSON.parse((await ask("/metrics/snapshot", "operator")).body);
+    expect(metrics).toMatchObject({ "registrar/log/recovered": 0 });
+    expect(metrics).not.toHaveProperty(["registrar/registry_size_bytes"]);
   });
 
   it.each(

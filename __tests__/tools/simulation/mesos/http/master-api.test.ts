@@ -32,7 +32,10 @@ describe("a master that does not lead", () => {
     expect(json(cluster, "/metrics/snapshot", {}, "b")).toMatchObject({
       "master/elected": 0,
       "master/slaves_active": 0,
+      "registrar/log/recovered": 1,
     });
+    expect(json(cluster, "/metrics/snapshot", {}, "b")).not.toHaveProperty(["registrar/registry_size_bytes"]);
+    expect(json(cluster, "/metrics/snapshot")).toHaveProperty(["registrar/registry_size_bytes"]);
   });
 
   it("says so when nobody leads", () => {

@@ -78,7 +78,10 @@ export class Contender {
       await zoo.write(ownNode, replica.status);
     }
     this.replicas = await Promise.all(names.map((name) => readStatus(zoo, name)));
-    if (isReadable(this.replicas, quorum)) return this.read?.();
+    if (isReadable(this.replicas, quorum)) {
+      this.read?.();
+      if (replica.status === "VOTING") return;
+    }
     // a status can change without a change of the names, so check again
     await sleep(300);
     if (zoo === this.zoo) await this.learn(zoo, ownNode, await zoo.names(REPLICAS));

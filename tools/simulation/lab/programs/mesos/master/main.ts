@@ -37,18 +37,19 @@ function main(): void {
       store,
     });
   };
-  const server = masterServer(() => ({ startedAt, flags, info, credentials, leader, leading }));
+  const replica = zk && new Replica(flags.work_dir ?? "/var/lib/mesos/master");
+  const server = masterServer(() => ({ startedAt, flags, info, credentials, leader, leading, replica }));
   server.on("error", fail);
   server.listen(port, ip, () => {
     log("I", "main.cpp:344", `Starting Mesos master ${info.id} (${hostname}) on ${ip}:${port}`);
     // without ZooKeeper, it forgets its agents when its process ends
-    if (zk === undefined) return lead([], () => undefined);
+    if (zk === undefined || replica === undefined) return lead([], () => undefined);
     const contender = new Contender({
       url: zk,
       sessionSec: flags.zk_session_timeout,
       quorum: flags.quorum ?? 1,
       info,
-      replica: new Replica(flags.work_dir ?? "/var/lib/mesos/master"),
+      replica,
       fetchTimeoutSec: flags.registry_fetch_timeout ?? FETCH_TIMEOUT_SEC,
       follows: (other) => (leading = other),
       leads: (agents) => lead(agents, (now) => contender.store(now)),

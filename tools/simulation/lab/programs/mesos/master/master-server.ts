@@ -11,7 +11,9 @@ import {
   type Subscription,
 } from "../../../../mesos/http/answer";
 import { assetAnswer, isAsset, WEBUI_DIR } from "../../../../mesos/http/assets";
+import type { JsonObject } from "../../../../mesos/http/json";
 import { answerAsMaster } from "../../../../mesos/http/master-api";
+import { metricsSnapshot } from "../../../../mesos/http/metrics";
 import {
   isSchedulerCall,
   RECORD_IO,
@@ -35,6 +37,7 @@ import { log, now } from "../program";
 import { mayHappen, userOf, visibleState } from "../visible-state";
 import type { Leader } from "./leader";
 import type { MasterFlags } from "./master-flags";
+import type { Replica } from "./registry";
 
 /** The format that the simulated mesos-execute receives: a line of JSON for each message. */
 const JSON_LINES: StreamFormat = {
@@ -53,6 +56,8 @@ export interface MasterView {
   readonly leader?: Leader;
   /** The leading master according to ZooKeeper. */
   readonly leading?: MasterInfo;
+  /** Its copy of the registry, if it shares one with other masters. */
+  readonly replica?: Replica;
 }
 
 type Realm = "readonly" | "readwrite" | "scheduler";
@@ -100,6 +105,7 @@ async function answer(
     return json(response, { flags: shownFlags({ ...view.flags, webui_dir: WEBUI_DIR }) });
   }
   if (path === METRICS_PATH && !may("get_endpoints", path)) return void response.writeHead(403).end();
+  if (path === METRICS_PATH) return json(response, metricsOf(view));
   const { leader } = view;
   if (!isAgent && path !== SCHEDULER_PATH) return fromApi(view, may, request, response);
   if (leader === undefined) return redirect(view, request, response);
@@ -139,7 +145,7 @@ async function fromApi(
 ) {
   const { leader, leading, info, flags } = view;
   const { url = "/" } = request;
-  if (leader === undefined && leading?.pid === info.pid && !isAboutItself(url)) {
+  if (leader === undefined && leading?.pid === info.pid && url !== "/version") {
     return void response.writeHead(503).end(NOT_RECOVERED);
   }
   const state = leader?.state ?? followerState(view);
@@ -149,15 +155,17 @@ async function fromApi(
   const { event, refused } = answerFrom(state);
   const wanted = event ?? refused;
   if (wanted && !mayHappen(wanted, state, may)) return void response.writeHead(403).end();
-  // the state of a leader is as old as its election, but metrics are those of its process
-  const itself = { ...state, up: [{ address: info.hostname, startedAt: view.startedAt }] };
-  const answer = answerFrom(event ? state : url === METRICS_PATH ? itself : visibleState(state, may));
+  const answer = answerFrom(event ? state : visibleState(state, may));
   if (event) leader?.happen(event);
   sendAnswer(response, answer);
 }
 
-function isAboutItself(url: string): boolean {
-  return ["/version", METRICS_PATH].includes(url);
+function metricsOf(view: MasterView): JsonObject {
+  const { leader, replica, info, startedAt } = view;
+  // the state of a leader is as old as its election, but metrics are those of its process
+  const itself = { ...(leader?.state ?? followerState(view)), up: [{ address: info.hostname, startedAt }] };
+  const registry = { hasCopy: replica?.status !== "EMPTY", isRead: leader !== undefined };
+  return metricsSnapshot(itself, info.hostname, now(), registry);
 }
 
 /** The state that a master knows while another one leads: only itself and the leader. */

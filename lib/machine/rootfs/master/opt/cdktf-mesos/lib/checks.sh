@@ -11,12 +11,27 @@ master_detail() {
   local leader
   mesos_refuses_strangers "$NODE_ADDRESS:5050" || return
   leader=$(mesos_get "$NODE_ADDRESS:5050/redirect" --output /dev/null --write-out '%{redirect_url}') || true
-  if [[ $leader =~ //([0-9.]+) ]]; then
-    echo "the leader is ${BASH_REMATCH[1]}"
-  else
-    echo "no leader yet; $MESOS_QUORUM of $(wc -w <<<"$MASTERS") masters must be up"
+  if [[ ! $leader =~ //([0-9.]+) ]]; then
+    echo "no leader yet; $(quorum)"
     return 1
   fi
+  leader=${BASH_REMATCH[1]}
+  # ZooKeeper also elects a master that cannot read the registry, in which Mesos keeps its agents. Only a registry that was read has a size.
+  # https://github.com/apache/mesos/blob/1.11.0/src/master/registrar.cpp
+  has_metric "$leader" registry_size_bytes "the leader $leader cannot read the registry" || return
+  has_metric "$NODE_ADDRESS" log/recovered "this master has no copy of the registry yet" || return
+  echo "the leader is $leader"
+}
+
+# Whether a metric of a master's registry is above 0: has_metric MASTER NAME PROBLEM
+has_metric() {
+  [[ $(mesos_get "$1:5050/metrics/snapshot" | jq ".[\"registrar/$2\"] > 0") == true ]] && return
+  echo "$3; $(quorum), and all in a new cluster"
+  return 1
+}
+
+quorum() {
+  echo "$MESOS_QUORUM of $(wc -w <<<"$MASTERS") masters must be up"
 }
 
 # Another list or quorum than the other masters' is nothing that waiting cures.
@@ -38,7 +53,7 @@ zookeeper_detail() {
   for master in $MASTERS; do
     [[ -n $(zookeeper_ask "$master" srvr) ]] || silent+=("$master")
   done
-  echo "serves nobody; $MESOS_QUORUM of $(wc -w <<<"$MASTERS") masters must be up, no answer from ${silent[*]:-none}"
+  echo "serves nobody; $(quorum), no answer from ${silent[*]:-none}"
   return 1
 }
 
