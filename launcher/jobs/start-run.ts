@@ -1,4 +1,5 @@
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
+import { hasOldJobRunner } from "../legacy/takeover";
 import { labelOf, parseJson, type TaskInfo } from "../model/definition";
 import { fillId, type TaskId } from "../model/ids";
 import { hasRoom } from "../model/room";
@@ -28,6 +29,7 @@ const PAUSED =
 export async function startRun(launcher: Launcher, start: Start): Promise<Outcome> {
   const { host } = launcher;
   const { id, service } = start.task;
+  if (hasOldJobRunner(host)) return { kind: "cancelled" };
   const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
   if (installed === undefined) return refused("its definition on this master is damaged; deploy again");
   if (isPaused(host, service)) return refused(PAUSED);

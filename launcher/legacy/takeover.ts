@@ -3,13 +3,16 @@
  *
  * Replaces their launcher, which had a unit for each task, one for jobs and one for routes. Every `mesos-execute`
  * stays alive, and with it its task; the new process takes their frameworks over. Each step can be repeated after an interruption.
+ *
+ * A deploy from an old checkout installs their launcher again, beside the new process, which keeps running. It enables units only for the
+ * services that it changes.
  */
 import { readServices } from "../model/declared";
 import { parseTaskId } from "../model/ids";
 import { publishingFile } from "../routes/service-routes";
 import type { Host } from "../system/ports";
 import { systemctl } from "../commands/install/programs";
-import { JOBS_UNIT, runsScript, TASK_TEMPLATE } from "../commands/install/units";
+import { JOBS_UNIT, LAUNCHER_UNIT, runsScript, TASK_TEMPLATE } from "../commands/install/units";
 
 const ROUTES_UNIT = "mesos-routes.service";
 /** Longer than one `mesos-execute` may look for a master and then for an offer. */
@@ -25,17 +28,24 @@ export function hasOldLauncher(host: Host): boolean {
 }
 
 /**
- * Notes which services were stopped by hand: none of their units is enabled. Call it before the template becomes a marker. From then
- * on the links mean nothing, and this does nothing.
+ * Notes which services were stopped by hand: none of their units is enabled. Call it before anything is installed. Once the
+ * template is a marker, the links mean nothing, and this does nothing.
  */
 export function notePaused(host: Host): void {
   if (!runsScript(host, TASK_TEMPLATE)) return;
   const enabled = new Set(host.files.list(linksOf(host)));
+  // If the new launcher has the services already, it knows which are stopped, and the others have no units either.
+  const wasTakenOver = enabled.has(LAUNCHER_UNIT) && host.files.exists(`${host.paths.root}/launcher.js`);
   for (const { name, installed } of readServices(host).values()) {
     const file = `${host.paths.tasks}/${name}.paused`;
     if (installed.some(({ id }) => enabled.has(`mesos-task@${id}.service`))) host.files.remove(file);
-    else host.files.write(file, "");
+    else if (!wasTakenOver) host.files.write(file, "");
   }
+}
+
+/** Whether the old launcher starts the runs of jobs. If the new process did too, each would run twice. */
+export function hasOldJobRunner(host: Host): boolean {
+  return runsScript(host, JOBS_UNIT) && host.processes.find([`${host.paths.root}/bin/run-jobs`]).length > 0;
 }
 
 /** Ends the old units and their scripts. Call it after they have become markers. */

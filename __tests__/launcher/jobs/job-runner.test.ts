@@ -38,6 +38,18 @@ it("holds back the runs of a job while it is stopped for a restore", async () =>
   expect(cluster.started).toEqual([RUN]);
 });
 
+it("starts no run while a deploy from an old checkout has the old launcher start them", async () => {
+  const { files, paths, processes } = cluster.host;
+  files.put(`${paths.units}/mesos-jobs.service`, "old");
+  processes.find = ([script]) => (script === `${paths.root}/bin/run-jobs` ? [{ kill: () => undefined }] : []);
+  await askRun();
+  expect(cluster.started).toEqual([]);
+
+  processes.find = () => [];
+  await cluster.pass(10);
+  expect(cluster.started).toEqual([RUN]);
+});
+
 it("does nothing without jobs", async () => {
   cluster.host.mesos.tasks = jest.fn();
   await cluster.pass(60);
