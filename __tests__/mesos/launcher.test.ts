@@ -48,6 +48,7 @@ describe("Launcher", () => {
                 "find . -maxdepth 1 -name '.cdktf-mesos-*.sh' -mmin +60 -delete",
                 "rm -rf .cdktf-mesos/launcher",
                 "mkdir -p -m 700 .cdktf-mesos .cdktf-mesos/launcher .cdktf-mesos/launcher/etc",
+                "echo --owner=${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}/test >.cdktf-mesos/launcher/etc/owner",
               ],
             },
           },

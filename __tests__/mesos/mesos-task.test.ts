@@ -79,6 +79,9 @@ describe("MesosTask", () => {
               SSH_TIMEOUT_SEC: "900",
               DEFINITIONS: expect.stringMatching(/^\{"name":"web",/),
               ONLY_DEFINITIONS: "yes",
+              DEPLOY_OPTIONS: expect.stringMatching(
+                /^--owner=\$\{terraform_data\.\w+_Teardown_Launcher_\w+\.id\}\/\w+ --unamended$/,
+              ),
             },
           },
         },

@@ -1,9 +1,11 @@
 import { join } from "node:path";
 
-import { TerraformVariable } from "cdktf";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { directoryHash } from "../../lib/machine/script-directory";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
+import { MesosJob } from "../../lib/mesos/jobs/mesos-job";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
@@ -23,7 +25,7 @@ function teardown(attributes: Partial<MesosClusterAttributes>, ...taskNames: str
   };
 }
 
-function destroyer(command: string): object {
+function destroyer(command: string, more: object = {}): object {
   return {
     "local-exec": {
       when: "destroy",
@@ -37,10 +39,16 @@ function destroyer(command: string): object {
         SSH_BASTION: "${self.output.bastion}",
         SSH_BASTION_PORT: "${self.output.bastion_port}",
         LAUNCHER_ROOT: "${self.output.root}",
+        ...more,
       },
     },
   };
 }
+
+const STOPPER = destroyer('stop-service "${self.output.service}"', {
+  LAUNCHER_OWNER: '${try(self.output.owner, "")}/test',
+  TASKS_ELSEWHERE: "",
+});
 
 const INPUT = {
   hosts: "198.51.100.1/i-1 198.51.100.2/i-2",
@@ -56,8 +64,12 @@ describe("Teardown", () => {
   it("stops each service with what was stored last, before it removes the launcher", () => {
     expect(teardown({}, "web", "db").services).toEqual({
       for_each: { web: "web", db: "db" },
-      input: { ...INPUT, service: "${each.key}" },
-      provisioner: [destroyer('stop-service "${self.output.service}"')],
+      input: {
+        ...INPUT,
+        service: "${each.key}",
+        owner: "${terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B.id}",
+      },
+      provisioner: [STOPPER],
       depends_on: ["terraform_data.Cluster_Launcher_Teardown_Launcher_0346662B"],
     });
   });
@@ -78,12 +90,14 @@ describe("Teardown", () => {
   it("removes the launcher from the masters", () => {
     expect(teardown({}).launcher).toEqual({
       input: { ...INPUT, service: "" },
-      provisioner: [destroyer("uninstall-launcher")],
+      provisioner: [destroyer("uninstall-launcher ${self.id}/test")],
     });
   });
 
   it("names its services, as the launcher stays while another stack uses it", () => {
-    expect(teardown({}, "web", "db").launcher.provisioner).toEqual([destroyer("uninstall-launcher web db")]);
+    expect(teardown({}, "web", "db").launcher.provisioner).toEqual([
+      destroyer("uninstall-launcher ${self.id}/test web db"),
+    ]);
   });
 
   it("is there also when there are no services, so that the last one that goes is stopped", () => {
@@ -94,9 +108,31 @@ describe("Teardown", () => {
       configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24,
     ).toMatchObject({
       for_each: {},
-      provisioner: [destroyer('stop-service "${self.output.service}"')],
+      provisioner: [STOPPER],
     });
     expect(teardown({}).services.for_each).toEqual({});
+  });
+
+  it("knows the tasks that only other stacks declare on the same cluster, as one that leaves may have moved there", () => {
+    const stack = testStack();
+    const own = testCluster(stack);
+    new MesosTask(stack, "Web", { cluster: own, taskName: "web", image: "nginx" });
+    const { clusterName, masters } = own;
+    const other = (id: string, attributes: Partial<MesosClusterAttributes>, ...taskNames: string[]) => {
+      const scope = new TerraformStack(stack.node.root, id);
+      new NullProvider(scope, "Null");
+      const cluster = importedCluster(scope, attributes);
+      for (const taskName of taskNames) new MesosTask(scope, taskName, { cluster, taskName, image: "nginx" });
+      return cluster;
+    };
+    const cluster = other("a$b", { clusterName, masters }, "web", "db");
+    new MesosJob(cluster, "Job", { cluster, jobName: "backup", image: "nginx" });
+    other("staging", { clusterName }, "blog");
+
+    const { provisioner } =
+      configurationOf(stack).resource.terraform_data.Cluster_Launcher_Teardown_Services_305ADF24;
+
+    expect(provisioner[0]["local-exec"].environment.TASKS_ELSEWHERE).toBe("db:service:a_b backup:job:a_b");
   });
 
   it("knows the bastion", () => {

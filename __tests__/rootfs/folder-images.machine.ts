@@ -213,7 +213,7 @@ describe("an image from a folder", () => {
     const declared = wanted();
 
     expect(await launcher(master, "set-image", "web", imageOf(3), "20250101000000")).toMatchObject(
-      failed("correct the clock"),
+      failed("try again"),
     );
     expect(await launcher(master, "set-image", "web", imageOf(3), "20260201000000")).toMatchObject({
       code: 0,

@@ -106,6 +106,28 @@ describe("on-masters", () => {
     expect(files.filter((file) => /\.|stop-task/.test(file)).sort()).toEqual(left);
   });
 
+  it.each([
+    ["names the owner", "web-db:job:shop my-web:job:shop", "release-service", "release-service web 1/blog"],
+    [
+      "names the stack that declares it now",
+      "db:job:shop web:service:shop",
+      "release-service",
+      "release-service web 1/blog service:shop",
+    ],
+    ["names neither to the launcher of an earlier release", "web:service:shop", "status", "stop-service web"],
+  ])("stops a service, and %s", async (_, elsewhere, script, ran) => {
+    sshRunsHere();
+    for (const name of ["stop-service", script])
+      sandbox.write(`my launcher/bin/${name}`, `#!/bin/sh\necho ${name} "$@"\n`, 0o755);
+    Object.assign(env, { LAUNCHER_OWNER: "1/blog", TASKS_ELSEWHERE: elsewhere });
+
+    expect(await sandbox.run(SCRIPT, ["stop-service", "web"], env)).toEqual({
+      code: 0,
+      stdout: `${ran}\n`,
+      stderr: "",
+    });
+  });
+
   it("stops a service on all masters at once, and counts what each answers", async () => {
     const arrived = sandbox.path("arrived");
     sandbox.command(

@@ -159,13 +159,20 @@ describe("the steps of a deploy, with the real ssh", () => {
       sandbox.write("terraform", `export ONLY_DEFINITIONS=yes; ${TERRAFORM}`);
     });
 
-    it("record the host keys once, and need one session each", async () => {
+    it("record the host keys once, and need two sessions each", async () => {
       const commands: string[] = [];
-      onCommand = (command) => void commands.push(/ssh_host_|install-service/.exec(command)?.[0] ?? command);
+      onCommand = (command) =>
+        void commands.push(/ssh_host_|next-generation|install-service/.exec(command)?.[0] ?? command);
 
       expect(await deploy(["a", "+", "b"])).toMatchObject({ code: 0, stderr: "" });
       expect(installed(["a", "b"])).toEqual(["of a\nend\n", "of b\nend\n"]);
-      expect(commands).toEqual(["ssh_host_", "install-service", "install-service"]);
+      expect(commands).toEqual([
+        "ssh_host_",
+        "next-generation",
+        "install-service",
+        "next-generation",
+        "install-service",
+      ]);
     });
 
     it("undo nothing if the installation fails", async () => {

@@ -35,7 +35,9 @@ describe("start-service", () => {
   const run = () => sandbox.run(SCRIPT, ["web", "20261221120000", "600"], env);
 
   /** Host and command of each login. The masters install at the same time, so the order of those logins varies. */
-  const asked = () => sandbox.calls("ssh").map((args) => args.slice(-2));
+  const logins = () => sandbox.calls("ssh").map((args) => args.slice(-2));
+  /** Those that follow the question for the generation. */
+  const asked = () => logins().filter(([, command]) => !command?.includes("next-generation"));
   const installs = HOSTS.map((host) => [`ubuntu@${host}`, readableLine(INSTALL)]);
 
   /** An ssh whose installation ends with a code, by host; every wait succeeds. */
@@ -57,7 +59,7 @@ describe("start-service", () => {
     expect(asked().slice(3)).toEqual([["ubuntu@10.0.0.5", readableLine(WAIT)]]);
   });
 
-  it("needs one login to a single master", async () => {
+  it("installs and waits in one session with a single master", async () => {
     env.SSH_HOSTS = "10.0.0.4/i-4";
     installEnds({ "10.0.0.4": 0 });
 
@@ -79,6 +81,43 @@ describe("start-service", () => {
       code: 0,
       stdout: "",
       stderr: `install-service web ${sandbox.path(".cdktf-mesos/web.json")} 20261221120000\nwait-service web 600\n`,
+    });
+  });
+
+  describe("on masters that know owners and generations", () => {
+    beforeEach(() => {
+      Object.assign(env, { LAUNCHER_ROOT: sandbox.path("launcher"), DEPLOY_OPTIONS: "--owner=1/shop" });
+      for (const script of ["install-service", "wait-service", "is-leading", "previous-version"])
+        sandbox.write(`launcher/bin/${script}`, `#!/bin/sh\necho ${script} "$@" >>"$HOME/ran"\n`, 0o755);
+      sandbox.command("ssh", 'HOST=${*: -2:1} exec sh -c "${*: -1}"');
+      sandbox.command("sudo", 'exec "$@"');
+    });
+
+    const ran = (script: string) =>
+      sandbox
+        .read("ran")
+        .split("\n")
+        .filter((line) => line.startsWith(script));
+    const installed = (rest: string) =>
+      HOSTS.map(() => `install-service web ${sandbox.path(".cdktf-mesos/web.json")} ${rest}`);
+
+    it("names the owner, and installs and undoes the largest generation that they propose, whatever this computer's clock says", async () => {
+      sandbox.write("launcher/bin/release-service", "", 0o755);
+      sandbox.write(
+        "launcher/bin/next-generation",
+        '#!/bin/sh\necho "2025010100000$((${HOST##*.} % 6))"\n',
+        0o755,
+      );
+      sandbox.write("launcher/bin/wait-service", "#!/bin/sh\nexit 1\n", 0o755);
+
+      expect(await run()).toMatchObject({ code: 1, stderr: "" });
+      expect(ran("install-service")).toEqual(installed("20250101000005 --owner=1/shop"));
+      expect(ran("previous-version")[0]).toBe("previous-version web 20250101000005");
+    });
+
+    it("gives the launcher of an earlier release only the time of the plan", async () => {
+      expect(await run()).toMatchObject({ code: 0, stderr: "" });
+      expect(ran("install-service")).toEqual(installed("20261221120000"));
     });
   });
 

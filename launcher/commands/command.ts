@@ -10,7 +10,7 @@ export interface Command {
   /** Whether the arguments fit. If not, it prints its usage and exits with 2. */
   accepts(args: readonly string[]): boolean;
   /**
-   * Whether the launcher's process may run it. It then has the few rights of that unit, no standard output, and standard input only
+   * Whether the launcher's process may run it. It then has the few rights of that unit, and standard input only
    * if an argument is `-`. It runs again from its beginning if that process ends.
    *
    * @default - it always runs in a process of its own

@@ -30,15 +30,18 @@ export function runHosted(host: Host, launcher: LauncherClient, commands: Comman
     const input = args.pop() ?? "";
     const command = commands[name];
     if (!command?.isHosted?.(host, args)) return;
-    const printError = (text: string): void => {
-      for (const line of text.match(/[^\n]*\n|[^\n]+/g) ?? []) send(`2${line.replace("\n", "")}`);
-    };
+    const printTo =
+      (stream: 1 | 2) =>
+      (text: string): void => {
+        for (const line of text.match(/[^\n]*\n|[^\n]+/g) ?? []) send(`${stream}${line.replace("\n", "")}`);
+      };
+    const printError = printTo(2);
     const context: Context = {
       ...host,
       launcher,
       log: (line) => printError(`${name}: ${line}\n`),
       printError,
-      print: unavailable,
+      print: printTo(1),
       input: async () => input,
       pause: unavailable,
     };
@@ -47,5 +50,5 @@ export function runHosted(host: Host, launcher: LauncherClient, commands: Comman
 }
 
 function unavailable(): never {
-  throw new Error("a hosted command has no standard output");
+  throw new Error("a hosted command cannot watch its standard input");
 }

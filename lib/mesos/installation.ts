@@ -1,4 +1,11 @@
-import { type FileProvisioner, Fn, type ITerraformDependable, type LocalExecProvisioner, Token } from "cdktf";
+import {
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  Lazy,
+  type LocalExecProvisioner,
+  Token,
+} from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { Launcher } from "./launcher";
@@ -16,7 +23,7 @@ import { withLaunchers } from "./launcher-access";
 /** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
 export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
 
-/** Trigger with the time of the plan, by which launchers distinguish a newer definition from an older one. */
+/** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters, unless their launcher is too old. */
 export function generationTrigger(): Record<string, string> {
   return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
 }
@@ -84,10 +91,14 @@ export function installOnLaunchers(
   const files = { secrets, routes, files: asset, json: byScript ? undefined : json };
   const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, name, files);
   const run = withLaunchers(scope, launcher, script, args);
+  const unamended = Lazy.stringValue({
+    produce: () => (launcher.amendments.has(name) ? "" : " --unamended"),
+  });
   // An empty value overrides one that the user's own environment may have.
   const own = {
     DEFINITIONS: byScript ? json : "",
     ONLY_DEFINITIONS: isAll ? "yes" : "",
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };
   return [...uploads, { ...run, environment: { ...run.environment, ...own } }];

@@ -161,6 +161,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     this.tasks = new DeclaredTasks(scope, props.agents, props.masterType);
     this.routes = new DeclaredRoutes(scope, props.routers);
     this.teardown = new Teardown(this, "Teardown", {
+      clusterName: props.clusterName,
       hosts: props.hosts,
       ssh: props.ssh,
       launcherRoot: this.root,
@@ -207,7 +208,7 @@ export class Launcher extends Construct implements ClusterLauncher {
    */
   public addJob(scope: Construct, spec: TaskSpec, runsOnDeploy: boolean): ITerraformDependable[] {
     this.tasks.addJob(scope, spec, runsOnDeploy);
-    this.teardown.add(spec.taskName);
+    this.teardown.addJob(spec.taskName);
     return [this.teardown.services, ...this.upload()];
   }
 
@@ -232,6 +233,12 @@ export class Launcher extends Construct implements ClusterLauncher {
     if (spec.application === undefined) return [];
     this.applications ??= new Applications(this, "Applications", this, this.upload());
     return [this.applications.add(scope, spec)];
+  }
+
+  /** The option that tells a command of the launcher which stack is being deployed. */
+  public get ownerOption(): string {
+    this.upload();
+    return `--owner=${this.teardown.owner}`;
   }
 
   /** Name of the cluster. */
@@ -299,6 +306,8 @@ export class Launcher extends Construct implements ClusterLauncher {
     const removal = this.teardown.addLauncher();
     const upload = `${UPLOADS}/launcher`;
     const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
+    const owner = `--owner=${this.teardown.owner}`;
+    const jobs = Lazy.stringValue({ produce: () => ["", ...this.teardown.jobs].join(" ") });
     return this.hosts.map((machine, index) => {
       return new NullResource(this, `Master${index + 1}`, {
         triggers: {
@@ -318,6 +327,7 @@ export class Launcher extends Construct implements ClusterLauncher {
               REMOVE_OLD_SCRIPTS,
               `rm -rf ${upload}`,
               `mkdir -p -m 700 ${UPLOADS} ${upload} ${upload}/etc`,
+              `echo ${owner}${jobs} >${upload}/etc/owner`,
             ],
           },
           { type: "file", source: `${asset.path}/`, destination: upload },

@@ -35,7 +35,7 @@ export class TaskPolicies {
   private readonly installs: ITerraformDependable[] = [];
   private lastStep?: NullResource;
 
-  constructor(private readonly launcher: Construct & LauncherAccess) {
+  constructor(private readonly launcher: Construct & LauncherAccess & { readonly ownerOption: string }) {
     Aspects.of(launcher).add({ visit: (node) => node === launcher && this.warn() });
   }
 
@@ -111,11 +111,12 @@ export class TaskPolicies {
       return [name, { mode, links, networks, access }];
     };
     const policies = () => JSON.stringify([...this.specs.keys()].sort().map(recorded));
+    const run = withLaunchers(launcher, launcher, "drop-former-links", "");
     return new NullResource(launcher, "Links", {
       triggers: { policies: Lazy.stringValue({ produce: policies }) },
       provisioners: [
         checkHostKeys(launcher, launcher.ssh, launcher.hosts),
-        withLaunchers(launcher, launcher, "drop-former-links", ""),
+        { ...run, environment: { ...run.environment, DEPLOY_OPTIONS: launcher.ownerOption } },
       ],
     });
   }

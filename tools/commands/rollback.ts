@@ -5,6 +5,7 @@ import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-v
 import { launcherScript } from "../cluster-client/launcher-directory";
 import { replicasOf, isStopped } from "../cluster-client/replicas";
 import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
+import { onEach } from "../cluster-client/ssh/run";
 import { print, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 
@@ -51,10 +52,17 @@ async function rollback(
 }
 
 async function setImage(cluster: DeployedCluster, name: string, image: string): Promise<void> {
-  const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+  const generation = await nextGeneration(cluster, name);
   const missed = await onLaunchers(
     cluster,
     launcherScript("set-image", shellWord(name), shellWord(image), generation),
   );
   if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; repeat this with --to when they are back`);
+}
+
+/** The largest generation that a master proposes. This computer's clock may be wrong, so it is only for launchers of earlier releases. */
+async function nextGeneration(cluster: DeployedCluster, name: string): Promise<string> {
+  const runs = await onEach(cluster, cluster.masters, launcherScript("next-generation", shellWord(name)));
+  const proposed = runs.flatMap(({ stdout }) => stdout.match(/^\d{14}$/gm) ?? []);
+  return proposed.sort().pop() ?? new Date().toISOString().replace(/\D/g, "").slice(0, 14);
 }

@@ -1,5 +1,6 @@
 import { noteJobVersion } from "../../../launcher/commands/images/versions";
 import { sha256 } from "../../../lib/private/hash";
+import { readImages } from "../../../tools/cluster-client/image-versions";
 import { FIRST, Master, SECOND, SILENT, uploaded } from "../services/master";
 
 const imageOf = (version: number): string => `cdktf-mesos.local/web:${`${version}`.repeat(16)}`;
@@ -36,6 +37,15 @@ it("lists the last three versions that have served, and the wanted one", async (
   ]);
 });
 
+it("lists versions in the order in which they ran, even if a fast clock has dated one", async () => {
+  master.files.put(`${master.paths.root}/etc/versions`, `20990101000000 ${imageOf(1)}\n`);
+  for (const version of [2, 3]) await deploy(version);
+
+  const [folder] = readImages((await list()).join("\n"));
+
+  expect(folder?.versions.map(({ image }) => image)).toEqual([3, 2, 1].map(imageOf));
+});
+
 it("sets the image of a stopped service, which stays stopped", async () => {
   await deploy(1);
   await master.command("pause-service", ["web"]);
@@ -55,7 +65,7 @@ it("does not note a version that was set by hand", async () => {
 });
 
 it.each([
-  ["web", "20250101000000", "web was changed after 20250101000000 in UTC; correct the clock"],
+  ["web", "20250101000000", "web was changed after 20250101000000 in UTC; try again"],
   ["db", SECOND, "db: this master has no definition of it; deploy again"],
 ])("refuses to set the image of %s at %s", async (name, generation, message) => {
   await deploy(1);

@@ -40,17 +40,18 @@ describe("a command that the launcher's process may run", () => {
   const run = (...args: string[]) => sandbox.run(sandbox.path("wait"), args);
   const ALONE = "alone: /launcher/launcher.js wait web\n";
 
-  it("gets its arguments, and passes on its messages and exit code as they are", async () => {
+  it("gets its arguments, and passes on its output, messages and exit code as they are", async () => {
     await serve({
       async run(context, args) {
         context.printError(`${JSON.stringify(args)}\n\n  x9 \\n ü\r\n`);
+        context.print("x1\n");
         throw new Failure("it has failed", 5);
       },
     });
 
     expect(await run("a b", "", "c\nd")).toMatchObject({
       code: 5,
-      stdout: "",
+      stdout: "x1\n",
       stderr: '["a b","","c\\nd"]\n\n  x9 \\n ü\r\nwait: it has failed\n',
     });
   });

@@ -65,6 +65,16 @@ describe("install-launcher on a new master", () => {
     expect(master.calls).toContain("systemctl daemon-reload");
   });
 
+  it("tells amend-services which stack has uploaded it", async () => {
+    const master = new Master();
+    master.files.put(`${UPLOAD}/etc/owner`, "--owner=1/shop backup\n");
+    await master.installLauncher();
+
+    expect(master.calls.pop()).toBe(
+      `${ROOT}/bin/amend-services ${UPLOAD}/etc/amendments --owner=1/shop backup`,
+    );
+  });
+
   it("fails with the end of the log if the process does not answer", async () => {
     const master = new Master();
     master.instead = (call) => {
@@ -132,7 +142,7 @@ describe("install-launcher on a master of an earlier release", () => {
     expect(files.list(`${ROOT}/tasks`).filter((file) => file.endsWith(".paused"))).toEqual(["db.paused"]);
     expect(files.exists(`${ROOT}/etc/publishes-routes`)).toBe(true);
     expect([...master.units.keys()]).toEqual(["mesos-master.service", "mesos-launcher.service"]);
-    expect(files.list(LINKS)).toEqual(["mesos-master.service"]);
+    expect(files.list(LINKS)).toEqual(["mesos-launcher.service", "mesos-master.service"]);
     expect(files.list(UNITS)).not.toContain("mesos-routes.service");
     expect(files.list("/run/cdktf-mesos")).toEqual([]);
     expect(Object.values(master.installed())).not.toContain("old");
@@ -186,6 +196,61 @@ describe("install-launcher on a master of an earlier release", () => {
 
       expect([steps, master.installed(), master.units]).toEqual([steps, whole.installed(), whole.units]);
     }
+  });
+
+  it("lets the schedule of a job that a fast clock has declared count from now", async () => {
+    const master = earlier();
+    const now = master.clock.now();
+    const lineAt = (time: number) => `h1 ${time} 1 100 60 UTC Mon 03:00\n`;
+    master.files.put(`${ROOT}/jobs/future.job`, lineAt(now + 86400));
+    master.files.put(`${ROOT}/jobs/past.job`, lineAt(now - 86400));
+
+    await master.installLauncher();
+
+    expect(["future", "past"].map((job) => master.files.read(`${ROOT}/jobs/${job}.job`))).toEqual(
+      [now, now - 86400].map(lineAt),
+    );
+  });
+
+  describe("that a deploy from an old checkout has installed again", () => {
+    /** As `install-launcher` of 0.1.0 and 0.2.0, which enables no unit and leaves the new launcher's alone. */
+    async function downgraded(): Promise<Master> {
+      const master = earlier();
+      await master.installLauncher();
+      for (const file of [`${ROOT}/bin/run-task`, `${UNITS}/mesos-task@.service`])
+        master.files.put(file, "old");
+      return master;
+    }
+    const paused = ({ files }: Master) =>
+      files.list(`${ROOT}/tasks`).filter((file) => file.endsWith(".paused"));
+
+    it("stops no service that runs, and starts none that was stopped", async () => {
+      const master = await downgraded();
+
+      expect(await master.installLauncher()).toMatchObject({ code: 0 });
+
+      expect(paused(master)).toEqual(["db.paused"]);
+      expect(Object.values(master.installed())).not.toContain("old");
+    });
+
+    it("keeps a service running that the old launcher has started", async () => {
+      const master = await downgraded();
+      master.files.put(`${LINKS}/${unitOf(DB)}`, "");
+
+      await master.installLauncher();
+
+      expect(paused(master)).toEqual([]);
+    });
+
+    it("goes by the old units if that checkout has also destroyed the new launcher's folder", async () => {
+      const master = await downgraded();
+      master.files.remove(`${ROOT}/launcher.js`);
+      master.files.put(`${LINKS}/${unitOf(DB)}`, "");
+
+      await master.installLauncher();
+
+      expect(paused(master)).toEqual(["web.paused"]);
+    });
   });
 
   it("has the first health check wait, and changes nothing else in a definition", async () => {

@@ -63,6 +63,8 @@ export class Master extends TestHost {
   private systemctl(args: readonly string[]): string {
     const [verb, ...units] = args.filter((word) => !word.startsWith("--"));
     for (const unit of units) {
+      if (verb === "enable") this.files.put(`${LINKS}/${unit}`, "");
+      if (verb === "disable") this.files.remove(`${LINKS}/${unit}`);
       if (verb === "stop") this.units.set(unit, "failed");
       if (verb === "restart") this.units.set(unit, "active");
       if (verb === "reset-failed" || verb === "disable") this.units.delete(unit);

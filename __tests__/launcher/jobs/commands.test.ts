@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import type { Command } from "../../../launcher/commands/command";
 import { JOB_COMMANDS } from "../../../launcher/commands/jobs";
 import { labelOf, LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { generationAt } from "../../../launcher/model/ids";
 import { refusalsFile } from "../../../launcher/protection/refusals";
 import { definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
 import { simpleCalendar } from "../support/simple-calendar";
@@ -63,7 +64,11 @@ function serveOutput(text: string): void {
 }
 
 it.each([
-  ["install-job job file 2026", 2, "usage: install-job JOB DEFINITION GENERATION"],
+  [
+    "install-job job file 2026",
+    2,
+    "usage: install-job JOB DEFINITION GENERATION [--owner=OWNER] [--unamended] [--clock=SECONDS]",
+  ],
   ["remove-job", 2, "usage: remove-job JOB | --unit"],
   ["ask-run job twice", 2, "usage: ask-run JOB [once | TIME]"],
   ["wait-run job", 2, "usage: wait-run JOB TIME"],
@@ -95,6 +100,32 @@ describe("install-job", () => {
     expect(labelOf(JSON.parse(host.files.read(file("json")) ?? "") as TaskInfo, "definition")).toBe(hash);
     expect([host.files.modes.get(file("json")), host.reloaded]).toEqual([0o600, ["job"]]);
     expect(host.files.list(`${host.paths.run}/jobs/job`)).toEqual([]);
+  });
+
+  describe("lets a schedule count from the deploy by its own clock", () => {
+    async function declaredAt(planned: number, clock: number): Promise<number> {
+      host.files.put("/upload/job.json", uploadOf("1 100 60 UTC"));
+      await run("install-job", "job", "/upload/job.json", `${generationAt(planned)}`, `--clock=${clock}`);
+      return Number(host.files.read(file("job"))?.split(" ")[1]);
+    }
+
+    it.each([
+      ["fast", 86400],
+      ["slow", -86400],
+      ["right", 0],
+    ])("if the computer's clock is %s", async (_, ahead) => {
+      expect(await declaredAt(START + ahead - 300, START + ahead)).toBe(START - 300);
+    });
+
+    it("but never from the future, as when a right clock gives a new master the job of a fast one", async () => {
+      expect(await declaredAt(START + 86400, START)).toBe(START);
+    });
+
+    it("and keeps that time when another computer repairs the job", async () => {
+      await declaredAt(START - 300, START);
+
+      expect(await declaredAt(START - 300, START + 86400)).toBe(START - 300);
+    });
   });
 
   it.each<[string, () => unknown, string]>([

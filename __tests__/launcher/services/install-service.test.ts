@@ -114,7 +114,7 @@ describe("install-service", () => {
     ["", "web: the uploaded definition is damaged; deploy again"],
     [
       V2,
-      `web: ${OLD} is installed and as new as ${OLD} or newer; correct the clock of the machine that runs Terraform, and deploy again`,
+      `web: ${OLD} is installed and as new as ${OLD} or newer; another deploy has changed it meanwhile, so deploy again`,
     ],
   ])("refuses %s, and changes nothing", async (line, message) => {
     await master.deploy(FIRST, V1);
@@ -146,7 +146,7 @@ describe("install-service", () => {
 
   it("refuses an older generation, the name of a job, and an upload that is gone", async () => {
     await master.deploy(FIRST, V1);
-    expect((await master.deploy("20251231235959", V2)).stderr).toContain("correct the clock");
+    expect((await master.deploy("20251231235959", V2)).stderr).toContain("another deploy has changed it");
     master.files.put(`${master.paths.jobs}/web.job`, "");
     expect((await master.deploy(SECOND, V2)).stderr).toContain("web is a job on this cluster");
     expect(await master.command("install-service", ["web", "/gone.json", SECOND])).toMatchObject({

@@ -281,7 +281,7 @@ it.each([
 });
 
 it.each([
-  ["install-service", "NAME DEFINITIONS GENERATION"],
+  ["install-service", "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]"],
   ["stop-service", "NAME..."],
   ["stop-task", "TASK..."],
   ["pause-service", "NAME"],
@@ -289,7 +289,7 @@ it.each([
   ["restart-copy", "REPLICA"],
   ["roll-back", "NAME GENERATION <DEFINITIONS"],
   ["previous-version", "NAME GENERATION"],
-  ["amend-services", "FILE"],
+  ["amend-services", "FILE [--owner=OWNER [JOB]...]"],
   ["set-image", "SERVICE_OR_JOB IMAGE GENERATION"],
 ])("%s prints its usage", async (command, usage) => {
   expect(await master.command(command, [])).toEqual({

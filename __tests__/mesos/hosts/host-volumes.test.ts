@@ -84,7 +84,7 @@ describe("a volume on a host of your own", () => {
     };
     const [alone, shared] = [declare(false), declare(true)];
 
-    expect(shared.all.Db).toEqual(alone.all.Db);
+    expect(shared.all.Db?.triggers).toEqual(alone.all.Db?.triggers);
     expect(alone.amendments).toBe("db {}\n");
     expect(shared.amendments.split("\n")).toEqual([
       `web {"sharers":{"volume-data@${NAS}":["db","job"]}}`,

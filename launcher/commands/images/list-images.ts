@@ -1,7 +1,7 @@
 import { readDefinition, readServices } from "../../model/declared";
 import { imageOf, labelOf, type TaskInfo } from "../../model/definition";
 import type { Command } from "../command";
-import { declaredJob, isFolderImage, readVersions } from "./versions";
+import { declaredJob, isFolderImage, laterThanEarlier, readVersions } from "./versions";
 
 /**
  * Prints what this master knows of images from folders, a line for each fact:
@@ -14,9 +14,11 @@ export const listImages: Command = {
   accepts: () => true,
   async run(context) {
     const list = (kind: string, name: string, generation: unknown, definition?: TaskInfo): void => {
-      const image = imageOf(definition);
+      const image = imageOf(definition) ?? "";
       const declared = labelOf(definition, "declared")?.split(" ")[0] ?? image;
-      if (isFolderImage(image)) context.print(`${kind} ${image} ${generation} ${name} ${declared}\n`);
+      if (!isFolderImage(image)) return;
+      const listed = laterThanEarlier(context, { generation: String(generation), image });
+      context.print(`${kind} ${image} ${listed} ${name} ${declared}\n`);
     };
     for (const { image, generation } of readVersions(context))
       context.print(`earlier ${image} ${generation}\n`);

@@ -44,9 +44,7 @@ async function setOfService(
   if (service.wanted.length === 0)
     throw new Failure(`${name}: this master has no definition of it; deploy again`);
   if (isChangedAfter(service, generation))
-    throw new Failure(
-      `${name} was changed after ${generation} in UTC; correct the clock of your computer, and try again`,
-    );
+    throw new Failure(`${name} was changed after ${generation} in UTC; try again when no deploy is running`);
   const definitions = service.wanted.map(({ id }) =>
     withImage(name, readDefinition(context, id), image, true),
   );

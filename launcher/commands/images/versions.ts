@@ -67,7 +67,17 @@ function newest(versions: Version[]): Version[] {
 export async function noteVersion(host: Host, definition: TaskInfo, generation: string): Promise<void> {
   const image = imageOf(definition) ?? "";
   if (isFolderImage(image) && labelOf(definition, "declared") === undefined)
-    await addVersions(host, [{ generation, image }]);
+    await addVersions(host, [{ generation: laterThanEarlier(host, { generation, image }), image }]);
+}
+
+/** The generation by which a version that runs is listed. It comes after the earlier ones, even if a fast clock has dated those. */
+export function laterThanEarlier(host: Host, { generation, image }: Version): string {
+  const now = generationAt(host.clock.now());
+  const future = readVersions(host)
+    .filter((one) => one.image !== image && repositoryOf(one.image) === repositoryOf(image))
+    .map((one) => Number(one.generation))
+    .filter((one) => one > now);
+  return String(Math.max(Number(generation), ...future.map((one) => one + 1)));
 }
 
 /** The same for a job, unless a service has that image too: only a service shows whether a version is good. */

@@ -2,6 +2,7 @@ import { commandsSocket } from "../../model/paths";
 import type { Host } from "../../system/ports";
 import { type Command, type Commands, type Context, Failure } from "../command";
 import { runInstalled, systemctl } from "./programs";
+import { redateFutureJobs } from "../../legacy/future-jobs";
 import {
   clearFailedUnits,
   delayFirstChecks,
@@ -50,8 +51,8 @@ export function installLauncher(all: () => Commands): Command {
 async function install(context: Context, installation: Installation): Promise<void> {
   const { upload, node } = installation;
   const isTakeover = hasOldLauncher(context);
-  installProgram(context, installation);
   notePaused(context);
+  installProgram(context, installation);
   const unit = filledIn(context, installation, LAUNCHER_UNIT);
   const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
   // From here on, a reboot starts the new launcher and nothing of the old one.
@@ -61,8 +62,10 @@ async function install(context: Context, installation: Installation): Promise<vo
   await clearFailedUnits(context);
   installCommands(context, installation);
   delayFirstChecks(context);
+  redateFutureJobs(context);
   await restart(context, node);
-  await runInstalled(context, "amend-services", `${upload}/etc/amendments`);
+  const owner = context.files.read(`${upload}/etc/owner`)?.match(/\S+/g) ?? [];
+  await runInstalled(context, "amend-services", `${upload}/etc/amendments`, ...owner);
 }
 
 /** Installs all that the process needs, and nothing that an earlier launcher would notice. */

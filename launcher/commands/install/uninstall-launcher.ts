@@ -7,15 +7,22 @@ import { unlinkAsset } from "../assets";
 import type { Command, Context } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
+import { namesOwnedBy, type Owner, parseOwner, readClaims } from "../owners";
+import { release } from "../services/release-service";
 import { runInstalled } from "./programs";
 import { installLock, removeUnits } from "./units";
 
-/** Stops what is left of the named services and jobs, or of all if none is named, and removes the launcher unless others use it. */
+/**
+ * Stops what is left of the services and jobs of a stack, and removes the launcher unless others use it. Earlier releases name no owner,
+ * and mean all if they name no task either.
+ */
 export const uninstallLauncher: Command = {
-  usage: "[NAME]...",
+  usage: "[OWNER] [NAME]...",
   accepts: () => true,
   async run(context, args) {
-    await stop(context, args.length > 0 ? args : declaredNames(context));
+    const owner = parseOwner(args[0]);
+    if (owner !== undefined) await stopOwn(context, owner, args.slice(1));
+    else await stop(context, args.length > 0 ? args : declaredNames(context));
     const others = declaredNames(context);
     if (others.length === 0) return remove(context);
     context.log(`${context.paths.root} stays for services of other stacks: ${others.join(", ")}`);
@@ -28,6 +35,16 @@ function jobNames({ files, paths }: Host): string[] {
 
 function declaredNames(host: Host): string[] {
   return [...new Set([...readServices(host).keys(), ...jobNames(host)])].sort();
+}
+
+/** @param declared the tasks in the stack's program, which it may never have deployed */
+async function stopOwn(context: Context, owner: Owner, declared: readonly string[]): Promise<void> {
+  // Such as one that it has left to a stack that was never deployed.
+  for (const name of namesOwnedBy(context, owner)) await release(context, name, owner);
+  await stop(
+    context,
+    declared.filter((name) => readClaims(context, name).length === 0),
+  );
 }
 
 async function stop(context: Context, names: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
-import { jobFile, parseSettings, type Settings, statusFiles } from "../../jobs/job-files";
+import { jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
@@ -8,23 +8,35 @@ import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteJobVersion } from "../images/versions";
+import { takeOver } from "../owners";
+import { dropAmendment } from "../services/amend-services";
 import { claimUpload, installFiles, sha256, type Upload, withSecrets } from "../upload";
 import { serveMetrics } from "./metrics-asset";
 import { isTime } from "./planned";
 
+/** A smaller difference between two clocks may be the time that a command takes to arrive. */
+const SAME_CLOCK_SEC = 60;
+
 /** Installs the uploaded definition of a job on this master. A run of the old definition continues. */
 export const INSTALL_JOB: Command = {
-  usage: "JOB DEFINITION GENERATION",
-  accepts: (args) => args.length === 3 && isTime(args[2]),
-  async run(context, [name, path = "", generation = ""]) {
+  usage: "JOB DEFINITION GENERATION [--owner=OWNER] [--unamended] [--clock=SECONDS]",
+  accepts: (args) => withoutOptions(args).length === 3 && isTime(args[2]),
+  async run(context, [name, path = "", generation = "", ...options]) {
     const job = requireName(name);
     const upload = claimUpload(context, job, path);
-    await changing(context, job, () => install(context, job, upload, generation));
+    await changing(context, job, () => install(context, job, upload, generation, deployOptions(options)));
   },
 };
 
-async function install(context: Context, job: string, upload: Upload, generation: string): Promise<void> {
+async function install(
+  context: Context,
+  job: string,
+  upload: Upload,
+  generation: string,
+  options: DeployOptions,
+): Promise<void> {
   const { files, paths } = context;
   if (readService(context, job).installed.length > 0)
     throw new Failure(
@@ -43,17 +55,32 @@ async function install(context: Context, job: string, upload: Upload, generation
   const definition = withSecrets({ ...adapted, labels: { labels } }, upload);
 
   installFiles(context, job, definition, upload);
+  takeOver(context, job, "job", options.owner);
+  await dropAmendment(context, job, options);
   // A run of the old definition may be about to start.
   const old = parseJson<TaskInfo>(files.read(jobFile(context, job, "json")));
   pruneArchives(context, job, () => [definition, old]);
   dropFormerSharers(context, job, () => volumeResources(old?.resources ?? []));
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
+  const installed = readJob(context, job);
+  const declaredAt =
+    installed?.hash === hash ? installed.declaredAt : timeOfDeploy(context, generation, options);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
-  files.write(jobFile(context, job, "job"), `${hash} ${secondsOf(Number(generation))} ${label}\n`);
+  files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
   files.remove(jobFile(context, job, "paused"));
   files.remove(statusFiles(context).refusal(job));
   await serveMetrics(context).finally(() => context.launcher.reload(job));
+}
+
+/**
+ * The time from which a schedule counts, by this master's clock. The generation is that time by the clock of the computer that deploys: a
+ * fast one would hold runs back, and a slow one would make a run seem missed.
+ */
+function timeOfDeploy({ clock }: Host, generation: string, options: DeployOptions): number {
+  const now = Math.floor(clock.now());
+  const lag = now - (options.clock ?? now);
+  return Math.min(now, secondsOf(Number(generation)) + (Math.abs(lag) < SAME_CLOCK_SEC ? 0 : lag));
 }
 
 /** Fails if a schedule cannot work on this host. */

@@ -8,6 +8,7 @@ import { amendmentFile } from "../../protection/policies";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitGone } from "../ending";
 import { removeUnits } from "../install/units";
+import { writeClaims } from "../owners";
 import { removeMetrics, removeMetricsWithoutJobs } from "./metrics-asset";
 
 /** With `--unit`, it only removes what is outside the launcher's folder, for a host that leaves its cluster and still has a launcher. */
@@ -25,25 +26,28 @@ async function leaveHost(context: Context): Promise<void> {
 
 /** Removes a job from this master, and ends its run on whichever agent. It takes the job's lock, and succeeds if nothing of it is left. */
 export function removeJob(context: Context, job: string): Promise<void> {
+  return changing(context, job, () => removeLockedJob(context, job));
+}
+
+/** The same for a caller that holds the lock. */
+export async function removeLockedJob(context: Context, job: string): Promise<void> {
   const { files } = context;
-  return changing(context, job, async () => {
-    const { asked = 0, runs = [] } = readJob(context, job) ?? {};
-    noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
-    files.remove(jobFile(context, job, "job"));
-    await context.launcher.reload(job);
-    const left = await awaitGone(context, job);
-    if (left === undefined)
-      throw new Failure(
-        `${job} starts no more runs here, but no leading master answers, so one may still run; destroy again when one does`,
-      );
-    if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
-    files.remove(statusFiles(context).folderOf(job));
-    pruneArchives(context, job);
-    for (const fileOf of [amendmentFile, formerSharersFile]) files.remove(fileOf(context, job));
-    // The definition goes last: if this fails, the next try finds the job by it.
-    for (const kind of ["asked", "paused", "runs", "json"] as const)
-      files.remove(jobFile(context, job, kind));
-    await removeMetricsWithoutJobs(context);
-    context.log(`${job} is removed`);
-  });
+  const { asked = 0, runs = [] } = readJob(context, job) ?? {};
+  noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
+  files.remove(jobFile(context, job, "job"));
+  await context.launcher.reload(job);
+  const left = await awaitGone(context, job);
+  if (left === undefined)
+    throw new Failure(
+      `${job} starts no more runs here, but no leading master answers, so one may still run; destroy again when one does`,
+    );
+  if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
+  files.remove(statusFiles(context).folderOf(job));
+  pruneArchives(context, job);
+  for (const fileOf of [amendmentFile, formerSharersFile]) files.remove(fileOf(context, job));
+  writeClaims(context, job, []);
+  // The definition goes last: if this fails, the next try finds the job by it.
+  for (const kind of ["asked", "paused", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
+  await removeMetricsWithoutJobs(context);
+  context.log(`${job} is removed`);
 }

@@ -5,30 +5,54 @@ import { ALL_POLICIES, rulesFolder } from "../../protection/publisher";
 import { RULES_ASSET } from "../../protection/rule-files";
 import { linkAsset } from "../assets";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
+import { type Claim, readClaims, withClaim, writeClaims } from "../owners";
 import { amended, amendmentText, isObject, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
 
 /**
  * Installs uploaded amendments, and adds each new one to the definitions that this master has. Tasks that run continue.
  *
- * The upload has a line for each service and job: its name and its amendment.
+ * The upload has a line for each service and job: its name and its amendment. The arguments say which of them are jobs.
  */
 export const amendServices: Command = {
-  usage: "FILE",
-  accepts: (args) => args.length === 1,
-  async run(context, [file = ""]) {
+  usage: "FILE [--owner=OWNER [JOB]...]",
+  accepts: (args) => args.length >= 1,
+  async run(context, args) {
+    const [[file = "", ...jobs], { owner }] = [withoutOptions(args), deployOptions(args)];
     const upload = context.files.read(file);
     if (upload === undefined) throw new Failure(`${file} is gone; deploy again`);
     const lines = upload.split("\n").filter((one) => one !== "");
     const stack = lines.map((line) => requireName(line.split(" ", 1)[0]));
     for (const [index, name] of stack.entries()) {
       const text = lines[index]?.slice(name.length).trim() ?? "";
+      if (owner !== undefined)
+        await addClaim(context, name, { ...owner, kind: jobs.includes(name) ? "job" : "service" });
       if (text !== amendmentText(context, name))
         await changing(context, name, () => amendService(context, name, text, stack));
     }
     await servePolicies(context);
   },
 };
+
+/** Keeps the stack that had a task before from removing it with its new amendment, even if this deploy ends before it installs the task. */
+async function addClaim(context: Context, name: string, claim: Claim): Promise<void> {
+  if (readClaims(context, name).some((one) => JSON.stringify(one) === JSON.stringify(claim))) return;
+  await changing(context, name, async () =>
+    writeClaims(context, name, withClaim(readClaims(context, name), claim)),
+  );
+}
+
+/** Removes an amendment that another stack has left, if the stack that installs the task has none. The caller holds the lock. */
+export async function dropAmendment(
+  context: Context,
+  name: string,
+  { isUnamended }: DeployOptions,
+): Promise<void> {
+  if (!isUnamended || amendmentText(context, name) === "{}") return;
+  await amendService(context, name, "{}", [name]);
+  await context.launcher.reload(ALL_POLICIES);
+}
 
 /** Has the launcher's process read the policies, and Mesos serve the rules that it makes of them. */
 async function servePolicies(context: Context): Promise<void> {

@@ -5,8 +5,11 @@ import { parseTaskId } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
+import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteVersion } from "../images/versions";
+import { takeOver } from "../owners";
 import { claimUpload, installFiles, pipedUpload, sha256, type Upload, withSecrets } from "../upload";
+import { dropAmendment } from "./amend-services";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
@@ -22,16 +25,18 @@ const FIRST_CHECK_SEC = 2;
  * one replica after another. With `-`, the definitions come from standard input, and have no secrets, routes or files.
  */
 export const installService: Command = {
-  usage: "NAME DEFINITIONS GENERATION",
-  accepts: (args) => args.length === 3 && /^\d{14}$/.test(args[2] ?? ""),
+  usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]",
+  accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
   // The launcher's process cannot read the user's home.
   isHosted: (_, [, path]) => path === "-",
-  async run(context, [given, path = "", generation]) {
+  async run(context, [given, path = "", generation, ...options]) {
     const name = requireName(given);
     const isGone = path !== "-" && !context.files.exists(path);
     if (isGone && (await hasInstalled(context, name, Number(generation)))) return;
     const upload = path === "-" ? pipedUpload(name, await context.input()) : claimUpload(context, name, path);
-    await changing(context, name, () => install(context, name, upload, Number(generation)));
+    await changing(context, name, () =>
+      install(context, name, upload, Number(generation), deployOptions(options)),
+    );
   },
 };
 
@@ -40,15 +45,24 @@ function hasInstalled(context: Context, name: string, generation: number): Promi
   return changing(context, name, async () => readService(context, name).wanted[0]?.declaredAt === generation);
 }
 
-async function install(context: Context, name: string, upload: Upload, generation: number): Promise<void> {
+async function install(
+  context: Context,
+  name: string,
+  upload: Upload,
+  generation: number,
+  options: DeployOptions,
+): Promise<void> {
   if (isJob(context, name))
     throw new Failure(
       `${name} is a job on this cluster; remove it and deploy, or give the task another name`,
     );
   const service = readService(context, name);
-  const wishes = await wishesOf(context, service, upload, generation);
+  const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
+  const wishes = await wishesOf(context, service, upload, amendment, generation);
   const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, parseJson(upload.definition.split("\n", 1)[0]), upload);
+  takeOver(context, name, "service", options.owner);
+  await dropAmendment(context, name, options);
   dropFormerSharers(context, name, () =>
     [...service.installed, ...readPrevious(context, name)].flatMap((one) =>
       volumeResources(one.resources ?? []),
@@ -72,12 +86,12 @@ async function wishesOf(
   context: Context,
   service: Service,
   upload: Upload,
+  amendment: Amendment,
   generation: number,
 ): Promise<Wish[]> {
   const { name } = service;
   const installedTask = taskFinder(service);
   const newest = new Map(service.installed.map((one) => [one.replica, one]));
-  const amendment = parseAmendment(name, amendmentText(context, name));
   const wishes: Wish[] = [];
   let runs: Runs | undefined;
   for (const line of upload.definition.replace(/\n$/, "").split("\n")) {
@@ -93,7 +107,7 @@ async function wishesOf(
     if (rival !== undefined && rival.generation >= generation)
       throw new Failure(
         `${name}: ${rival.id} is installed and as new as ${task} or newer; ` +
-          "correct the clock of the machine that runs Terraform, and deploy again",
+          "another deploy has changed it meanwhile, so deploy again",
       );
     runs ??= await askForRuns(context, service);
     const isRoot = ranAsRoot(runs, name, replica, line);

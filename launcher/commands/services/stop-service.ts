@@ -10,12 +10,13 @@ import type { Host } from "../../system/ports";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { awaitAllGone, stillRuns } from "../ending";
 import { removeJob } from "../jobs/remove-job";
+import { type Kind, writeClaims } from "../owners";
 import { pausedFile, previousFile, wantedFile, wantedReplicas } from "./service-files";
 import { logStopped, removeDefinitions } from "./stop-task";
 
 /**
  * Stops every replica of services, and removes their files here. Succeeds if nothing of them is left. A failure with one does not keep
- * the others from being removed.
+ * the others from being removed. It does not ask which stack owns them.
  */
 export const stopService: Command = {
   usage: "NAME...",
@@ -44,11 +45,16 @@ function hasJob(host: Host, name: string): boolean {
   return host.files.exists(jobFile(host, name, "json"));
 }
 
+export function kindOf(host: Host, name: string): Kind {
+  return hasJob(host, name) ? "job" : "service";
+}
+
 function changingAll(context: Context, names: readonly string[], change: () => Promise<void>): Promise<void> {
   return names.reduceRight((inner, name) => () => changing(context, name, inner), change)();
 }
 
-async function stopServices(context: Context, names: readonly string[]): Promise<void> {
+/** The caller holds their locks. */
+export async function stopServices(context: Context, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const stopped: string[] = [];
   for (const name of names) {
@@ -94,6 +100,7 @@ async function forget(context: Context, name: string): Promise<void> {
   for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile])
     context.files.remove(fileOf(context, name));
   pruneArchives(context, name);
+  writeClaims(context, name, []);
   await context.launcher.reload(name);
 }
 

@@ -1,13 +1,15 @@
-import { dependable, type ITerraformDependable, Lazy } from "cdktf";
+import { dependable, type ITerraformDependable, Lazy, TerraformStack, Token } from "cdktf";
 import { Construct } from "constructs";
 import type { TerraformData } from "../../private/terraform-data";
 import type { AgentMember } from "../placement/agent-pool";
 import type { MesosHost } from "../ssh/mesos-host";
-import { onDestroy } from "../ssh/on-destroy";
+import { onDestroy, type OnDestroyProps } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
+import { registerTasks } from "./moved-tasks";
 
 /** Properties for `Teardown`. */
 export interface TeardownProps {
+  readonly clusterName: string;
   /** Masters, in the order they are tried. */
   readonly hosts: readonly MesosHost[];
   readonly ssh: ResolvedSshAccess;
@@ -29,6 +31,8 @@ export interface TeardownProps {
  * removed service only loses its key in `for_each`: its provisioner then runs with the input that was stored last. A
  * changed host or key path updates the input in place and runs nothing.
  *
+ * Several stacks may share a cluster, so the masters note which one owns each task: see `launcher/commands/owners.ts`.
+ *
  * @see https://developer.hashicorp.com/terraform/language/resources/provisioners/syntax#destroy-time-provisioners
  */
 export class Teardown extends Construct {
@@ -36,7 +40,12 @@ export class Teardown extends Construct {
   public readonly services: TerraformData;
   /** Names of the services to stop. */
   public readonly names: string[] = [];
+  /** Those of them that are jobs. */
+  public readonly jobs = new Set<string>();
   private readonly reach: readonly ITerraformDependable[];
+  /** Name of the stack, as a word that needs no quotes. */
+  private readonly stack = TerraformStack.of(this).node.id.replace(/[^\w.-]/g, "_");
+  private launcher?: TerraformData;
 
   constructor(
     scope: Construct,
@@ -46,8 +55,14 @@ export class Teardown extends Construct {
     super(scope, id);
     this.reach = props.reach;
     if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];
+    const { stack, names, jobs } = this;
+    const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
     this.services = this.create("Services", 'stop-service "${self.output.service}"', {
-      service: "${each.key}",
+      own: { service: "${each.key}" },
+      environment: {
+        LAUNCHER_OWNER: `\${try(self.output.owner, "")}/${stack}`,
+        TASKS_ELSEWHERE: Lazy.stringValue({ produce: elsewhere }),
+      },
     });
     this.services.addOverride(
       "for_each",
@@ -60,10 +75,26 @@ export class Teardown extends Construct {
     this.names.push(service);
   }
 
+  /** The same for a job. */
+  public addJob(job: string): void {
+    this.add(job);
+    this.jobs.add(job);
+  }
+
+  /**
+   * The word by which the masters know this stack, once it has a launcher. It begins with the id of a resource, which a renamed stack
+   * keeps, and no stack of another program has.
+   */
+  public get owner(): string {
+    return `${this.launcher?.getStringAttribute("id") ?? ""}/${this.stack}`;
+  }
+
   /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */
   public addLauncher(): ITerraformDependable {
-    const uninstall = Lazy.stringValue({ produce: () => ["uninstall-launcher", ...this.names].join(" ") });
-    const launcher = this.create("Launcher", uninstall, { service: "" });
+    const words = () => ["uninstall-launcher", `\${self.id}/${this.stack}`, ...this.names].join(" ");
+    const launcher = this.create("Launcher", Lazy.stringValue({ produce: words }), { own: { service: "" } });
+    this.launcher = launcher;
+    this.services.addOverride("input.owner", launcher.getStringAttribute("id"));
     this.services.dependsOn = [...(this.services.dependsOn ?? []), dependable(launcher)];
     return launcher;
   }
@@ -78,8 +109,7 @@ export class Teardown extends Construct {
     const drain = this.create(
       "Agents",
       'drain-agent "${self.output.address}" || echo "its tasks end with the machine, and start elsewhere once Mesos notices that it is gone"',
-      { address: "${each.value.address}" },
-      { instance: "${each.value.instance}" },
+      { own: { address: "${each.value.address}" }, triggersReplace: { instance: "${each.value.instance}" } },
     );
     const members = () =>
       agents.map(({ key, instanceId: instance, address }) => [key, { instance, address }] as const);
@@ -90,8 +120,7 @@ export class Teardown extends Construct {
   private create(
     id: string,
     command: string,
-    own: Record<string, string>,
-    triggersReplace?: Record<string, string>,
+    more: Pick<OnDestroyProps, "own" | "triggersReplace" | "environment">,
   ): TerraformData {
     const { hosts, ssh, launcherRoot: root, forget } = this.props;
     return onDestroy(this, id, {
@@ -99,11 +128,15 @@ export class Teardown extends Construct {
       ssh,
       root,
       forget,
-      own,
-      triggersReplace,
+      ...more,
       command: `on-masters ${command}`,
       sharesLogins: true,
       dependsOn: this.reach,
     });
   }
+}
+
+/** Clusters elsewhere may have the same name, and behind another bastion even the same addresses. A token refers to one machine. */
+function clusterKey({ clusterName, hosts: [first], ssh }: TeardownProps): string {
+  return [clusterName, first?.host, Token.isUnresolved(first?.host) ? "" : ssh.bastionHost].join(" ");
 }

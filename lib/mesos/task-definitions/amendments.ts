@@ -50,18 +50,26 @@ export class Amendments {
     );
   }
 
+  /** Whether a service or job has anything to add. */
+  public has(taskName: string): boolean {
+    return this.textOf(taskName) !== "{}";
+  }
+
   private lines(): string[] {
-    const { specs, jobNames, volumeUsers } = this.declared();
-    return [...specs.map(({ taskName }) => taskName), ...jobNames].map((taskName) => {
-      const restarts = this.restartedAfter(taskName).join(" ");
-      const amendment = {
-        info: this.infos.get(taskName),
-        user: this.users.get(taskName),
-        restarts: restarts === "" ? undefined : restarts,
-        sharers: volumeUsers.sharersOf(taskName),
-        policy: this.policies.of(taskName),
-      };
-      return `${taskName} ${definitionText(amendment)}`;
+    const { specs, jobNames } = this.declared();
+    return [...specs.map(({ taskName }) => taskName), ...jobNames].map(
+      (name) => `${name} ${this.textOf(name)}`,
+    );
+  }
+
+  private textOf(taskName: string): string {
+    const restarts = this.restartedAfter(taskName).join(" ");
+    return definitionText({
+      info: this.infos.get(taskName),
+      user: this.users.get(taskName),
+      restarts: restarts === "" ? undefined : restarts,
+      sharers: this.declared().volumeUsers.sharersOf(taskName),
+      policy: this.policies.of(taskName),
     });
   }
 

@@ -73,18 +73,29 @@ upload_everywhere() { # NAME
   return "$failed"
 }
 
-# Like Terraform's own uploads, it waits for a master that is rebooting.
 upload_to() { # MACHINE NAME
+  ask_patiently "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; exec cat >.cdktf-mesos/$2.json"
+}
+
+# Like Terraform's own uploads, it waits for a master that is rebooting.
+ask_patiently() { # MACHINE COMMAND
   local status tries=0 told=$scratch/upload.${1#*/} last='' SSH_REFUSED_SEC=0 until=$((SECONDS + SSH_TIMEOUT_SEC))
   while :; do
     status=0
-    ask_machine "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; exec cat >.cdktf-mesos/$2.json" 2>"$told" || status=$?
+    ask_machine "$1" "$2" 2>"$told" || status=$?
     if [[ -s $told && $(<"$told") != "$last" ]]; then last=$(<"$told") && echo "$last" >&2; fi
     if ! was_lost "$status" || ((SECONDS >= until)); then return "$status"; fi
     kill -0 "${TERRAFORM_PID:-$PPID}" || return 1 # Terraform was killed
     tries=$((tries + 1))
     sleep "$((tries % 15 ? 2 : 31))" # some firewalls refuse all until there is a pause
   done
+}
+
+# Prints text for sh that adds DEPLOY_OPTIONS to a command of the launcher. One of an earlier release, which another stack may have
+# installed, knows no options.
+deploy_options() {
+  # shellcheck disable=SC2016 # the master expands it
+  if [[ -n ${DEPLOY_OPTIONS:-} ]]; then printf ' $([ -x %s/release-service ] && echo %s)' "$root" "$DEPLOY_OPTIONS"; fi
 }
 
 # Has all masters install the definitions, and puts the one that leads first in $masters.

@@ -1,0 +1,205 @@
+import { COMMANDS } from "../../../launcher/commands";
+import type { Command } from "../../../launcher/commands/command";
+import { LABELS } from "../../../launcher/model/definition";
+import { readPolicy } from "../../../launcher/protection/policies";
+import { sha256 } from "../../../lib/private/hash";
+import { definitionOf } from "../support/mesos-state";
+import { FIRST, Master, SECOND, uploaded, UPLOADS } from "./master";
+
+const [SHOP, BLOG] = ["1/shop", "2/blog"];
+const TASK = `web-1-${FIRST}`;
+const LINE = uploaded("web-1");
+const JOB = JSON.stringify(
+  definitionOf("web", {}, { labels: { labels: [{ key: LABELS.job, value: "1 100 60 UTC" }] } }),
+);
+
+let master: Master;
+beforeEach(() => {
+  master = new Master();
+  master.processes.run = async () => ({ code: 0, stdout: "", stderr: "" });
+});
+
+async function run(name: string, ...args: string[]): Promise<string> {
+  const { code, stderr } = await master.run(name, COMMANDS[name] as Command, args);
+  if (code !== 0) throw new Error(stderr);
+  return stderr;
+}
+
+function amend(owner: string, amendment: object, ...jobs: string[]): Promise<string> {
+  master.files.put(`${UPLOADS}/amendments`, `web ${JSON.stringify(amendment)}\n`);
+  return run("amend-services", `${UPLOADS}/amendments`, `--owner=${owner}`, ...jobs);
+}
+
+describe.each(["service", "job"])("a %s on a cluster that several stacks share", (kind) => {
+  const jobs = kind === "job" ? ["web"] : [];
+  const otherKind = kind === "job" ? "service" : "job";
+
+  /** Without an owner, as an earlier release. */
+  async function install(owner?: string, ...options: string[]): Promise<void> {
+    master.files.put(`${UPLOADS}/web.json`, kind === "job" ? JOB : LINE);
+    const generation = isInstalled() ? SECOND : FIRST;
+    await run(
+      `install-${kind}`,
+      "web",
+      `${UPLOADS}/web.json`,
+      generation,
+      ...(owner ? [`--owner=${owner}`] : []),
+      ...options,
+    );
+    master.runs({ id: TASK, hash: sha256(LINE) });
+  }
+
+  const release = (owner: string, ...successor: string[]) =>
+    run("release-service", "web", owner, ...successor);
+  const isInstalled = () =>
+    [`tasks/${TASK}.json`, "jobs/web.job"].some((file) =>
+      master.files.exists(`${master.paths.root}/${file}`),
+    );
+
+  function expectRunning(): void {
+    expect([isInstalled(), master.tornDown]).toEqual([true, []]);
+  }
+
+  function expectGone(): void {
+    const files = [...master.files.texts.keys()].filter((path) => /(?<!removed)\/web/.test(path));
+    expect([files, master.tornDown]).toEqual([[], ["F-1"]]);
+  }
+
+  it.each([
+    ["its stack", SHOP, SHOP],
+    ["its stack under a new name", SHOP, "1/store"],
+    ["its stack, whose state an old checkout has written since", SHOP, "/shop"],
+    ["any stack if an earlier release has installed it", undefined, "/blog"],
+  ])("is stopped by %s", async (_, owner, releaser) => {
+    await install(owner);
+    await release(releaser);
+
+    expectGone();
+  });
+
+  it.each([
+    ["this release", BLOG, BLOG],
+    ["an earlier release", undefined, "/blog"],
+    ["another program with a stack of the same name", "2/shop", "2/shop"],
+  ])(
+    "moves to an earlier stack from one of %s, with its routes and its amendment",
+    async (_, owner, releaser) => {
+      await install(owner);
+      await amend(SHOP, { user: "shop" }, ...jobs);
+      await install(SHOP);
+      master.put("web.routes", "{}\n");
+      const before = new Map(master.files.texts);
+
+      expect(await release(releaser)).toBe("release-service: web stays, because the stack shop has it now\n");
+      expectRunning();
+      expect(master.files.texts).toEqual(before);
+
+      master.files.remove(`${master.paths.tasks}/web.routes`);
+      await release(SHOP);
+      expectGone();
+    },
+  );
+
+  it("moves to a later stack of the same program", async () => {
+    await install(SHOP);
+
+    expect(await release(SHOP, `${kind}:blog`)).toContain("web stays until you deploy the stack blog");
+    await install(BLOG);
+    await run("uninstall-launcher", SHOP);
+    expectRunning();
+
+    await release(BLOG);
+    expectGone();
+  });
+
+  it("is destroyed with its stack if the later one was never deployed", async () => {
+    await install(SHOP);
+    await release(SHOP, `${kind}:blog`);
+
+    expect(await run("uninstall-launcher", SHOP)).toContain("uninstall-launcher: removed");
+    expectGone();
+  });
+
+  it("stays with its stack if a move is undone before that stack was deployed", async () => {
+    await install(BLOG);
+    await install(SHOP);
+
+    await release(SHOP, `${kind}:blog`);
+    expectRunning();
+
+    await release(BLOG);
+    expectGone();
+  });
+
+  it("keeps the amendment of a stack whose deploy ended before it was installed", async () => {
+    await install(BLOG);
+    await amend(SHOP, { user: "shop" }, ...jobs);
+    await release(BLOG);
+
+    expectRunning();
+    expect(master.read("web.amendment")).toContain("shop");
+  });
+
+  it("stays if the stack that it leaves has uploaded its launcher again meanwhile", async () => {
+    await install(SHOP);
+    await amend(BLOG, {}, ...jobs);
+    await release(BLOG);
+
+    expectRunning();
+  });
+
+  it("loses the policy of its former stack if the new one has none", async () => {
+    await amend(BLOG, { policy: { links: [{ to: "db" }] } }, ...jobs);
+    await install(BLOG);
+    await install(SHOP, "--unamended");
+
+    expect(readPolicy(master, "web")).toEqual({});
+  });
+
+  it("is stopped by its stack after the cluster's construct has got another id", async () => {
+    await install(SHOP);
+    await amend("3/shop", {}, ...jobs);
+    await release("3/shop");
+
+    expectGone();
+  });
+
+  it(`makes way for a ${otherKind} of its name in another stack`, async () => {
+    await install(BLOG);
+    await amend(SHOP, {}, ...(kind === "job" ? [] : ["web"]));
+    await release(BLOG, `${otherKind}:shop`);
+
+    expectGone();
+  });
+
+  it.each([
+    ["declares it and has never deployed it", SHOP, ["web"]],
+    ["has no tasks", SHOP, []],
+    ["has no tasks, if an earlier release has installed it", undefined, []],
+  ])("outlasts the destroy of another stack that %s", async (_, owner, names) => {
+    await install(owner);
+
+    expect(await run("uninstall-launcher", BLOG, ...names)).toContain(
+      "stays for services of other stacks: web",
+    );
+    expectRunning();
+  });
+
+  it("keeps its former links until its own stack has finished a deploy", async () => {
+    await amend(SHOP, { policy: { keepsFormer: true, links: [{ to: "db" }] } }, ...jobs);
+    await amend(SHOP, { policy: { keepsFormer: true } }, ...jobs);
+
+    await run("drop-former-links", `--owner=${BLOG}`);
+    expect(readPolicy(master, "web")?.links).toEqual([{ to: "db" }]);
+
+    await run("drop-former-links", `--owner=${SHOP}`);
+    expect(readPolicy(master, "web")?.links).toEqual([]);
+  });
+
+  it("is stopped by hand, whoever owns it", async () => {
+    await install(SHOP);
+    await run("stop-service", "web");
+
+    expectGone();
+  });
+});

@@ -1,0 +1,26 @@
+import { type Owner, parseOwner } from "./owners";
+
+/** The options that a deploy adds after the arguments of a command. Earlier releases give none. */
+export interface DeployOptions {
+  /** `--owner=ID/STACK`: the stack that is being deployed. */
+  readonly owner?: Owner;
+  /** `--unamended`: the task has no amendment in that stack, which then uploads none. */
+  readonly isUnamended: boolean;
+  /** `--clock=SECONDS`: the time on the computer that deploys, in seconds since 1970. */
+  readonly clock?: number;
+}
+
+export function deployOptions(words: readonly string[]): DeployOptions {
+  const valueOf = (name: string): string | undefined =>
+    words.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
+  return {
+    owner: parseOwner(valueOf("owner")),
+    isUnamended: words.includes("--unamended"),
+    clock: Number(valueOf("clock")) || undefined,
+  };
+}
+
+/** The arguments without any options. Those of a later release, whose stack may share the cluster, are ignored. */
+export function withoutOptions(words: readonly string[]): string[] {
+  return words.filter((word) => !word.startsWith("--"));
+}

@@ -1,0 +1,71 @@
+/**
+ * The stacks that own each service and job, so that a stack stops only its own. `owners/NAME` lists their claims in JSON.
+ *
+ * A stack adds its claim when it uploads an amendment, and becomes the only owner when it installs a definition. Earlier releases made no
+ * claims, so any stack may stop what they have installed. Change claims only with the lock of the service.
+ */
+import { parseJson } from "../model/definition";
+import type { Host } from "../system/ports";
+
+/** A stack, from a word like `ID/STACK`. `lib/mesos/cluster/teardown.ts` makes it. */
+export interface Owner {
+  /** Identifies its Terraform state, also after the stack is renamed. Empty if an earlier release has written that state. */
+  readonly id: string;
+  readonly stack: string;
+}
+
+/** A job and a service may follow each other under one name, but neither can take the other over. */
+export type Kind = "service" | "job";
+
+export interface Claim extends Owner {
+  readonly kind: Kind;
+  /** Whether it no longer declares the task, and keeps it only until another stack takes it over. */
+  readonly hasLeft?: boolean;
+}
+
+/** Undefined if the word is no owner. */
+export function parseOwner(word = ""): Owner | undefined {
+  const [, id, stack] = /^([\w-]*)\/([\w.-]+)$/.exec(word) ?? [];
+  return id === undefined || stack === undefined ? undefined : { id, stack };
+}
+
+export function isOwn(owner: Owner, claim: Owner): boolean {
+  return owner.id === "" ? claim.stack === owner.stack : claim.id === owner.id;
+}
+
+const folderOf = ({ paths }: Host): string => `${paths.root}/owners`;
+
+export function readClaims(host: Host, name: string): Claim[] {
+  const claims = parseJson<Claim[]>(host.files.read(`${folderOf(host)}/${name}`));
+  return Array.isArray(claims) ? claims : [];
+}
+
+export function writeClaims(host: Host, name: string, claims: readonly Claim[]): void {
+  const [file, text] = [`${folderOf(host)}/${name}`, `${JSON.stringify(claims)}\n`];
+  if (claims.length === 0) return host.files.remove(file);
+  if (host.files.read(file) === text) return;
+  host.files.makeFolder(folderOf(host), 0o700);
+  host.files.write(file, text);
+}
+
+/** Makes the stack that installs a definition the only owner. A deploy of an earlier release names none, and then nobody owns it. */
+export function takeOver(host: Host, name: string, kind: Kind, owner?: Owner): void {
+  writeClaims(host, name, owner === undefined ? [] : [{ ...owner, kind }]);
+}
+
+/** The services and jobs on which a stack has a claim. */
+export function namesOwnedBy(host: Host, owner: Owner): string[] {
+  return host.files
+    .list(folderOf(host))
+    .filter((name) => readClaims(host, name).some((claim) => isOwn(owner, claim)));
+}
+
+/** The claims with one more. It replaces that of a stack with the same name, whose state was lost or whose cluster has another id now. */
+export function withClaim(claims: readonly Claim[], claim: Claim): Claim[] {
+  return [...claims.filter((one) => one.id !== claim.id && one.stack !== claim.stack), claim];
+}
+
+/** Another stack that still declares a service or job. */
+export function otherOwner(claims: readonly Claim[], owner: Owner, kind: Kind): Owner | undefined {
+  return claims.find((claim) => claim.kind === kind && !claim.hasLeft && !isOwn(owner, claim));
+}

@@ -1,0 +1,35 @@
+import { changing, type Command, type Context, requireName } from "../command";
+import { removeLockedJob } from "../jobs/remove-job";
+import { isOwn, otherOwner, type Owner, parseOwner, readClaims, writeClaims } from "../owners";
+import { kindOf, stopServices } from "./stop-service";
+
+/**
+ * Stops and removes a service or job for a stack that no longer has it, unless another stack has taken it over.
+ *
+ * The last argument names a stack of the same program that declares it now, and may not be deployed yet.
+ */
+export const releaseService: Command = {
+  usage: "NAME OWNER [service|job:STACK]",
+  accepts: (args) => args.length <= 3 && parseOwner(args[1]) !== undefined,
+  // The last job takes a link in Mesos' own folder with it.
+  isHosted: (host, [name = ""]) => kindOf(host, name) === "service",
+  run: (context, [name, owner, successor]) =>
+    release(context, requireName(name), parseOwner(owner) as Owner, successor),
+};
+
+export function release(context: Context, name: string, owner: Owner, successor = ""): Promise<void> {
+  return changing(context, name, async () => {
+    const [claims, kind] = [readClaims(context, name), kindOf(context, name)];
+    const others = claims.filter((claim) => !isOwn(owner, claim));
+    const other = otherOwner(claims, owner, kind);
+    if (other !== undefined) {
+      writeClaims(context, name, others);
+      context.log(`${name} stays, because the stack ${other.stack} has it now`);
+    } else if (successor.startsWith(`${kind}:`)) {
+      writeClaims(context, name, [...others, { ...owner, kind, hasLeft: true }]);
+      context.log(
+        `${name} stays until you deploy the stack ${successor.slice(kind.length + 1)}, which declares it now`,
+      );
+    } else await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
+  });
+}
