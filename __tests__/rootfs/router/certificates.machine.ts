@@ -71,6 +71,17 @@ class Master extends RouterMachine {
   }
 }
 
+/** The certificates in a line of the store. */
+function chainIn(line: string): string[] {
+  return atob(line.split(" ")[4] ?? "").split(/(?=-----BEGIN)/);
+}
+
+/** The line with its intermediates twice. */
+function withRepeats(line: string): string {
+  const chain = chainIn(line);
+  return line.replace(/\S+\n$/, `${btoa([...chain, ...chain.slice(1)].join(""))}\n`);
+}
+
 beforeAll(async () => {
   network = await PrivateNetwork.create("haproxy", "lego", "pebble");
   authority = new RouterMachine(network, {});
@@ -116,6 +127,20 @@ describe("the certificate of a wildcard name", () => {
     expect([ordered.subjectAltName, first.orders()]).toEqual([`DNS:${NAME}`, 1]);
   });
 
+  it("has each certificate of its chain once", () => {
+    const chain = chainIn(first.read(STORE));
+
+    expect([chain.length > 1, chain]).toEqual([true, [...new Set(chain)]]);
+  });
+
+  it("is repaired without an order if its chain repeats the intermediates", async () => {
+    const master = new Master();
+    master.write(STORE, withRepeats(first.read(STORE)));
+    await master.keep([NAME]);
+
+    expect([master.read(STORE), master.orders()]).toEqual([first.read(STORE), 0]);
+  });
+
   it("is copied by another master, also if that leads", async () => {
     const second = await new Master().keep([NAME], { others: [first] });
 
@@ -151,6 +176,22 @@ describe("the certificate of a wildcard name", () => {
 
     expect((await router.ask("http://a.shop.test")).status).toBe(308);
     expect(await router.certificateOf("a.shop.test")).toEqual(ordered.raw);
+  });
+
+  it("is served with the repaired chain by an agent that had repeats", async () => {
+    const served = () =>
+      router.machine.output(
+        `openssl s_client -connect a.shop.test:443 -showcerts </dev/null 2>/dev/null | grep -c BEGIN`,
+      );
+    const count = chainIn(first.read(STORE)).length;
+    // Without a merge, as an earlier release left it.
+    router.machine.write(STORE, withRepeats(first.read(STORE)));
+    await router.serve(routes, { merges: false });
+    expect(Number(await served())).toBe(2 * count - 1);
+
+    await router.serve(routes);
+
+    expect(Number(await served())).toBe(count);
   });
 
   it("is taken from the agents when all masters are new", async () => {

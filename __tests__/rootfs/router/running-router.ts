@@ -40,10 +40,10 @@ export class RunningRouter {
   }
 
   /** Starts or reloads HAProxy with lines of routes. */
-  async serve(routes: string): Promise<void> {
+  async serve(routes: string, { merges = true } = {}): Promise<void> {
     this.machine.write("run/mesos-router/private/routes", routes);
     const id = await this.machine.output(
-      'certificates_load; certificates_merge </dev/null; configuration_write "$(certificates_thumbprint)"',
+      `certificates_load; ${merges ? "certificates_merge </dev/null;" : ""} configuration_write "$(certificates_thumbprint)"`,
     );
     if (this.isStarted) await this.machine.output('kill -USR2 "$(<"$ROUTER_RUN/pid")"');
     else this.machine.begin('exec haproxy -W -db -p "$ROUTER_RUN/pid" -f "$CONFIGURATION"');

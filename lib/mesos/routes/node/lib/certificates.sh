@@ -54,6 +54,13 @@ certificates_line() {
   echo "$name $certificates_key_id $((end - (end - begin) / 3)) $end $(base64 --wrap=0 <<<"$chain")"
 }
 
+# Reads lines, and prints them with each certificate only once in its chain. lego saves the intermediates in two files, and earlier
+# releases kept both.
+certificates_without_repeats() {
+  jq --raw-input --raw-output --arg mark $'-----END CERTIFICATE-----\n' 'split(" ")
+    | .[:4] + (.[4] | @base64d? | [reduce split($mark)[] as $one ([]; . + ([$one] - .)) | join($mark) | @base64]) | join(" ")'
+}
+
 # Reads lines, and keeps those that are for our key, have not expired, and are newer than what this machine has.
 certificates_merge() {
   local now
@@ -63,7 +70,8 @@ certificates_merge() {
     flock 6
     touch "$CERTIFICATES"
     LC_ALL=C sort --key=1,1 --key=4,4nr - "$CERTIFICATES" \
-      | awk -v key="$certificates_key_id" -v now="$now" 'NF == 5 && $2 == key && $4 > now && !known[$1]++' >"$CERTIFICATES.new" \
+      | awk -v key="$certificates_key_id" -v now="$now" 'NF == 5 && $2 == key && $4 > now && !known[$1]++' \
+      | certificates_without_repeats >"$CERTIFICATES.new" \
       && mv "$CERTIFICATES.new" "$CERTIFICATES"
   } 6>"$CERTIFICATES.lock"
 }

@@ -22,8 +22,9 @@ configuration_certificates() {
       if [[ $file == */ordered-* ]]; then files[x$host]=$file; fi
     done <"$CONFIGURATION_LIST"
   fi
+  # A file is written only once, so a repaired chain, which is shorter, needs another name.
   while read -r name id _ end chain; do
-    files[x$name]=$CONFIGURATION_FOLDER/ordered-${name/\*/_}-$id-$end.pem chains[x$name]=$chain
+    files[x$name]=$CONFIGURATION_FOLDER/ordered-${name/\*/_}-$id-${#chain}-$end.pem chains[x$name]=$chain
   done <"$CERTIFICATES"
   # shellcheck disable=SC2016 # jq expands $settings
   router_jq 'routes($settings[0]) | map(select(.certificate != "none")) | unique_by(.host)[]
