@@ -2,7 +2,7 @@ import { Testing } from "cdktf";
 
 import { MesosJob, type MesosJobProps, MesosTask, type MesosTaskProps } from "../../lib";
 import { definitionsOf } from "../support/connecting";
-import { importedCluster, testStack } from "../support/stacks";
+import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import type { Block } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -54,6 +54,8 @@ describe("MesosJob", () => {
     ["*/20 8-10 * * Fri-Sun", "Fri,Sat,Sun *-*-* 08,09,10:00,20,40"],
     ["30  4 1,15 jan-feb *", "*-01,02-01,15 04:30"],
     ["* * * * 0-6", "*-*-* *:*"],
+    ["0 3 29 2 *", "*-02-29 03:00"],
+    ["0 3 31 2,3 *", "*-02,03-31 03:00"],
   ])("gives the launchers %j of cron as %j", (schedule, event) => {
     const { Job } = declare({ schedule, timeZone: "UTC" });
 
@@ -62,11 +64,32 @@ describe("MesosJob", () => {
     );
   });
 
+  it.each([
+    [
+      "2020..2021-*~1 03:00",
+      [expect.stringContaining("whose last day was 2021-12-31, so it starts no more runs")],
+    ],
+    ["2020/4-02-29 03:00", []],
+  ])("warns of %j only if all its days are past", (schedule, warnings) => {
+    const stack = testStack();
+    const cluster = importedCluster(stack, { agentCount: 1 });
+    new MesosJob(stack, "Job", { cluster, jobName: "once", image: "app:2", schedule, timeZone: "UTC" });
+
+    expect(warningsOf(stack).filter((warning) => warning.includes("'schedule'"))).toEqual(warnings);
+  });
+
   it.each<[string, Partial<MesosJobProps>, Partial<MesosTaskProps>?]>([
     ["must have the five fields of cron", { ...NIGHTLY, schedule: "0 0 3 * * *" }],
     ["or one of @hourly", { ...NIGHTLY, schedule: "@reboot" }],
     ["must have hours from 0 to 23", { ...NIGHTLY, schedule: "0 24 * * *" }],
     ["must have minutes from 0 to 59", { ...NIGHTLY, schedule: "*/90 * * * *" }],
+    ...["0 3 30 2 *", "0 3 31 4,6,9,11 *", "0 3 30 2 */2", "02-30", "2027-02-29 03:00", "Mon 2027-01-01"].map(
+      (schedule): [string, Partial<MesosJobProps>] => [
+        `'schedule' must match a day that exists, got "${schedule}"`,
+        { ...NIGHTLY, schedule },
+      ],
+    ),
+    ["days of the week, as cron runs on either", { ...NIGHTLY, schedule: "0 3 30 2 Mon" }],
     ["as cron runs on either", { ...NIGHTLY, schedule: "0 3 1 * Mon" }],
     [
       'got "Sun..Thu 07:30"; replace "Sun..Thu" with "Sun,Mon..Thu"',

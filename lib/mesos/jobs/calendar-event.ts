@@ -41,13 +41,8 @@ export function calendarFault(schedule: string): ScheduleFault | undefined {
   // only the day can be counted from the end
   if (match === null || /~.*[-~]/.test(schedule)) return FORM;
   const [, days, date, time] = match;
-  const dateFields = [FIELDS.year, FIELDS.month, date?.includes("~") ? FIELDS.dayFromEnd : FIELDS.day];
-  const dateParts = date?.split(/[-~]/) ?? [];
   const parts: [string, Field][] = [
-    ...dateParts.map((part, index): [string, Field] => [
-      part,
-      dateFields.at(index - dateParts.length) as Field,
-    ]),
+    ...dateParts(date),
     ...(time?.split(":") ?? []).map((part, index): [string, Field] => [
       part,
       [FIELDS.hour, FIELDS.minute, FIELDS.second][index] as Field,
@@ -61,11 +56,70 @@ export function calendarFault(schedule: string): ScheduleFault | undefined {
   ].find((fault) => fault !== undefined);
 }
 
-function weekdayFault(item: string): ScheduleFault | undefined {
-  const numbers = item.split("..").map((name) => {
+/** The last day that a valid calendar event matches, at midnight in UTC; undefined if it matches none, like 30 February. */
+export function lastDayOf(event: string): Date | undefined {
+  const [, days = "Mon..Sun", date] = (WORDS.includes(event) ? null : PARTS.exec(`${event} `)) ?? [];
+  const weekdays = days.split(",").map(weekdayNumbers);
+  const isOnWeekday = (weekday: number) =>
+    weekdays.some(([first = 0, last = first]) => first <= weekday && weekday <= last);
+  const [years = [], months = [], numbers = []] = dateParts(date).map(([part, field]) =>
+    matching(part, field),
+  );
+  for (const year of years.reverse()) {
+    const dates = months.flatMap((month) =>
+      numbers
+        .map(
+          (number) =>
+            new Date(
+              date?.includes("~") ? Date.UTC(year, month, 1 - number) : Date.UTC(year, month - 1, number),
+            ),
+        )
+        .filter((day) => day.getUTCMonth() === month - 1 && isOnWeekday((day.getUTCDay() + 6) % 7)),
+    );
+    if (dates.length > 0) return new Date(Math.max(...dates.map(Number)));
+  }
+  return undefined;
+}
+
+/** The year, month and day of a date, of which the year may be missing. */
+function dateParts(date = "*-*"): [string, Field][] {
+  const [year = "", month = "", day = ""] = ["*", ...date.split(/[-~]/)].slice(-3);
+  return [
+    [year, FIELDS.year],
+    [month, FIELDS.month],
+    [day, date.includes("~") ? FIELDS.dayFromEnd : FIELDS.day],
+  ];
+}
+
+/** The numbers that a valid part of a date matches, sorted. */
+function matching(part: string, field: Field): number[] {
+  const [, least, most] = field === FIELDS.dayFromEnd ? FIELDS.day : field;
+  const all = Array.from({ length: most - least + 1 }, (_, index) => least + index);
+  if (part === "*") return all;
+  const items = part.split(",").map((item) => itemNumbers(item, field));
+  return all.filter((number) =>
+    items.some(([first = NaN, end, step]) => {
+      // A step without an end goes on to the end of the month, year or calendar.
+      const last = end ?? (step === undefined ? first : field === FIELDS.dayFromEnd ? least : most);
+      return (
+        Math.min(first, last) <= number &&
+        number <= Math.max(first, last) &&
+        (number - first) % (step ?? 1) === 0
+      );
+    }),
+  );
+}
+
+/** The places in `WEEKDAYS` of a day, or of both ends of a range; -1 for an unknown name. */
+function weekdayNumbers(item: string): number[] {
+  return item.split("..").map((name) => {
     const given = name.toLowerCase();
     return WEEKDAYS.findIndex((day) => [day, day.slice(0, 3)].some((one) => one.toLowerCase() === given));
   });
+}
+
+function weekdayFault(item: string): ScheduleFault | undefined {
+  const numbers = weekdayNumbers(item);
   if (numbers.includes(-1) || numbers.length > 2) return FORM;
   const [first = 0, last = first] = numbers;
   if (first <= last) return undefined;
@@ -85,15 +139,7 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
       fix: `replace "${item}" with "${least}${item.slice(1)}"`,
     };
   }
-  const number = field === FIELDS.second ? "\\d+(?:\\.\\d+)?" : "\\d+";
-  const match = new RegExp(`^(${number})(?:\\.\\.(${number}))?(?:/(${number}))?$`).exec(item);
-  const [first = NaN, end, step] = (match?.slice(1) ?? []).map((text: string | undefined, index) =>
-    text === undefined
-      ? undefined
-      : field === FIELDS.year && index < 2
-        ? fullYear(Number(text))
-        : Number(text),
-  );
+  const [first = NaN, end, step] = itemNumbers(item, field);
   // systemd ends a range at its last step
   const last = end === undefined || !step || end < first ? (end ?? first) : end - ((end - first) % step);
   if (![first, last].every((one) => one >= least && one < most + 1)) {
@@ -120,6 +166,19 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
     rule: `have steps that stay within the ${name} from ${least} to ${most}`,
     fix: `replace "${item}" with "${first}", or take a smaller step`,
   };
+}
+
+/** The beginning, the end and the step of an item; none if it has another form. */
+function itemNumbers(item: string, field: Field): (number | undefined)[] {
+  const number = field === FIELDS.second ? "\\d+(?:\\.\\d+)?" : "\\d+";
+  const match = new RegExp(`^(${number})(?:\\.\\.(${number}))?(?:/(${number}))?$`).exec(item);
+  return (match?.slice(1) ?? []).map((text: string | undefined, index) =>
+    text === undefined
+      ? undefined
+      : field === FIELDS.year && index < 2
+        ? fullYear(Number(text))
+        : Number(text),
+  );
 }
 
 function fullYear(year: number): number {

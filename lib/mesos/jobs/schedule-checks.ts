@@ -1,10 +1,13 @@
-import { Token } from "cdktf";
+import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import { calendarFault } from "./calendar-event";
+import { calendarFault, lastDayOf } from "./calendar-event";
 import { calendarOfCron, isCron } from "./cron";
 
 const LONGEST_SCHEDULE = 200;
+
+/** A day is over in all time zones this long after it began in UTC. */
+const DAY_ANYWHERE_MS = 36 * 3600_000;
 
 /**
  * The names of three letters in the time zone database. Node also takes others, such as PST, which no machine knows.
@@ -43,6 +46,17 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
   }
   const event = isCron(schedule) ? calendarOfCron(schedule) : (calendarFault(schedule) ?? schedule);
   if (typeof event !== "string") throw refuse("schedule", event.rule, schedule, event.fix);
+  const lastDay = lastDayOf(event);
+  if (lastDay === undefined) {
+    const fix = `write "*-*~1 03:00" for the last day of each month; for a job that runs only by hand, remove 'schedule' and 'timeZone', and set 'runOnDeploy' to false`;
+    throw refuse("schedule", "match a day that exists", schedule, fix);
+  }
+  // No error: a program must not stop working because time has passed.
+  if (lastDay.getTime() + DAY_ANYWHERE_MS < Date.now()) {
+    Annotations.of(scope).addWarning(
+      `'schedule' is ${JSON.stringify(schedule)}, whose last day was ${lastDay.toISOString().slice(0, 10)}, so it starts no more runs; change or remove it`,
+    );
+  }
   const known = timeZone === undefined ? undefined : knownZone(timeZone);
   if (timeZone === undefined || known !== timeZone) {
     const fix = known === undefined ? 'give a name like "Europe/Berlin", or "UTC"' : `write "${known}"`;
