@@ -87,7 +87,11 @@ function sourcesHash() {
  */
 function filesOf(path) {
   if (!fs.statSync(join(REPOSITORY, path)).isDirectory()) return [path];
-  const names = fs.readdirSync(join(REPOSITORY, path)).sort();
+  // Editors leave hidden files, some of them links to nothing.
+  const names = fs
+    .readdirSync(join(REPOSITORY, path))
+    .filter((name) => !name.startsWith("."))
+    .sort();
   return names.flatMap((name) => filesOf(`${path}/${name}`));
 }
 

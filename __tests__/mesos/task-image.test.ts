@@ -79,6 +79,33 @@ describe("TaskImage.fromFolder", () => {
     expect(["infra/.terraform/a", "infra/a.auto.tfvars"].map(withFile)).toEqual([image, image]);
   });
 
+  it.each([
+    ...[
+      "terraform.tfvars",
+      "terraform.tfvars.json",
+      "a.auto.tfvars.json",
+      "env/prod.tfvars",
+      "terraform.tfvars.bak",
+    ],
+    ...[
+      "env/.prod.tfvars.swp",
+      "terraform.tfstate.backup",
+      "terraform.tfstate_old",
+      "prod.tfplan",
+      "tfplan.json",
+    ],
+  ])("leaves out %s, unless a line names it", (path) => {
+    const image = (lines: string, files: Files) =>
+      imageOf(folderWith({ ...APP, ".dockerignore": lines, ...files }));
+
+    expect(image("!env", { [path]: "secret" })).toBe(image("", {}));
+    expect(image(`!${path}`, { [path]: "secret" })).not.toBe(image("", {}));
+  });
+
+  it.each(["terraform.tfvars.example", "tfplan.go", "plan", "a.out"])("keeps %s", (path) => {
+    expect(imageOf(folderWith({ ...APP, [path]: "text" }))).not.toBe(imageOf(folderWith(APP)));
+  });
+
   it("warns of scripts whose first line ends in CR", () => {
     const stack = testStack();
     const [windows, unix] = ["#!/bin/sh\r\necho", "#!/bin/sh\necho\r\n"];

@@ -1,10 +1,11 @@
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
+import { isStray } from "../private/stray-files";
 import type { MachineFile } from "./cloud-config";
 import { machineText } from "./machine-text";
 
 /**
- * The files below a `rootfs/` directory, at their paths on the machine, sorted by path.
+ * The files below a `rootfs/` directory, at their paths on the machine, sorted by path. Stray files are left out.
  *
  * Files in a directory `bin` are executable, all others are not. Their own modes are ignored, because they may get lost when
  * the package is distributed.
@@ -21,6 +22,7 @@ export function rootfsFiles(directory: string): MachineFile[] {
 
 function paths(directory: string, prefix: string): string[] {
   return readdirSync(join(directory, prefix), { withFileTypes: true }).flatMap((entry) => {
+    if (isStray(entry.name)) return [];
     const path = posix.join(prefix, entry.name);
     return entry.isDirectory() ? paths(directory, path) : [path];
   });

@@ -1,12 +1,16 @@
 import { createHash } from "node:crypto";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
 import { AssetType, TerraformAsset } from "cdktf";
 import type { Construct } from "constructs";
+import { isStray } from "../private/stray-files";
 import { rootfsFiles } from "./rootfs";
 
 /** Copies a directory of scripts into the synthesized stack. Its path there changes if, and only if, a script changes. */
 export function scriptDirectory(scope: Construct, id: string, path: string): TerraformAsset {
   return new TerraformAsset(scope, id, {
-    path,
+    path: withoutStrays(path),
     type: AssetType.DIRECTORY,
     assetHash: directoryHash(path),
   });
@@ -17,4 +21,20 @@ export function directoryHash(directory: string): string {
   const hash = createHash("sha256");
   for (const { path, content } of rootfsFiles(directory)) hash.update(`${path}\0${content}\0`);
   return hash.digest("hex").slice(0, 32);
+}
+
+/** Copies of directories that have stray files. */
+const copies = new Map<string, string>();
+
+/** The directory, or a copy of it until the process ends. A `TerraformAsset` can leave nothing out, and all of it goes to machines. */
+function withoutStrays(directory: string): string {
+  const paths = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
+  if (!paths.some((path) => isStray(basename(path)))) return directory;
+  const known = copies.get(directory);
+  if (known !== undefined) return known;
+  const copy = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-scripts-"));
+  process.once("exit", () => fs.rmSync(copy, { recursive: true, force: true }));
+  fs.cpSync(directory, copy, { recursive: true, filter: (path) => !isStray(basename(path)) });
+  copies.set(directory, copy);
+  return copy;
 }

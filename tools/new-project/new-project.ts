@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
 import type { ComposeSource } from "./compose-program";
@@ -85,7 +86,8 @@ function composeSource(
 /** Creates the folder, or checks that it is empty. @returns a function that removes all that is put there afterwards */
 function claim(project: string, written: string): () => void {
   const found = fs.statSync(project, { throwIfNoEntry: false });
-  const entries = found?.isDirectory() ? fs.readdirSync(project) : [];
+  const namesIn = () => fs.readdirSync(project).filter((name) => !isStray(name));
+  const entries = found?.isDirectory() ? namesIn() : [];
   if (written === "" || found?.isDirectory() === false || entries.length > 0) {
     const content = entries.length > 0 ? `, which contains ${JSON.stringify(entries[0])}` : "";
     throw new Error(
@@ -94,7 +96,7 @@ function claim(project: string, written: string): () => void {
   }
   const created = fs.mkdirSync(project, { recursive: true });
   return () => {
-    const made = created ? [created] : fs.readdirSync(project).map((name) => path.join(project, name));
+    const made = created ? [created] : namesIn().map((name) => path.join(project, name));
     for (const entry of made) fs.rmSync(entry, { recursive: true, force: true });
   };
 }

@@ -4,13 +4,14 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { cacheFolder } from "../system/programs";
+import { isStray } from "../system/stray-files";
 
 /** Number of tarballs that are kept. Each has less than 1 MB. */
 const KEPT = 10;
 
 const folder = () => path.join(cacheFolder(), "packages");
 
-/** A hash of the names, contents and executable bits of files, and of all that are in folders. It leaves out `node_modules`. */
+/** A hash of the names, contents and executable bits of files, and of all that are in folders. It leaves out `node_modules` and stray files. */
 export function hashSources(root: string, sources: readonly string[]): string {
   const hash = createHash("sha256");
   const add = (name: string): void => {
@@ -19,7 +20,7 @@ export function hashSources(root: string, sources: readonly string[]): string {
     if (found?.isFile())
       hash.update(`${name}\0${found.mode & 0o111} ${found.size}\0`).update(fs.readFileSync(file));
     const entries = found?.isDirectory() ? fs.readdirSync(file).sort() : [];
-    for (const entry of entries) if (entry !== "node_modules") add(`${name}/${entry}`);
+    for (const entry of entries) if (entry !== "node_modules" && !isStray(entry)) add(`${name}/${entry}`);
   };
   sources.forEach(add);
   return hash.digest("hex").slice(0, 32);

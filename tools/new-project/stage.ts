@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isStray } from "../system/stray-files";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
 /** Documents that are published with the code of both packages. */
@@ -18,7 +19,7 @@ const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
  */
 export function stageLibrary(repository: string, stage: string): void {
   stageDocuments(repository, stage);
-  cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true });
+  cpSync(join(repository, "lib"), join(stage, "lib"), { recursive: true, filter: isPublished });
   const bundler = join(repository, "launcher/bundle.js");
   // Earlier releases have no bundle.
   if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
@@ -39,9 +40,8 @@ export function stageLibrary(repository: string, stage: string): void {
  */
 export function stageTools(repository: string, stage: string): void {
   stageDocuments(repository, stage);
-  const filter = (source: string) => basename(source) !== "node_modules";
   // npm packs no links, and one script is a link to that of the library.
-  cpSync(join(repository, "tools"), stage, { recursive: true, dereference: true, filter });
+  cpSync(join(repository, "tools"), stage, { recursive: true, dereference: true, filter: isPublished });
 }
 
 /**
@@ -54,6 +54,10 @@ export function publishedManifest(text: string, released?: ImportRoutes): string
   const manifest = released ? { ...own, ...released, exports: { ...own.exports, ...released.exports } } : own;
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
+}
+
+function isPublished(source: string): boolean {
+  return basename(source) !== "node_modules" && !isStray(basename(source));
 }
 
 function stageDocuments(repository: string, stage: string): void {

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { isStray } from "../system/stray-files";
 import { type ComposeSource, composeProgram } from "./compose-program";
 
 /** The kinds of cluster for a new project. Each has a folder in the template. */
@@ -51,7 +52,7 @@ export function writeTemplate(folder: string, kind: ClusterKind, compose?: Compo
   )) {
     for (const file of fs.readdirSync(part, { recursive: true, encoding: "utf8" })) {
       const [from, to] = [path.join(part, file), path.join(folder, RENAMED[file] ?? file)];
-      if (fs.statSync(from).isDirectory()) continue;
+      if (isStray(path.basename(file)) || fs.statSync(from).isDirectory()) continue;
       fs.mkdirSync(path.dirname(to), { recursive: true });
       const text = fs.readFileSync(from, "utf8").replaceAll(PLACEHOLDER, name);
       fs.writeFileSync(to, compose && file === "main.ts" ? composeProgram(text, compose) : text);

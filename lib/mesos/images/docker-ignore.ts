@@ -76,7 +76,12 @@ function follow(parts: readonly Part[], names: readonly string[]): { matches: bo
 }
 
 function matchesName(signs: readonly (RegExp | "*")[], name: string): boolean {
-  const steps = walk(signs, "*", [...name], (sign, letter) => sign !== "*" && sign.test(letter));
+  const letters = [...name];
+  // Most names differ at one end, and this saves the walk.
+  const differs = (index: number, sign = signs.at(index)) =>
+    sign instanceof RegExp && !sign.test(letters.at(index) ?? "");
+  if (differs(0) || differs(-1)) return false;
+  const steps = walk(signs, "*", letters, (sign, letter) => sign !== "*" && sign.test(letter));
   return steps.at(-1)?.has(signs.length) === true;
 }
 

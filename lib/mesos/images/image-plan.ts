@@ -6,6 +6,7 @@ import { ValidationError } from "../../errors";
 import { statsOf } from "../../private/file-stats";
 import { sha256 } from "../../private/hash";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
+import { STRAY_NAMES } from "../../private/stray-files";
 import { decodeText } from "../../private/text-file";
 import { validateTaskName } from "../task-properties/text-checks";
 import {
@@ -18,6 +19,7 @@ import {
 } from "./build-context";
 import { DockerIgnore } from "./docker-ignore";
 import { ImageStore } from "./image-store";
+import { secretRules, withoutPlans } from "./secret-files";
 import type { FolderImageOptions, ImageFolder } from "./task-image";
 
 /** All that a build needs, and the name of its result. */
@@ -43,10 +45,7 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
 const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
 /** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
-const IGNORED = [".git", "**/.DS_Store"];
-
-/** These may hold secrets too. Only a line with `!` that names them itself takes them in, not one for a folder above them. */
-const SECRET = ["**/.terraform", "**/*.tfstate", "**/*.tfstate.*", "**/*.auto.tfvars", ".rehearsal", ".lab"];
+const IGNORED = [".git", ...STRAY_NAMES.map((name) => `**/${name}`)];
 
 /**
  * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
@@ -171,21 +170,14 @@ function listFiles(
   const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
   let rules: DockerIgnore[];
   try {
-    const secret = new DockerIgnore(SECRET);
-    const naming = lines.filter(
-      (line) => /^\s*!/.test(line) && secret.ignores(line.trim().replace(/^!\s*(?:\.?\/)*/, "")),
-    );
-    rules = [
-      new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]),
-      new DockerIgnore([...SECRET, ...naming]),
-    ];
+    rules = [new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]), ...secretRules(lines)];
   } catch (error) {
     throw new ValidationError(
       scope,
       `${file === undefined ? "'image.exclude'" : JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
     );
   }
-  return listContext(folder, rules, fs.realpathSync(App.of(scope).outdir));
+  return withoutPlans(folder, listContext(folder, rules, fs.realpathSync(App.of(scope).outdir)), lines);
 }
 
 function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {

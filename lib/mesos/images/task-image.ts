@@ -69,9 +69,14 @@ export class TaskImage {
    * Each synth copies the folder, so you can go on editing during a deploy. Times, owners and empty folders do not count. In the image,
    * every user can read the files.
    *
-   * These are left out by default: `.git`, `.terraform`, Terraform's states, `*.auto.tfvars`, this app's `cdktf.out`, `.DS_Store`, and
-   * `.rehearsal` and `.lab` at the top. A line like `!.git` in `.dockerignore` includes one again, except for `cdktf.out`. Terraform's
-   * files may hold secrets, so name them explicitly, like `!infra/test.tfstate`: `!infra` is not enough.
+   * These are left out by default:
+   * - this app's `cdktf.out`, and `.git`, `.rehearsal` and `.lab` at the top
+   * - the files of file managers and editors, like `.DS_Store`, `._*`, `Thumbs.db`, `.*.swp` and `*~`
+   * - Terraform's files: `.terraform`, `*.tfstate*`, `*.tfvars*` unless they end in `.example` or `.sample`, `*.tfplan*`, `tfplan.json`,
+   *   and saved plans that have `plan` in their name or end in `.out`
+   *
+   * A line like `!.git` in `.dockerignore` includes one again, except for `cdktf.out`. Terraform's files may hold secrets, so name them
+   * explicitly, like `!infra/test.tfstate`: `!infra` is not enough.
    *
    * @param folder with a Dockerfile; absolute, or relative to the project's folder
    * @returns a token, which only `image` can take

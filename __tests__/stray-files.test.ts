@@ -1,0 +1,74 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { App, TerraformStack } from "cdktf";
+
+import { MesosTask, TaskImage } from "../lib";
+import { rootfsFiles } from "../lib/machine/rootfs";
+import { scriptDirectory } from "../lib/machine/script-directory";
+import { listSource } from "../lib/mesos/task-properties/file-source";
+import { isStray, STRAY_NAMES } from "../lib/private/stray-files";
+import { hashSources } from "../tools/new-project/package-cache";
+import { variableFiles } from "../tools/stacks/variable-files";
+import { isStray as isStrayForTools } from "../tools/system/stray-files";
+import { importedCluster, testStack } from "./support/stacks";
+import { temporaryDirectory } from "./tools/simulation/rehearsal/support";
+
+const FILES = ["Dockerfile", "a.auto.tfvars", "bin/run"];
+const STRAYS = [
+  ...[".DS_Store", "._a.auto.tfvars", "Thumbs.db", "desktop.ini", "run:Zone.Identifier"],
+  ...[".run.swp", ".run.swo", "#run#", "run~"],
+];
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+function folderWith(strays: readonly string[]): string {
+  const folder = join(fs.mkdtempSync(join(directory, "files-")), "web");
+  fs.mkdirSync(join(folder, "bin"), { recursive: true });
+  for (const file of FILES) fs.writeFileSync(join(folder, file), "text\n");
+  for (const name of strays)
+    for (const parent of ["", "bin"]) fs.writeFileSync(join(folder, parent, name), "\0\0\0\x01Bud1\r");
+  // the lock of Emacs
+  if (strays.length > 0) fs.symlinkSync("me@laptop.123", join(folder, ".#a.auto.tfvars"));
+  return folder;
+}
+
+/** The hash of a directory of scripts, and the files that a deploy would upload. */
+function uploaded(folder: string): unknown {
+  const app = new App({ outdir: join(folder, "../out") });
+  const { assetHash, path } = scriptDirectory(new TerraformStack(app, "web"), "Files", folder);
+  app.synth();
+  return [assetHash, fs.readdirSync(join(app.outdir, "stacks/web", path), { recursive: true }).sort()];
+}
+
+function imageOf(folder: string): string {
+  const stack = testStack();
+  const cluster = importedCluster(stack, { agentCount: 1 });
+  return new MesosTask(stack, "Web", { cluster, taskName: "web", image: TaskImage.fromFolder(folder) })
+    ._image;
+}
+
+describe("the files that file managers and editors leave", () => {
+  it.each<[string, (folder: string) => unknown]>([
+    ["the files of machines", rootfsFiles],
+    ["a directory of scripts", uploaded],
+    ["an image", imageOf],
+    ["the files of a task", listSource],
+    ["the files of variables", (folder) => variableFiles(folder).map((file) => file.slice(folder.length))],
+    ["the packages of a new project", (folder) => hashSources(folder, ["."])],
+  ])("do not change %s", (_, read) => {
+    expect(read(folderWith(STRAYS))).toEqual(read(folderWith([])));
+  });
+
+  it("have the same names for the library and the tools", () => {
+    const examples = STRAY_NAMES.map((name) => name.replace("[m-p]", "n").replace(/[*?]/g, "a"));
+    const others = [".env", "_config", "~", "a.swp", ".a.swf", "#a", "ThumbsXdb", "DS_Store"];
+
+    for (const test of [isStray, isStrayForTools])
+      expect([...examples, ...others].filter(test)).toEqual(examples);
+  });
+
+  it("can be the source of a task's file", () => {
+    expect(listSource(join(folderWith(STRAYS), "desktop.ini"))).toHaveLength(1);
+  });
+});
