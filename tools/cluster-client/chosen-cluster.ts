@@ -11,8 +11,7 @@ import { type DeployedCluster, type DeployedProject, findCluster } from "./deplo
 import { jobNames } from "./jobs";
 import { defaultStack } from "./outputs/default-stack";
 import { UnknownService } from "./replicas";
-import { startKeyAgent } from "./ssh/key-agent";
-import { otherKeyFiles } from "./ssh/login";
+import { withKeyAgents } from "./ssh/key-agent";
 
 /** The options that choose a cluster, and the key for it. */
 interface Choice {
@@ -31,9 +30,7 @@ export async function cluster(): Promise<DeployedCluster> {
     );
   const found = findCluster(project, stackOf(project), name);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
-  const otherKeyAgents = new Map<string, string | undefined>();
-  for (const file of otherKeyFiles(found)) otherKeyAgents.set(file, await startKeyAgent(file));
-  return { ...found, privateKeyFile, keyAgent: await startKeyAgent(privateKeyFile), otherKeyAgents };
+  return withKeyAgents({ ...found, privateKeyFile });
 }
 
 /** The project of the current folder, with that cluster. */

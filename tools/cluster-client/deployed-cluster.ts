@@ -1,5 +1,10 @@
 import { stackFolder } from "../stacks/stack-files";
-import { chooseCluster, type MachineOutput } from "./outputs/cluster-outputs";
+import {
+  chooseCluster,
+  type ClusterOutput,
+  type MachineOutput,
+  type StackOutputs,
+} from "./outputs/cluster-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
@@ -60,6 +65,20 @@ export function findCluster(project: string, stack: string, wanted?: string): De
   const outputs = readOutputs(project, stack);
   const cluster = chooseCluster(outputs, wanted);
   if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
+  return clusterOf(cluster, stackFolder(project, stack), outputs);
+}
+
+/**
+ * The cluster that an output describes.
+ *
+ * @param folder folder of the synthesized stack
+ * @param outputs all outputs of that stack, which list the volumes
+ */
+export function clusterOf(
+  cluster: ClusterOutput,
+  folder: string,
+  outputs: StackOutputs = {},
+): DeployedCluster {
   const { name, masters, agents, outdated, bastion, urls } = cluster;
   const machines = [...masters, ...agents];
   const hostOf = (machine: MachineOutput) => hostAmong(machines, machine);
@@ -79,7 +98,7 @@ export function findCluster(project: string, stack: string, wanted?: string): De
     nodeAddresses: cluster.node_addresses,
     shopUrls: frontsOf(cluster),
     hasFront: urls.length > 0,
-    privateKeyFile: keyFileOf(cluster, stackFolder(project, stack)),
+    privateKeyFile: keyFileOf(cluster, folder),
     sshPort: String(cluster.ssh_port),
     instanceIds: new Map(
       machines.map((one) => [hostOf(one), (one.instance_id ?? one.host).replaceAll("/", "_")]),

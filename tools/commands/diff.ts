@@ -14,7 +14,7 @@ With --json, it prints { wouldChange, stacks }, without sensitive values. Lists 
   after          the stacks that it depends on and that would change; their deploy may change its plan
   isPlanned      false if it can be planned only after that deploy; it then has none of the fields below
   machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
-  services       items with start, restart, may-restart, scale, check, stop or forget; restarts also have hasDowntime
+  services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check or remove
   routes         items with add, change or remove, named by their service
   access         items with change: services and jobs with another protection, or other links, networks or clusterAccess
@@ -25,6 +25,7 @@ With --json, it prints { wouldChange, stacks }, without sensitive values. Lists 
   others         { address, type, name, action } of every other resource that changes
   outputsChange  true or false
   warnings       texts, for example if the masters lose their majority
+  notes          texts about what the plan cannot show, for example if the masters do not answer
 An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.
 
 Costs are AWS's on-demand list prices for machines, disks, public addresses, load balancers and NAT gateways. A group

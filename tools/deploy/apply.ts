@@ -5,7 +5,7 @@ import { withConstructPaths } from "../terraform/deploy-log";
 import { startProgress } from "./progress";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
-import { summarize, summaryLines } from "./summary";
+import { askMasters, summarize, summaryLines } from "./summary";
 
 /** Options of commands that change something. */
 export interface ApplyOptions extends SessionOptions {
@@ -13,9 +13,9 @@ export interface ApplyOptions extends SessionOptions {
 }
 
 /** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
-export function showPlan(planned: PlannedStack, { verbose }: SessionOptions): void {
+export async function showPlan(planned: PlannedStack, { verbose }: SessionOptions): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
-  summaryLines(planned.name, summarize(planned)).forEach(print);
+  summaryLines(planned.name, summarize(planned, await askMasters(planned))).forEach(print);
 }
 
 /** @throws Error unless the user answers yes */

@@ -22,7 +22,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
     const results = new Results(session, runners);
     const early = planEarly(known, signal);
     const deployPlan = async (runner: StackRunner, planned: PlannedStack): Promise<void> => {
-      showPlan(planned, options);
+      await showPlan(planned, options);
       if (planned.plan === undefined) return;
       await early.drop();
       await confirm(`Deploy ${runner.name}?`, options, signal);

@@ -17,7 +17,7 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
     const changing = new Map<StackRunner, PlannedStack>();
     for (const runner of session.chosen.map(session.runnerOf).reverse()) {
       const planned = await runner.plan(true, signal);
-      showPlan(planned, options);
+      await showPlan(planned, options);
       if (planned.plan !== undefined) changing.set(runner, planned);
     }
     if (changing.size === 0) return;

@@ -2,7 +2,7 @@ import { print } from "../terminal/print";
 import { showPlan } from "./apply";
 import { inSession, type SessionOptions } from "./session";
 import { type PlannedStack, TerraformFailure } from "./stack-runner";
-import { summarize } from "./summary";
+import { askMasters, summarize } from "./summary";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
@@ -29,9 +29,9 @@ export async function diff(
         name: stack.name,
         isPlanned: planned !== undefined,
         after,
-        ...(planned && summarize(planned)),
+        ...(planned && options.json && summarize(planned, await askMasters(planned))),
       });
-      if (!options.json) show(stack.name, planned, after, options);
+      if (!options.json) await show(stack.name, planned, after, options);
     }
     if (options.json) print(JSON.stringify({ wouldChange: changing.size > 0, stacks }, undefined, 2));
     if (changing.size > 0) process.exitCode = WOULD_CHANGE;
@@ -45,14 +45,14 @@ function unlessWaiting(error: unknown, after: readonly string[]): undefined {
   throw error;
 }
 
-function show(
+async function show(
   name: string,
   planned: PlannedStack | undefined,
   after: readonly string[],
   options: SessionOptions,
-): void {
+): Promise<void> {
   const others = after.join(" and ");
   if (planned === undefined) return print(`${name}: can be planned once ${others} is deployed`);
-  showPlan(planned, options);
+  await showPlan(planned, options);
   if (after.length > 0) print(`${name}: a deploy of ${others} may change this plan`);
 }

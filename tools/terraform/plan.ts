@@ -3,8 +3,17 @@ export interface Plan {
   readonly format_version?: string;
   readonly prior_state?: { readonly values?: { readonly root_module?: StateModule } };
   readonly resource_changes?: readonly ResourceChange[];
-  readonly output_changes?: Readonly<Record<string, { readonly actions: readonly string[] }>>;
+  readonly output_changes?: Readonly<Record<string, OutputChange>>;
   readonly variables?: Readonly<Record<string, { readonly value?: unknown }>>;
+}
+
+/** A planned change of an output. It has sensitive values in clear text. */
+export interface OutputChange {
+  readonly actions: readonly string[];
+  readonly before?: unknown;
+  readonly after?: unknown;
+  /** Shaped like `after`, with `true` for each value that is known only after the deploy. */
+  readonly after_unknown?: unknown;
 }
 
 /** Resources that exist, and the modules below them. */

@@ -1,6 +1,7 @@
 import type { Commands } from "../command";
 import { events } from "./events";
 import { isLeading } from "./is-leading";
+import { listDeclarations } from "./list-declarations";
 import { status } from "./status";
 import { taskLog } from "./task-log";
 import { tellStatus } from "./tell-status";
@@ -10,6 +11,7 @@ import { waitService } from "./wait-service";
 export const REPORT_COMMANDS: Commands = {
   events,
   "is-leading": isLeading,
+  "list-declarations": listDeclarations,
   status,
   "task-log": taskLog,
   "tell-status": tellStatus,

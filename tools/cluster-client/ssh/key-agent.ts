@@ -1,7 +1,16 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import * as os from "node:os";
+import type { DeployedCluster } from "../deployed-cluster";
+import { otherKeyFiles } from "./login";
 import { readPrivateKey } from "./private-key";
+
+/** Starts an ssh-agent for each key of a cluster. */
+export async function withKeyAgents(cluster: DeployedCluster): Promise<DeployedCluster> {
+  const otherKeyAgents = new Map<string, string | undefined>();
+  for (const file of otherKeyFiles(cluster)) otherKeyAgents.set(file, await startKeyAgent(file));
+  return { ...cluster, keyAgent: await startKeyAgent(cluster.privateKeyFile), otherKeyAgents };
+}
 
 /**
  * Starts an ssh-agent that holds only the key in a file, and ends with this process. This way ssh accepts the key in every form
@@ -9,7 +18,7 @@ import { readPrivateKey } from "./private-key";
  *
  * @returns the agent's socket, or undefined if the key cannot be loaded without a passphrase; then ssh must read the file itself
  */
-export async function startKeyAgent(file: string): Promise<string | undefined> {
+async function startKeyAgent(file: string): Promise<string | undefined> {
   const key = keyIn(file.replace(/^~(?=\/)/, os.homedir()));
   if (key === undefined) return undefined;
   // The pipe closes when this process ends, even if it is killed. By itself, the agent would take up to 10 seconds to notice.

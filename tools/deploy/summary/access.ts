@@ -1,43 +1,67 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
 import type { Policy } from "../../../lib/mesos/task-definitions/policy-format";
-import { byName, type Change, inputOf, type Texts, triggersOf } from "./changes";
+import { uploadsAmendments } from "./amendments";
+import { byName, type Change, isTainted, type Texts, triggersOf } from "./changes";
 import type { Summary } from "./summary";
-import { changedTriggers } from "./tasks";
+import { addressesOf, changedTriggers, type Tasks } from "./tasks";
 
 type Policies = ReadonlyMap<string, Policy>;
 
 /** Lists the services and jobs that stay, and whose protection, links, networks or `clusterAccess` change. */
-export function accessItems(changes: readonly Change[]): Summary["access"] {
-  const records = changes.filter((one) => one.action && triggersOf(one).some((side) => "policies" in side));
-  return records.flatMap((record) => itemsOf(record, changes)).sort(byName);
+export function accessItems(changes: readonly Change[], tasks: Tasks): Summary["access"] {
+  const clusters = new Set(changes.filter(uploadsAmendments).map(({ cluster }) => cluster));
+  return [...clusters].flatMap((cluster) => itemsOf(cluster, changes, tasks)).sort(byName);
 }
 
-/** @param record the resource from `lib/mesos/task-policies.ts`, which exists only in a stack that uses policies */
-function itemsOf(record: Change, changes: readonly Change[]): Summary["access"] {
-  const [before, after] = triggersOf(record).map(policiesIn);
-  // A record that is no longer in the code has no cluster.
-  const own = changes.filter(({ cluster }) => cluster === (record.cluster ?? cluster));
-  const uploads = own.filter((one) => changedTriggers(one).join() === "amendments");
-  const addresses = [record, ...uploads].map(({ address }) => address);
-  return own.flatMap((teardown) => {
-    const { service: name, root } = inputOf(teardown.before);
-    if (name === undefined || root === undefined || teardown.after === undefined) return [];
-    const [old, now] = [before?.get(name) ?? {}, after?.get(name) ?? {}];
-    // Without a record on both sides every link would look like a change, and an unprotected task has no `clusterAccess`.
-    const isComparable = before && after && (old.mode === undefined) === (now.mode === undefined);
-    const parts = [
-      ...(old.mode === now.mode ? [] : [`protection from ${old.mode ?? "off"} to ${now.mode ?? "off"}`]),
-      ...(isComparable ? [...difference("adds", now, old), ...difference("removes", old, now)] : []),
-    ];
-    if (parts.length === 0) return [];
-    return {
-      name,
-      cluster: teardown.cluster,
-      action: "change",
-      detail: parts.join("; "),
-      addresses,
-    } as const;
+function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks: Tasks): Summary["access"] {
+  // The resource from `lib/mesos/task-policies.ts` exists only in a stack that uses policies. Once it has left the code, it has no cluster.
+  const records = changes.filter((one) => triggersOf(one).some((side) => "policies" in side));
+  const record =
+    records.find((one) => one.cluster === cluster) ?? records.find((one) => one.cluster === undefined);
+  const uploads = changes.filter((one) => one.cluster === cluster && uploadsAmendments(one));
+  const isUploaded = uploads.some((one) => changedTriggers(one).includes("amendments"));
+  if (record?.action === undefined && !isUploaded) return [];
+  const [before, after] = record === undefined ? [] : triggersOf(record).map(policiesIn);
+  const addresses = addressesOf(
+    record,
+    ...uploads.filter((one) => changedTriggers(one).join() === "amendments"),
+  );
+  const own = [...tasks.services, ...tasks.jobs].filter(
+    ({ resource }) => resource.cluster === cluster && resource.after,
+  );
+  const isInState = (name: string) => tasks.teardownOf(name, cluster)?.before !== undefined;
+  // A deploy removes the record first, and creates it last.
+  const isRecordLost =
+    before === undefined &&
+    (!isUploaded ||
+      own.some(({ name, resource }) => isTainted(resource) || (!resource.before && isInState(name))));
+  const partsOf = (name: string): string[] => {
+    const now = after?.get(name) ?? {};
+    const declarations = tasks.declaredOn(cluster);
+    const old = declarations ? declarations.get(name)?.policy : before?.get(name);
+    if (declarations ? !declarations.has(name) : !isInState(name)) return [];
+    if (declarations || !isRecordLost)
+      return parts(
+        old ?? {},
+        now,
+        after !== undefined && (before !== undefined || old?.keepsFormer === true),
+      );
+    return isUploaded && now.mode ? [`protection ${now.mode} afterwards; the state lacks the old one`] : [];
+  };
+  return own.flatMap(({ name }) => {
+    const detail = partsOf(name).join("; ");
+    return detail === "" ? [] : ({ name, cluster, action: "change", detail, addresses } as const);
   });
+}
+
+/** @param hasLinks whether the links of both are known; a stack without policies records none */
+function parts(old: Policy, now: Policy, hasLinks: boolean): string[] {
+  // An unprotected task has no `clusterAccess`.
+  const isComparable = hasLinks && (old.mode === undefined) === (now.mode === undefined);
+  return [
+    ...(old.mode === now.mode ? [] : [`protection from ${old.mode ?? "off"} to ${now.mode ?? "off"}`]),
+    ...(isComparable ? [...difference("adds", now, old), ...difference("removes", old, now)] : []),
+  ];
 }
 
 function policiesIn({ policies }: Texts): Policies | undefined {

@@ -1,8 +1,9 @@
 import { type Change, isDeleted } from "./changes";
 import { isMaster, isWiped, type Machine } from "./machines";
 import { nameList } from "./name-list";
-import type { DataAction, Item, ServiceItem } from "./summary";
-import type { Service } from "./tasks";
+import type { ServiceChange } from "./services";
+import { imageOf } from "./settings";
+import type { DataAction, Item } from "./summary";
 import type { Volume } from "./volumes";
 
 type DataItem = Item<DataAction>;
@@ -49,27 +50,12 @@ function storeItem({ name, cluster, address, type, action, before = {} }: Change
 }
 
 /** Data in containers, which goes with their task: that of databases that restart or stop, and anything on agents that go. */
-export function containerData(
-  services: readonly Service[],
-  items: readonly ServiceItem[],
-  machines: readonly Machine[],
-): DataItem[] {
-  const databases = services.flatMap(
-    ({ name, definition: { image, hasVolumes }, resource: { cluster } }): DataItem[] => {
-      if (hasVolumes || !DATABASE.test(image)) return [];
-      const action = items.find((one) => one.name === name && one.cluster === cluster)?.action;
-      if (action !== "restart" && action !== "may-restart" && action !== "stop") return [];
-      return [
-        {
-          name,
-          cluster,
-          action: "may-lose",
-          detail: "has no volume, so its data ends with its task",
-          addresses: [],
-        },
-      ];
-    },
-  );
+export function containerData(services: readonly ServiceChange[], machines: readonly Machine[]): DataItem[] {
+  const databases = services.flatMap(({ item: { name, cluster }, ending }): DataItem[] => {
+    if (ending?.container?.volumes !== undefined || !DATABASE.test(imageOf(ending))) return [];
+    const detail = "has no volume, so its data ends with its task";
+    return [{ name, cluster, action: "may-lose", detail, addresses: [] }];
+  });
   const agents = machines.filter((one) => !isMaster(one) && (isWiped(one) || one.action === "resize"));
   const files = [...new Set(agents.map(({ cluster }) => cluster))].map((cluster): DataItem => {
     const names = nameList(agents.filter((one) => one.cluster === cluster).map(({ name }) => name));

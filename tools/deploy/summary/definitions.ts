@@ -1,8 +1,7 @@
-/**
- * Reads the definitions of services in a synthesized stack. The state has only a hash of the deployed ones, so the only way to learn what
- * has changed is to undo a likely change, and compare the hashes.
- */
+/** Reads the definitions of services and jobs in a synthesized stack, and computes the hashes by which the state and the masters know them. */
 import { createHash } from "node:crypto";
+import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
+import type { Texts } from "./changes";
 
 /** The most replicas that a service may have, the same as in `lib/mesos/task-properties/task-rules.ts`. */
 const MOST_REPLICAS = 1000;
@@ -10,73 +9,73 @@ const MOST_REPLICAS = 1000;
 /** Stands for a Terraform value in a hash, the same as in `definitionHash` of `lib/mesos/task-definitions/task-definition.ts`. */
 const TOKEN = "${token}";
 
-/** The definitions of the replicas of a service. */
+/** Stands for a value that is known only during the deploy. No text of a task has this character. */
+export const UNKNOWN = "\0";
+
+/** The definitions of the replicas of a service, or that of a job. */
 export interface Definition {
   readonly replicas: number;
-  /** The definition of the first replica, as it is hashed. */
+  /** The definition of the first replica, as the state hashes it. */
   readonly text: string;
-  /** The image; for a Terraform value, the name of the trigger that has it: `value_1`. */
-  readonly image: string;
-  /** Names of the triggers with the Terraform values in its environment. */
-  readonly environment: readonly string[];
-  readonly stopsFirst: boolean;
-  readonly hasVolumes: boolean;
+  /** The same with its Terraform values, which may be sensitive or `UNKNOWN`. */
+  readonly info: Partial<TaskInfo>;
+  /** The hash that the masters will give it; undefined if a value is not known yet. */
+  readonly hash?: string;
 }
 
-/** The fields that we read of `TaskInfo` in `lib/mesos/task-definitions/definition-format.ts`. */
-interface TaskInfo {
-  readonly command?: {
-    readonly environment?: { readonly variables: readonly { readonly value?: string }[] };
-  };
-  readonly container?: {
-    readonly mesos?: { readonly image: { readonly docker: { readonly name: string } } };
-    readonly volumes?: readonly unknown[];
-  };
-  readonly labels?: { readonly labels: readonly { readonly key: string; readonly value: string }[] };
-}
-
-/** @param upload the definitions, one a line, with expressions of Terraform */
-export function readDefinition(upload: string): Definition {
+/**
+ * @param upload the definitions, one a line, with expressions of Terraform
+ * @param triggers those of its resource after the deploy, which have the values of these expressions
+ */
+export function readDefinition(upload: string, triggers: Texts): Definition {
   const lines = withTokens(upload).split("\n");
   const text = lines[0] ?? "";
-  let values = 0;
-  const { command, container, labels } = parse(text.replaceAll(TOKEN, () => `"value_${++values}"`));
-  const variables = command?.environment?.variables ?? [];
+  const line = withValues(text, triggers);
+  const isKnown = !line.includes(JSON.stringify(UNKNOWN));
   return {
     replicas: lines.length,
     text,
-    image: container?.mesos?.image.docker.name ?? "",
-    environment: variables.flatMap(({ value = "" }) => (/^value_\d+$/.test(value) ? value : [])),
-    stopsFirst:
-      labels?.labels.some(({ key, value }) => key === "cdktf-mesos:update" && value === "STOP_FIRST") ??
-      false,
-    hasVolumes: container?.volumes !== undefined,
+    info: parsed<TaskInfo>(line) ?? {},
+    hash: isKnown ? createHash("sha256").update(line).digest("hex") : undefined,
   };
 }
 
-/** An override of the user's may have changed the text. That must not stop a deploy. */
-function parse(text: string): TaskInfo {
+/**
+ * Puts the values of triggers into an upload, and quotes them as Terraform's `jsonencode` does.
+ *
+ * @param prefix of the names of these triggers, which end in a number
+ */
+export function withValues(upload: string, triggers: Texts, prefix = "value_"): string {
+  let count = 0;
+  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return withTokens(upload).replaceAll(TOKEN, () =>
+    JSON.stringify(triggers[`${prefix}${++count}`] ?? UNKNOWN).replace(/[<>&\u2028\u2029]/g, escape),
+  );
+}
+
+/** Undefined if the text is no JSON. An override of the user's may have changed it, and that must not stop a deploy. */
+export function parsed<T>(text = ""): T | undefined {
   try {
-    return JSON.parse(text) as TaskInfo;
+    return (JSON.parse(text) as T | null) ?? undefined;
   } catch {
-    return {};
+    return undefined;
   }
 }
 
 /**
- * Finds the number of replicas with which a definition has a hash.
+ * The numbers of replicas, by the hash that the state has of a service with so many.
  *
  * @param text the definition of the first replica
- * @returns undefined if the hash is that of another definition
  */
-export function replicasWith(hash: string | undefined, text: string): number | undefined {
+export function replicasByHash(text: string): ReadonlyMap<string | undefined, number> {
   const [, head = "", tail = ""] = /^(.*?"task_id":\{"value":"[^"]*-)1(".*)$/.exec(text) ?? [];
   const lines = createHash("sha256");
+  const counts = new Map<string, number>();
   for (let count = 1; count <= MOST_REPLICAS; count++) {
     lines.update(`${count === 1 ? "" : "\n"}${head}${count}${tail}`);
-    if (lines.copy().digest("hex") === hash) return count;
+    counts.set(lines.copy().digest("hex"), count);
   }
-  return undefined;
+  return counts;
 }
 
 /** Whether routes have this hash, apart from the number of replicas that they also list. */

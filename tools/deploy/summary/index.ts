@@ -4,38 +4,47 @@ import { accessItems } from "./access";
 import { changesOf } from "./changes";
 import { costOf, loadPlannedCosts } from "./cost";
 import { containerData, storedData } from "./data";
+import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
 import { routeItems } from "./routes";
-import { serviceItems } from "./services";
+import { serviceChanges } from "./services";
 import type { Summary } from "./summary";
 import { tasksOf } from "./tasks";
 import { volumesOf } from "./volumes";
 
+export { askMasters } from "./masters";
 export type { Summary } from "./summary";
 export { summaryLines } from "./text";
 
-/** Finds out what a plan means for a cluster. */
-export function summarize({ plan = {}, template, folder }: PlannedStack): Summary {
+/**
+ * Finds out what a plan means for a cluster.
+ *
+ * @param answers from `askMasters`; without them, it knows only the state
+ */
+export function summarize(
+  { plan = {}, template, folder }: PlannedStack,
+  answers: Answers = new Map(),
+): Summary {
   const all = changesOf(plan, template);
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
   const changes = all.filter(({ planned }) => planned.deposed === undefined);
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
-  const tasks = tasksOf(changes, clusters);
-  const services = serviceItems(tasks, { changes, volumes, clusters });
+  const tasks = tasksOf(changes, clusters, answers);
+  const services = serviceChanges(tasks, { changes, volumes, clusters });
   const items = {
     machines: machines.flatMap(({ name, cluster, action, detail, addresses }) =>
       action ? { name, cluster, action, detail, addresses } : [],
     ),
-    services,
-    jobs: jobItems(changes, tasks),
-    routes: routeItems(tasks.services, clusters),
-    access: accessItems(changes),
+    services: services.map(({ item }) => item),
+    jobs: jobItems(tasks),
+    routes: routeItems(tasks, clusters),
+    access: accessItems(changes, tasks),
     images: imageItems(changes),
-    data: [...storedData(changes, volumes), ...containerData(tasks.services, services, machines)],
+    data: [...storedData(changes, volumes), ...containerData(services, machines)],
   };
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
   return {
@@ -47,5 +56,13 @@ export function summarize({ plan = {}, template, folder }: PlannedStack): Summar
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
     warnings: majorityWarnings(machines),
+    notes: [...answers].flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : [])),
   };
+}
+
+function unanswered(cluster: string | undefined): string {
+  return (
+    `the masters of ${cluster} did not answer, or have an earlier release; so this plan lacks old values, ` +
+    "and misses what was changed outside this stack, such as a rollback or a stop"
+  );
 }

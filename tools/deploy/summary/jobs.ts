@@ -1,47 +1,50 @@
-import { byName, type Change, isTainted, scriptCall } from "./changes";
+import { byName, isTainted } from "./changes";
+import { withMasters } from "./comparison";
 import type { Summary } from "./summary";
-import { changedTriggers, type Tasks, whyChecked } from "./tasks";
+import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChecked } from "./tasks";
 
 type JobItem = Summary["jobs"][number];
 
 /** Finds what a plan does to each job. Their resources are in `lib/mesos/jobs/install-job.ts`. */
-export function jobItems(changes: readonly Change[], { leaving, teardownOf }: Tasks): JobItem[] {
-  const named = new Map(changes.map((one) => [one.name, one]));
-  const declared = changes.flatMap((resource) => {
-    const [verb, name] = scriptCall(resource, "deploy-job")?.args ?? [];
-    if (verb !== "install" || name === undefined) return [];
-    const [version, run] = ["Version", "Run"].map((id) => named.get(resource.name.replace(/Resource$/, id)));
-    const teardown = teardownOf(name, resource.cluster);
-    const addresses = [version, resource, run].flatMap((one) =>
-      one?.action === undefined ? [] : one.address,
-    );
-    return { name, resource, version, run, teardown, addresses };
-  });
-  const staying = declared.flatMap(({ name, resource, version, run, teardown, addresses }): JobItem[] => {
+export function jobItems(tasks: Tasks): JobItem[] {
+  const addressesOfJob = (job?: Job) => addressesOf(job?.version, job?.resource, job?.run);
+  const staying = tasks.jobs.flatMap((job): JobItem[] => {
+    const { name, resource } = job;
+    const addresses = addressesOfJob(job);
     if (resource.after === undefined || addresses.length === 0) return [];
-    const item = {
-      name,
-      cluster: resource.cluster,
-      addresses: [...addresses, ...(teardown?.action ? [teardown.address] : [])],
-    };
-    if (run?.action === "create" || run?.action === "replace")
-      return [{ ...item, action: "run", detail: "in this deploy" }];
-    if (teardown?.before === undefined) return [{ ...item, action: "add", detail: "" }];
-    if (version?.action !== undefined || isTainted(resource))
-      return [{ ...item, action: "update", detail: "applies to its next run" }];
-    return [{ ...item, action: "check", detail: whyChecked(changedTriggers(resource)) }];
+    const teardown = addressesOf(tasks.teardownOf(name, resource.cluster));
+    return [
+      { name, cluster: resource.cluster, ...effectOf(job, tasks), addresses: [...addresses, ...teardown] },
+    ];
   });
-  const removed = leaving
+  const removed = tasks.leaving
     .filter(({ isJob }) => isJob)
-    .map(({ name, teardown }): JobItem => {
-      const own = declared.find((one) => one.teardown === teardown)?.addresses ?? [];
-      return {
-        name,
-        cluster: teardown.cluster,
-        action: "remove",
-        detail: "",
-        addresses: [...own, teardown.address],
-      };
+    .map(({ name, teardown: { cluster, address } }): JobItem => {
+      const own = tasks.jobs.find((one) => one.name === name && one.resource.cluster === cluster);
+      return { name, cluster, action: "remove", detail: "", addresses: [...addressesOfJob(own), address] };
     });
   return [...staying, ...removed].sort(byName);
+}
+
+function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
+  const { name, resource, version, run } = job;
+  const declarations = tasks.declaredOn(resource.cluster);
+  const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
+  const comparison = declaration && withMasters(job, declaration, tasks);
+  const reasons = [
+    ...(comparison?.reasons ?? []),
+    ...(declaration?.isPaused ? ["ends its stop by hand"] : []),
+  ];
+  const detail = (outcome: string) => [reasons.join(", "), outcome].filter(Boolean).join("; ");
+  if (run !== undefined && isInstalled({ resource: run }))
+    return { action: "run", detail: detail("in this deploy") };
+  const isNew = declarations
+    ? !declarations.has(name)
+    : tasks.teardownOf(name, resource.cluster)?.before === undefined;
+  if (isNew) return { action: "add", detail: "" };
+  const differs = comparison
+    ? comparison.differs !== "no"
+    : version?.action !== undefined || isTainted(resource);
+  if (differs) return { action: "update", detail: detail("applies to its next run") };
+  return { action: "check", detail: detail(whyChecked(changedTriggers(resource))) };
 }

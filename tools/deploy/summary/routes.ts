@@ -1,40 +1,57 @@
 import { networksText } from "../../cluster-client/published-ports";
-import type { ClusterSummary, Task } from "../../stacks/cluster-summary";
+import type { ClusterSummary, Task as SummarizedTask } from "../../stacks/cluster-summary";
 import { triggersOf, uploadOf } from "./changes";
-import { areSameRoutes } from "./definitions";
+import { areSameRoutes, parsed, withValues } from "./definitions";
+import { differences } from "./differences";
+import { type Routes, routeSettings } from "./settings";
 import type { Summary } from "./summary";
-import { changedTriggers, type Service } from "./tasks";
+import { changedTriggers, isInstalled, isRenamed, type Task, type Tasks } from "./tasks";
 
 type RouteItem = Summary["routes"][number];
+type Effect = Pick<RouteItem, "action"> & { readonly detail?: string };
 
 /** Finds the services that stay, and whose routes or published ports change. The routes of a service that stops go with it. */
-export function routeItems(services: readonly Service[], clusters: readonly ClusterSummary[]): RouteItem[] {
-  return services.flatMap((service) => {
+export function routeItems(tasks: Tasks, clusters: readonly ClusterSummary[]): RouteItem[] {
+  return tasks.services.filter(isInstalled).flatMap((service) => {
     const {
       name,
       resource: { cluster },
     } = service;
-    const action = actionOf(service);
-    if (action === undefined) return [];
+    const effect = effectOf(service, tasks);
+    if (effect === undefined) return [];
     const task = clusters.find((one) => one.name === cluster)?.tasks?.find((one) => one.name === name);
-    return { name, cluster, action, detail: detailOf(task), addresses: [] };
+    return { name, cluster, action: effect.action, detail: effect.detail || detailOf(task), addresses: [] };
   });
 }
 
-function detailOf({ routes = [], publishedPorts = [] }: Partial<Task> = {}): string {
+function detailOf({ routes = [], publishedPorts = [] }: Partial<SummarizedTask> = {}): string {
   const ports = publishedPorts.map(
     ({ protocol, port, cidrs }) => `${protocol} ${port} for ${networksText(cidrs)}`,
   );
   return [...routes, ...ports].join(", ");
 }
 
-function actionOf({ name, resource }: Service): RouteItem["action"] | undefined {
-  const changed = changedTriggers(resource).filter((trigger) => trigger.startsWith("route"));
-  if (resource.after === undefined || changed.length === 0) return undefined;
-  const [before, after] = triggersOf(resource);
-  if (before.routes === undefined) return "add";
-  if (after.routes === undefined) return "remove";
-  const isSame =
-    changed.join() === "routes" && areSameRoutes(before.routes, uploadOf(resource, `/${name}.routes`) ?? "");
-  return isSame ? undefined : "change";
+function effectOf(service: Task, tasks: Tasks): Effect | undefined {
+  const { name, resource, old } = service;
+  const upload = uploadOf(resource, `/${name}.routes`);
+  const declarations = tasks.declaredOn(resource.cluster);
+  const deployed = declarations?.get(name)?.routes;
+  const isInState = old !== undefined && !isRenamed(service, tasks) && "routes" in triggersOf(old)[0];
+  if (declarations === undefined ? !isInState : deployed === undefined)
+    return upload === undefined ? undefined : { action: "add" };
+  const declared = parsed<Routes>(withValues(upload ?? "", triggersOf(resource)[1], "route_value_")) ?? {};
+  const discretion = { sensitive: tasks.sensitive, knowsOld: false };
+  const { certain } = differences(routeSettings(deployed ?? declared), routeSettings(declared), discretion);
+  const detail = certain.join(", ");
+  if (upload === undefined) return { action: "remove", detail };
+  return detail !== "" || (isInState && hasOtherHash(service, upload))
+    ? { action: "change", detail }
+    : undefined;
+}
+
+/** The hash also covers what the masters do not report, such as the page for an outage. */
+function hasOtherHash({ resource, old = resource }: Task, upload: string): boolean {
+  const changed = changedTriggers(old, resource).filter((trigger) => trigger.startsWith("route"));
+  if (changed.join() !== "routes") return changed.length > 0;
+  return !areSameRoutes(triggersOf(old)[0].routes, upload);
 }

@@ -1,9 +1,19 @@
+import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { plural } from "../../terminal/plural";
-import { byName, type Change, isTainted, scriptCall, triggersOf, uploadOf } from "./changes";
-import { type Definition, replicasWith } from "./definitions";
+import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
+import { type Comparison, withMasters, withState } from "./comparison";
+import { imageOf, labelOf } from "./settings";
 import type { ServiceAction, ServiceItem } from "./summary";
-import { changedTriggers, type Service, type Tasks, whyChecked } from "./tasks";
+import {
+  addressesOf,
+  changedTriggers,
+  isInstalled,
+  isRenamed,
+  type Task,
+  type Tasks,
+  whyChecked,
+} from "./tasks";
 import type { Volume } from "./volumes";
 
 /** The rest of a plan, as far as it concerns services. */
@@ -13,164 +23,223 @@ export interface Surroundings {
   readonly clusters: readonly ClusterSummary[];
 }
 
-type Effect = Pick<ServiceItem, "action" | "detail" | "hasDowntime">;
+/** What a plan does to a service. */
+export interface ServiceChange {
+  readonly item: ServiceItem;
+  /** The definition of its tasks that end, or may end, as far as that is known; undefined if none does. */
+  readonly ending?: Partial<TaskInfo>;
+}
+
+interface Effect {
+  readonly action: ServiceAction;
+  /** What changes. */
+  readonly reasons: readonly string[];
+  /** What that means for its tasks. */
+  readonly outcome?: string;
+  readonly hasDowntime?: boolean;
+  /** Of `scale`: whether there will be more replicas. */
+  readonly grows?: boolean;
+}
+
+type Effects = Map<Task, Effect | undefined>;
 
 /** Finds what a plan does to each service. */
-export function serviceItems(tasks: Tasks, surroundings: Surroundings): ServiceItem[] {
+export function serviceChanges(tasks: Tasks, surroundings: Surroundings): ServiceChange[] {
   const images = new Map(
     surroundings.changes
       .map(triggersOf)
       .flatMap(([old, now]) => (old.image && now.image ? [[now.image, old.image]] : [])),
   );
   const staying = tasks.services.filter(({ resource }) => resource.after !== undefined);
-  const effects = new Map(staying.map((service) => [service, effectOf(service, tasks, images)]));
-  for (const service of staying) {
-    const machine = awaitedMachine(service, surroundings);
-    if (machine !== undefined && effects.get(service)?.action !== "start")
-      effects.set(service, {
-        action: "restart",
-        detail: `down until ${machine}, which has its volume, is ready`,
-        hasDowntime: true,
-      });
-  }
-  addFollowers(effects, surroundings.changes);
-  const items = [...effects].flatMap(([{ name, resource }, effect]) => {
-    const addresses = addressesOf(resource, tasks.teardownOf(name, resource.cluster));
-    return effect === undefined ? [] : { name, cluster: resource.cluster, ...effect, addresses };
-  });
-  return [...items, ...stopped(tasks)].sort(byName);
+  const effects: Effects = new Map(
+    staying.map((service) => {
+      const own = isInstalled(service) ? effectOf(service, tasks, images) : undefined;
+      return [service, withOutage(own, outageOf(service, surroundings))];
+    }),
+  );
+  addFollowers(effects, tasks);
+  const changes = [...effects].flatMap(([service, effect]) =>
+    effect ? changeOf(service, effect, tasks) : [],
+  );
+  return [...changes, ...stopped(tasks)].sort((one, other) => byName(one.item, other.item));
 }
 
-function stopped({ leaving, services }: Tasks): ServiceItem[] {
-  return leaving.flatMap(({ name, teardown, isJob }) => {
+function changeOf({ name, resource, definition }: Task, effect: Effect, tasks: Tasks): ServiceChange {
+  const { action, reasons, outcome, hasDowntime, grows } = effect;
+  const { cluster } = resource;
+  const detail = [reasons.join(", "), outcome].filter(Boolean).join("; ");
+  const addresses = addressesOf(resource, tasks.teardownOf(name, cluster));
+  const ends = action.endsWith("restart") || (action === "scale" && !grows);
+  return {
+    item: { name, cluster, action, detail, hasDowntime, addresses },
+    ending: ends ? (tasks.declaredOn(cluster)?.get(name)?.definition ?? definition.info) : undefined,
+  };
+}
+
+function stopped(tasks: Tasks): ServiceChange[] {
+  return tasks.leaving.flatMap(({ name, teardown, isJob }): ServiceChange[] => {
     if (isJob) return [];
     const { cluster } = teardown;
-    const own = services.find((one) => one.name === name && one.resource.cluster === cluster)?.resource;
-    const item = { name, cluster, addresses: addressesOf(own, teardown) };
-    if (scriptCall(teardown, "on-masters") !== undefined)
-      return { ...item, action: "stop", detail: "" } as const;
-    return {
-      ...item,
-      action: "forget",
-      detail: "no master is contacted, so it runs as long as its machines do",
-    } as const;
+    const ofCluster = tasks.services.filter((one) => one.resource.cluster === cluster);
+    const own = ofCluster.find((one) => one.name === name);
+    const item = { name, cluster, addresses: addressesOf(own?.resource, teardown) };
+    if (scriptCall(teardown, "on-masters") === undefined) {
+      const detail = "no master is contacted, so it runs as long as its machines do";
+      return [{ item: { ...item, action: "forget", detail } }];
+    }
+    const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerName(one, tasks) === name);
+    const detail = successor === undefined ? "" : `renamed to ${successor.name}`;
+    const ending = tasks.declaredOn(cluster)?.get(name)?.definition ?? (own ?? successor)?.definition.info;
+    return [{ item: { ...item, action: "stop", detail }, ending }];
   });
 }
 
-function addressesOf(...changes: (Change | undefined)[]): string[] {
-  return changes.flatMap((one) => (one?.action === undefined ? [] : one.address));
+/** The state does not have the name that a construct had. It is one of those that go, so it is known if only one of them fits. */
+function formerName({ resource: { cluster }, definition }: Task, tasks: Tasks): string | undefined {
+  const all = tasks.leaving.filter(({ isJob, teardown }) => !isJob && teardown.cluster === cluster);
+  const isAlike = ({ name }: (typeof all)[number]) =>
+    imageOf(tasks.declaredOn(cluster)?.get(name)?.definition) === imageOf(definition.info);
+  const fitting = all.length === 1 ? all : all.filter(isAlike);
+  return fitting.length === 1 ? fitting[0]?.name : undefined;
 }
 
 /** @param images the deployed names of images from folders, by their new ones */
-function effectOf(service: Service, tasks: Tasks, images: ReadonlyMap<string, string>): Effect | undefined {
+function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, string>): Effect {
   const { name, resource, definition } = service;
-  if (resource.action !== "create" && resource.action !== "replace") return undefined;
-  if (isTainted(resource)) return restart("may-restart", "its last deploy did not finish", definition);
-  if (resource.action === "replace") return update(service, resource, images);
-  if (tasks.teardownOf(name, resource.cluster)?.before === undefined)
-    return { action: "start", detail: plural(definition.replicas, "replica") };
-  // The definition has the service's name, so its hash finds the resource that it had under another construct id.
-  const old = tasks.removed.find(
-    (one) => replicasWith(triggersOf(one)[0].definition, definition.text) !== undefined,
-  );
-  return old
-    ? update(service, old, images)
-    : restart("may-restart", "the state lacks its definition", definition);
+  const declarations = tasks.declaredOn(resource.cluster);
+  const declaration = declarations?.get(name);
+  const isInState = tasks.teardownOf(name, resource.cluster)?.before !== undefined;
+  if (declaration === undefined && !isInState) return start(service, tasks);
+  if (declaration === undefined && declarations !== undefined)
+    return {
+      action: "start",
+      reasons: [plural(definition.replicas, "replica")],
+      outcome: "the masters do not have it",
+    };
+  const comparison = declaration
+    ? withMasters(service, declaration, tasks)
+    : withState(service, tasks, images);
+  const effect = update(service, comparison);
+  if (!declaration?.isPaused) return effect;
+  const reasons = effect.action === "check" ? [] : effect.reasons;
+  return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
+}
+
+/** Terraform stops the services that go before it starts any. */
+function start(service: Task, tasks: Tasks): Effect {
+  const replicas = plural(service.definition.replicas, "replica");
+  if (!isRenamed(service, tasks)) return { action: "start", reasons: [replicas] };
+  const former = formerName(service, tasks);
+  const declaration =
+    former === undefined ? undefined : tasks.declaredOn(service.resource.cluster)?.get(former);
+  const changes =
+    declaration && withMasters(service, { ...declaration, hash: undefined, isUpdating: false }, tasks);
+  return {
+    action: "start",
+    reasons: [
+      former === undefined ? "renamed" : `renamed from ${former}`,
+      ...(changes?.reasons ?? []),
+      replicas,
+    ],
+    outcome: "the old one stops first, so it is down meanwhile",
+    hasDowntime: true,
+  };
 }
 
 /** The launcher restarts only replicas whose own definition has changed. */
-function update({ resource, definition }: Service, old: Change, images: ReadonlyMap<string, string>): Effect {
-  const { text, image, replicas, environment } = definition;
-  const [[before], [, after]] = [triggersOf(old), triggersOf(resource)];
-  const changed = changedTriggers(old, resource);
-  const same = changed.includes("definition") ? replicasWith(before.definition, text) : replicas;
-  const oldImage = images.get(image) ?? image;
-  const count =
-    same ??
-    (oldImage === image ? undefined : replicasWith(before.definition, text.replaceAll(image, oldImage)));
-  if (count === undefined) return restart("restart", newDefinition(image, images), definition);
-
-  const values = changed.filter((name) => name.startsWith("value_"));
-  const parts = values.map((name) =>
-    name === image ? "image" : environment.includes(name) ? "environment" : "definition",
-  );
-  const scaling = count === replicas ? [] : [`from ${count} to ${plural(replicas, "replica")}`];
-  const news = [...new Set([...(same === undefined ? ["image"] : []), ...parts])].join(" and ");
-  if (same === undefined || values.some((name) => after[name] !== undefined))
-    return restart("restart", [`new ${news}`, ...scaling].join(", "), definition);
-  if (changed.includes("volume_host"))
+function update(
+  { resource, old, definition }: Task,
+  { differs, reasons, replicas: before }: Comparison,
+): Effect {
+  const { replicas, info } = definition;
+  const scaling =
+    (before ?? replicas) === replicas ? [] : [`from ${before} to ${plural(replicas, "replica")}`];
+  if (differs !== "no") {
+    const common = {
+      action: differs === "yes" ? "restart" : "may-restart",
+      reasons: [...reasons, ...scaling],
+    } as const;
+    if (labelOf(info, "update") !== "STOP_FIRST")
+      return { ...common, outcome: "rolling", hasDowntime: false };
+    if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
+    return { ...common, outcome: "not rolling, so it is down meanwhile", hasDowntime: true };
+  }
+  if (scaling.length > 0)
     return {
-      action: "restart",
-      detail: "down while the host of its volume is set up again",
-      hasDowntime: true,
+      action: "scale",
+      reasons: scaling,
+      outcome: "the others keep running",
+      grows: replicas > (before ?? 0),
     };
-  if (values.length > 0)
-    return restart(
-      "may-restart",
-      [`its ${news} may change in this deploy`, ...scaling].join(", "),
-      definition,
-    );
-  if (changed.includes("master_1") && !("master_2" in before))
-    return {
-      action: "restart",
-      detail: "the only master is new, so it is down until it starts again",
-      hasDowntime: true,
-    };
-  if (scaling.length > 0) return { action: "scale", detail: `${scaling[0]}; the others keep running` };
+  const changed = old === undefined ? [] : changedTriggers(old, resource);
   const why = changed.some((name) => name.startsWith("route")) ? "new routes" : whyChecked(changed);
-  return { action: "check", detail: `${why}; running tasks continue` };
+  return {
+    action: "check",
+    reasons: [isTainted(resource) ? "its last deploy did not finish" : why],
+    outcome: "running tasks continue",
+  };
 }
 
-/** The state does not show what else has changed. The image is the most likely part, so it is named. */
-function newDefinition(image: string, images: ReadonlyMap<string, string>): string {
-  if (images.has(image)) return images.get(image) === image ? "new definition" : "new image and definition";
-  return /^(?:value_\d+)?$/.test(image) ? "new definition" : `new definition, with ${image}`;
-}
-
-function restart(action: ServiceAction, why: string, { stopsFirst, replicas }: Definition): Effect {
-  if (!stopsFirst) return { action, detail: `${why}; rolling`, hasDowntime: false };
-  if (replicas > 1)
-    return { action, detail: `${why}; rolling, each replica stops first`, hasDowntime: false };
-  return { action, detail: `${why}; not rolling, so it is down meanwhile`, hasDowntime: true };
-}
-
-/** The machine with a volume of the service, if the plan replaces or stops it. */
-function awaitedMachine(
-  { name, resource: { cluster } }: Service,
-  { clusters, volumes }: Surroundings,
-): string | undefined {
-  const down = volumes.filter((one) => one.cluster === cluster && one.isInterrupted);
-  if (down.length === 0) return undefined;
+/** The change of a machine that takes a service down, whatever happens to its definition. */
+function outageOf({ name, resource, old }: Task, { clusters, volumes }: Surroundings): string | undefined {
+  const { cluster } = resource;
   const own = clusters
     .find((one) => one.name === cluster)
     ?.tasks?.find((task) => task.name === name)?.volumes;
-  return down.find((volume) => own?.some((one) => one.name === volume.name))?.host;
+  const awaited = volumes.find(
+    (volume) =>
+      volume.isInterrupted && volume.cluster === cluster && own?.some((one) => one.name === volume.name),
+  );
+  if (awaited !== undefined) return `down until ${awaited.host}, which has its volume, is ready`;
+  if (old === undefined) return undefined;
+  const [before] = triggersOf(old);
+  const changed = changedTriggers(old, resource);
+  // With another definition, it may have another volume on another host.
+  if (changed.includes("volume_host") && !changed.includes("definition"))
+    return "down while the host of its volume is set up again";
+  if (changed.includes("master_1") && !("master_2" in before))
+    return "the only master is new, so it is down until it starts again";
+  return undefined;
+}
+
+function withOutage(own: Effect | undefined, outcome: string | undefined): Effect | undefined {
+  if (outcome === undefined || own?.action === "start") return own;
+  const reasons = own === undefined || own.action === "check" ? [] : own.reasons;
+  return { action: "restart", reasons, outcome, hasDowntime: true };
 }
 
 /** Adds the services that the launcher restarts each time another one has started: those with `restartAfter` in a link. */
-function addFollowers(effects: Map<Service, Effect | undefined>, changes: readonly Change[]): void {
-  const amendments = new Map(
-    changes.flatMap((one) => {
-      const text = uploadOf(one, "/etc/amendments");
-      return text === undefined ? [] : [[one.cluster, text] as const];
-    }),
-  );
-  const restarting = [...effects].filter(([, effect]) => /start|scale/.test(effect?.action ?? ""));
-  for (const [{ name, resource }, effect] of restarting) {
-    const line = amendments
-      .get(resource.cluster)
-      ?.split("\n")
-      .find((one) => one.startsWith(`${name} `));
-    const followers = /"restarts":"([^"]*)"/.exec(line ?? "")?.[1]?.split(" ") ?? [];
+function addFollowers(effects: Effects, tasks: Tasks): void {
+  const starts = (effect?: Effect) =>
+    effect !== undefined && (effect.action.endsWith("start") || effect.grows);
+  const starting = new Set([...effects.keys()].filter((service) => starts(effects.get(service))));
+  // The loop also visits what it adds.
+  for (const service of starting) {
+    const { name, resource, amendment } = service;
+    const followers = amendment.restarts?.split(" ") ?? [];
+    const isCertain = effects.get(service)?.action !== "may-restart";
     for (const [other, own] of followers.length === 0 ? [] : effects) {
       const isFollower = followers.includes(other.name) && other.resource.cluster === resource.cluster;
-      if (!isFollower || own?.action === "start" || own?.action.endsWith("restart")) continue;
-      const detail = `${own?.action === "scale" ? `${plural(other.definition.replicas, "replica")}; ` : ""}follows ${name}; down meanwhile`;
-      // Fewer replicas start none.
-      const isCertain = effect?.action === "start" || effect?.action === "restart";
-      const follows: Effect = { action: isCertain ? "restart" : "may-restart", detail, hasDowntime: true };
-      effects.set(other, follows);
-      restarting.push([other, follows]);
+      const isStopped = tasks.declaredOn(resource.cluster)?.get(other.name)?.isPaused;
+      if (!isFollower || isStopped || own?.action === "start") continue;
+      const effect = following(own, name, isCertain);
+      effects.set(other, effect);
+      if (effect.action === own?.action) continue;
+      starting.delete(other);
+      starting.add(other);
     }
   }
+}
+
+function following(own: Effect | undefined, leader: string, isCertain: boolean): Effect {
+  const reasons = new Set([
+    ...(own === undefined || own.action === "check" ? [] : own.reasons),
+    `follows ${leader}`,
+  ]);
+  return {
+    action: isCertain || own?.action === "restart" ? "restart" : "may-restart",
+    reasons: [...reasons],
+    outcome: own?.hasDowntime ? own.outcome : isCertain ? "down meanwhile" : "down if that restarts",
+    hasDowntime: true,
+  };
 }

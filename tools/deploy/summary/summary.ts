@@ -15,6 +15,8 @@ export interface Summary {
   readonly others: readonly OtherResource[];
   readonly outputsChange: boolean;
   readonly warnings: readonly string[];
+  /** Limits of this summary. */
+  readonly notes: readonly string[];
 }
 
 /** Something that a plan changes. */
@@ -38,7 +40,7 @@ export type ServiceAction = "start" | "restart" | "may-restart" | "scale" | "che
 
 /** A service that a plan changes. */
 export interface ServiceItem extends Item<ServiceAction> {
-  /** Whether there is a time in which none of its replicas runs. Only restarts have this. */
+  /** Whether there is a time in which none of its replicas runs. Only restarts have this, and the start under a new name. */
   readonly hasDowntime?: boolean;
 }
 

@@ -1,66 +1,138 @@
 /** Finds the resources of services and jobs in a plan. */
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { type Change, inputOf, scriptCall, triggersOf, uploadOf } from "./changes";
-import { type Definition, readDefinition } from "./definitions";
+import { type Amendment, amendmentsOf } from "./amendments";
+import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
+import { type Definition, readDefinition, replicasByHash } from "./definitions";
+import type { Answers, Declarations } from "./declarations";
 
-/** A service that the code declares. */
-export interface Service {
+/** A service or a job that the code declares. */
+export interface Task {
   readonly name: string;
   readonly definition: Definition;
-  /** The resource that installs it, from `lib/mesos/mesos-task.ts`. */
+  readonly amendment: Amendment;
+  /** The resource that installs it, from `lib/mesos/mesos-task.ts` or `lib/mesos/jobs/install-job.ts`. */
   readonly resource: Change;
+  /** The resource in whose triggers the state has its last definition. That may have another construct id. */
+  readonly old?: Change;
+}
+
+/** A job, with its other resources. */
+export interface Job extends Task {
+  readonly version?: Change;
+  readonly run?: Change;
 }
 
 /** The services and jobs of a plan. */
 export interface Tasks {
-  readonly services: readonly Service[];
-  /** The resources of services whose constructs were removed from the code, or have another id now. They do not have their names. */
-  readonly removed: readonly Change[];
+  readonly services: readonly Task[];
+  readonly jobs: readonly Job[];
   /** The resource that stops a service or job when it is destroyed, from `lib/mesos/cluster/teardown.ts`. */
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
   readonly leaving: readonly { readonly name: string; readonly teardown: Change; readonly isJob: boolean }[];
+  /** What the masters of a cluster have now; undefined if that is not known. */
+  readonly declaredOn: (cluster: string | undefined) => Declarations | undefined;
+  /** The sensitive values in definitions and routes, before and after the deploy. */
+  readonly sensitive: readonly string[];
 }
 
 /** Finds the services and jobs of a plan. */
-export function tasksOf(changes: readonly Change[], clusters: readonly ClusterSummary[]): Tasks {
-  const services = changes.flatMap(serviceOf);
-  const removed = changes.filter((one) => one.block === undefined && isService(one));
+export function tasksOf(
+  changes: readonly Change[],
+  clusters: readonly ClusterSummary[],
+  answers: Answers,
+): Tasks {
+  const { services, jobs } = declaredIn(changes);
   const teardowns = changes.flatMap((teardown) => {
-    const { service: name, root } = inputOf(teardown.after ?? teardown.before);
-    return teardown.type === "terraform_data" && name && root ? [{ name, teardown }] : [];
+    const name = stoppedBy(teardown);
+    return name === undefined ? [] : [{ name, teardown }];
   });
   const byName = new Map(teardowns.map(({ name, teardown }) => [`${teardown.cluster}/${name}`, teardown]));
-  const jobs = new Set(changes.map((one) => scriptCall(one, "deploy-job")?.args[1]));
+  const teardownOf: Tasks["teardownOf"] = (name, cluster) => byName.get(`${cluster}/${name}`);
   const declared = new Set(
     [...services, ...clusters.flatMap(({ tasks = [] }) => tasks)].map(({ name }) => name),
   );
-  const isRenamed = ({ name, resource }: Service) =>
-    resource.action === "replace" && byName.get(`${resource.cluster}/${name}`)?.action === "create";
   // A name that the code no longer has does not show its kind. But it is no service if none is removed or renamed.
-  const isJob = (name: string) =>
-    jobs.has(name) || (!declared.has(name) && removed.length === 0 && !services.some(isRenamed));
+  const losesService =
+    changes.some((one) => one.block === undefined && isService(one)) ||
+    services.some((one) => isRenamed(one, { teardownOf }));
+  const isJob = (name: string, { cluster }: Change) => {
+    const known = answers.get(cluster)?.get(name);
+    if (known !== undefined) return known.isJob === true;
+    return jobs.some((job) => job.name === name) || (!declared.has(name) && !losesService);
+  };
   return {
-    services,
-    removed,
-    teardownOf: (name, cluster) => byName.get(`${cluster}/${name}`),
+    ...{ services, jobs, teardownOf },
     leaving: teardowns
       .filter(({ teardown }) => teardown.action === "destroy")
-      .map((one) => ({ ...one, isJob: isJob(one.name) })),
+      .map((one) => ({ ...one, isJob: isJob(one.name, one.teardown) })),
+    declaredOn: (cluster) => answers.get(cluster),
+    sensitive: changes.flatMap(sensitiveValues),
   };
 }
 
-function serviceOf(resource: Change): Service[] {
-  const call = scriptCall(resource, "start-service");
-  const name = call?.args[0];
-  if (call === undefined || name === undefined) return [];
-  const upload = call.environment.DEFINITIONS || uploadOf(resource, `/${name}.json`);
-  return [{ name, definition: readDefinition(upload ?? ""), resource }];
+function declaredIn(changes: readonly Change[]): Pick<Tasks, "services" | "jobs"> {
+  const amendments = amendmentsOf(changes);
+  const named = new Map(changes.map((one) => [one.name, one]));
+  const going = changes.filter((one) => one.action !== undefined && isService(one));
+  const read = (resource: Change, name: string, environment: Texts, values: Change = resource): Task => {
+    const upload = environment.DEFINITIONS || uploadOf(resource, `/${name}.json`);
+    const [before, after] = triggersOf(values);
+    const definition = readDefinition(upload ?? "", values.after === undefined ? before : after);
+    return { name, definition, resource, amendment: amendments.get(`${resource.cluster}/${name}`) ?? {} };
+  };
+  const services = changes.flatMap((resource) => {
+    const { args: [name] = [], environment = {} } = scriptCall(resource, "start-service") ?? {};
+    if (name === undefined) return [];
+    const service = read(resource, name, environment);
+    return { ...service, old: oldResource(service, going) };
+  });
+  const jobs = changes.flatMap((resource) => {
+    const { args: [verb, name] = [], environment = {} } = scriptCall(resource, "deploy-job") ?? {};
+    if (verb !== "install" || name === undefined) return [];
+    const [version, run] = ["Version", "Run"].map((id) => named.get(resource.name.replace(/Resource$/, id)));
+    return { ...read(resource, name, environment, version), version, run, old: version?.before && version };
+  });
+  return { services, jobs };
+}
+
+/** The definition has the service's name, so its hash finds the resource that it had under another construct id. */
+function oldResource({ resource, definition }: Task, going: readonly Change[]): Change | undefined {
+  const own = resource.before && resource;
+  const others = going.filter((one) => one !== resource);
+  if (others.length === 0 || !changedTriggers(resource).includes("definition")) return own;
+  const hashes = replicasByHash(definition.text);
+  return others.find((one) => hashes.has(triggersOf(one)[0].definition)) ?? own;
+}
+
+/** Name of the service or job that a resource stops when it is destroyed. */
+export function stoppedBy({ type, before, after }: Change): string | undefined {
+  const { service: name, root } = inputOf(after ?? before);
+  return type === "terraform_data" && name && root ? name : undefined;
 }
 
 function isService(change: Change): boolean {
   const [before] = triggersOf(change);
   return "definition" in before && "repair" in before;
+}
+
+function sensitiveValues(change: Change): string[] {
+  const shown = [change.before, change.after].map((values) => (values?.triggers ?? {}) as Texts);
+  return triggersOf(change).flatMap((triggers, side) =>
+    Object.entries(triggers).flatMap(([name, value]) =>
+      value && /value_\d+$/.test(name) && value !== shown[side]?.[name] ? value : [],
+    ),
+  );
+}
+
+/** Whether a deploy installs a service or a job. */
+export function isInstalled({ resource: { action } }: Pick<Task, "resource">): boolean {
+  return action === "create" || action === "replace";
+}
+
+/** Whether a construct stays, but its task gets a name that is new in the stack. */
+export function isRenamed({ name, resource }: Task, { teardownOf }: Pick<Tasks, "teardownOf">): boolean {
+  return resource.action === "replace" && teardownOf(name, resource.cluster)?.action === "create";
 }
 
 /** Names of the triggers that differ, or may differ, after the deploy. */
@@ -73,4 +145,9 @@ export function changedTriggers(before: Change, after: Change = before): string[
 export function whyChecked(changed: readonly string[]): string {
   if (changed.includes("repair")) return "repair";
   return changed.some((name) => name.startsWith("master_")) ? "new master" : "installed again";
+}
+
+/** The addresses of those resources that change. */
+export function addressesOf(...changes: (Change | undefined)[]): string[] {
+  return changes.flatMap((one) => (one?.action === undefined ? [] : one.address));
 }

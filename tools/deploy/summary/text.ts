@@ -42,6 +42,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     ...textTable(["Machines", "", "", ""], rows).slice(1),
     ...titled("Other", otherLines(others, outputsChange)),
     ...titled("Cost", cost === null ? [] : costLines(cost)),
+    ...titled("Note", summary.notes),
     ...titled("WARNING", warnings),
   ];
   const all =

@@ -4,7 +4,8 @@ import type { MesosTaskProps } from "../../../../lib/mesos/task-properties/mesos
 import { ClusterAccess, Protection } from "../../../../lib/mesos/task-properties/protection-options";
 import { PortProtocol } from "../../../../lib/mesos/task-properties/published-port";
 import { importedCluster } from "../../../support/stacks";
-import { itemsOf, planOf, synthesized, textOf } from "./plans";
+import { itemsOf, planFrom, planOf, synthesized, textOf, valuesOf } from "./plans";
+import { TestMaster } from "./test-master";
 
 const LINKS = [{ taskName: "db", port: 5432 }];
 
@@ -61,4 +62,27 @@ test("tasks that start, stop or only get a new image are not listed", () => {
   expect(access(undefined, ENFORCED)).toEqual([]);
   expect(access(ENFORCED, undefined)).toEqual([]);
   expect(access(ENFORCED, application(Protection.ENFORCE, { image: "example:2" }))).toEqual([]);
+});
+
+describe("after a failed deploy, which has removed the record of the policies", () => {
+  const linked = application(Protection.ENFORCE, { links: LINKS });
+  const left = new Map(
+    [...valuesOf(linked, 0, {})].filter(([address]) => !address.includes("Launcher_Links")),
+  );
+  const retry = (declared: typeof linked) => planFrom(left, declared, { tainted: /^null_resource\.Web/ });
+
+  test("the protection is not said to have been off", () => {
+    expect(itemsOf(retry(linked), "access")).toEqual([]);
+    expect(itemsOf(retry(application(Protection.REPORT)), "access")).toContain(
+      "change web: protection report afterwards; the state lacks the old one",
+    );
+  });
+
+  test("the masters know the old protection and the old links", async () => {
+    const answers = await (await TestMaster.with(linked)).answers();
+    const items = (declared: typeof linked) => itemsOf({ ...retry(declared), answers }, "access");
+    expect(items(linked)).toEqual([]);
+    expect(items(ENFORCED)).toEqual(["change web: removes link db:5432"]);
+    expect(items(application(Protection.OFF))).toContain("change web: protection from enforce to off");
+  });
 });

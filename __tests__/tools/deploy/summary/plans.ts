@@ -2,6 +2,7 @@
 import { type TerraformStack, Testing } from "cdktf";
 
 import { summarize, type Summary, summaryLines } from "../../../../tools/deploy/summary";
+import type { Answers } from "../../../../tools/deploy/summary/declarations";
 import { allResourcesOf, type Block, blocksOf, type Template } from "../../../../tools/stacks/template";
 import type { Plan, ResourceChange, Values } from "../../../../tools/terraform/plan";
 import { testStack } from "../../../support/stacks";
@@ -12,7 +13,7 @@ export interface PlanOptions {
   readonly replace?: RegExp;
   /** Resources that a failed deploy has tainted. */
   readonly tainted?: RegExp;
-  /** Values of variables before and after. Those whose name begins with `secret` are sensitive. */
+  /** Values of variables before and after. Values with `secret` or `covert` in them are sensitive. */
   readonly variables?: Readonly<Record<string, readonly [string, string]>>;
 }
 
@@ -20,7 +21,12 @@ export interface PlanOptions {
 export interface TestPlan {
   readonly plan: Plan;
   readonly template: Template;
+  /** What the masters have answered, if they were asked. */
+  readonly answers?: Answers;
 }
+
+/** The values of the resources that exist, by their addresses. */
+export type State = ReadonlyMap<string, Values>;
 
 const ARGUMENTS =
   `triggers triggers_replace input tags tag instance_type root_block_device associate_public_ip_address size type
@@ -46,7 +52,12 @@ export function planOf(
   declared: Template | undefined,
   options: PlanOptions = {},
 ): TestPlan {
-  const before = valuesOf(deployed, 0, options, new Set());
+  const { plan } = planFrom(valuesOf(deployed, 0, options), declared, options);
+  return { plan, template: declared ?? deployed ?? {} };
+}
+
+/** The same from a state, which a failed deploy may have left. */
+export function planFrom(before: State, declared: Template | undefined, options: PlanOptions): TestPlan {
   // A replaced resource gets another id, which may replace further ones.
   const replaced = new Set(
     [...before.keys()].filter((address) => options.replace?.test(address) || options.tainted?.test(address)),
@@ -81,12 +92,12 @@ export function planOf(
       },
     };
   });
-  return { plan: { resource_changes: changes }, template: declared ?? deployed ?? {} };
+  return { plan: { resource_changes: changes }, template: declared ?? {} };
 }
 
 /** The summary of a plan. */
 export function summaryOf(plan: Partial<TestPlan>): Summary {
-  return summarize({ name: "test", folder: ".", lines: [], template: {}, ...plan });
+  return summarize({ name: "test", folder: ".", lines: [], template: {}, ...plan }, plan.answers);
 }
 
 /** The items of a section, each as one text. */
@@ -104,22 +115,45 @@ export function textOf(plan: Partial<TestPlan>): string {
   return summaryLines("test", summaryOf(plan)).join("\n");
 }
 
-function valuesOf(
-  template: Template | undefined,
+/**
+ * Evaluates the expressions that the library uses in the arguments of resources, and in their provisioners.
+ *
+ * @param side 0 for the variables before the deploy, 1 for those after it
+ * @param unknown the resources whose attributes are not known yet
+ */
+export function evaluated<T>(
+  value: T,
   side: 0 | 1,
   { variables }: PlanOptions,
-  unknown: ReadonlySet<string>,
+  unknown: ReadonlySet<string> = new Set(),
+): T {
+  const variable = (name: string) => variables?.[name]?.[side];
+  return map(value, (text) =>
+    text
+      .replace(/\$\{var\.(\w+)\}/g, (all, name) => variable(name) ?? all)
+      .replace(/\$\{jsonencode\(var\.(\w+)\)\}/g, (all, name) => JSON.stringify(variable(name)) ?? all)
+      .replace(/\$\{sensitive\(base64encode\(var\.(\w+)\)\)\}/g, (_, name) => btoa(variable(name) ?? name))
+      .replace(/\$\{(?!self\.)(\w+)\.([\w-]+)\.([\w.]+)\}/g, (_, type, id, name) =>
+        unknown.has(`${type}.${id}`) ? UNKNOWN : `${name}-of-${id}`,
+      ),
+  );
+}
+
+/** The resources of a stack, once it is deployed. */
+export function valuesOf(
+  template: Template | undefined,
+  side: 0 | 1,
+  options: PlanOptions,
+  unknown?: ReadonlySet<string>,
 ): Map<string, Values> {
-  const evaluate = (value: unknown, key?: string, each?: unknown): unknown =>
-    map(value, (text) =>
+  const evaluate = (value: unknown, key?: string, each?: unknown): unknown => {
+    const own = map(value, (text) =>
       text
         .replace(/\$\{each\.key\}/g, `${key}`)
-        .replace(/\$\{each\.value(?:\.(\w+))?\}/g, (_, name) => String(name ? (each as Values)[name] : each))
-        .replace(/\$\{var\.(\w+)\}/g, (all, name) => variables?.[name]?.[side] ?? all)
-        .replace(/\$\{(\w+\.[\w-]+)\.([\w.]+)\}/g, (_, address, name) =>
-          unknown.has(address) ? UNKNOWN : `${name}-of-${address}`,
-        ),
+        .replace(/\$\{each\.value(?:\.(\w+))?\}/g, (_, name) => String(name ? (each as Values)[name] : each)),
     );
+    return evaluated(own, side, options, unknown);
+  };
   return new Map(
     allResourcesOf(template ?? {}).flatMap(({ address, args }) => {
       const values = { ...argumentsOf(args), id: `\${${address}.id}` };
@@ -146,7 +180,7 @@ function map<T>(value: T, change: (text: string) => unknown): T {
 
 function sensitive(values: Values = {}): unknown {
   return JSON.parse(JSON.stringify(values), (_, one) =>
-    typeof one === "object" ? one : String(one).includes("secret"),
+    typeof one === "object" ? one : /secret|covert/.test(String(one)),
   );
 }
 

@@ -75,6 +75,25 @@ test.each([
   expect(itemsOf(plan, "routes")).toEqual([]);
 });
 
+test("replicas that begin to spread are restarted, and the plan names both changes", () => {
+  expect(services(WEB, web({ replicas: 2, spread: true }))).toEqual([
+    "restart web: adds spread, from 1 to 2 replicas; rolling",
+  ]);
+});
+
+test("a rename is an outage, and a database without a volume loses its data", () => {
+  const plan = planOf(web({ image: "redis:7" }), web({ image: "redis:7", taskName: "cache" }));
+  expect(summaryOf(plan).services).toMatchObject([
+    { name: "cache", action: "start", hasDowntime: true },
+    { name: "web", action: "stop" },
+  ]);
+  expect(textOf(plan).split("\n").slice(1)).toEqual([
+    "  Services  stop      web    renamed to cache",
+    "            start     cache  renamed from web, 1 replica; the old one stops first, so it is down meanwhile",
+    "  Data      may lose  web    has no volume, so its data ends with its task",
+  ]);
+});
+
 test("a repair, a new master or another construct id restarts nothing", () => {
   expect(services(WEB, web({}, { repair: "1" }))).toEqual(["check web: repair; running tasks continue"]);
   const masters = [
@@ -90,6 +109,8 @@ test("a service starts again after its only master", () => {
   expect(services(on("i-1"), on("i-2"))).toEqual([
     expect.stringMatching(/^restart web: the only master is new/),
   ]);
+  const both = web({ cpus: 1 }, { masters: [{ host: "198.51.100.1", instanceId: "i-2" }] });
+  expect(summaryOf(planOf(on("i-1"), both)).services).toMatchObject([{ hasDowntime: true }]);
 });
 
 test("a service whose deploy has failed may restart", () => {
@@ -110,18 +131,18 @@ describe("with Terraform values", () => {
     });
   const ONE = withValues(1);
 
-  test("the reason names the part with the new value, but never the value", () => {
+  test("the reason names the part with the new value, but never a sensitive one", () => {
     expect(services(ONE, ONE, { variables: { tag: ["1", "2"] } })).toEqual([
-      "restart web: new image; rolling",
+      "restart web: image from nginx:1 to nginx:2; rolling",
     ]);
     const plan = planOf(ONE, ONE, { variables: { secret: ["secret-one", "secret-two"] } });
-    expect(itemsOf(plan, "services")).toEqual(["restart web: new environment; rolling"]);
+    expect(itemsOf(plan, "services")).toEqual(["restart web: changes environment.A; rolling"]);
     expect(JSON.stringify(summaryOf(plan))).not.toMatch(/secret-/);
   });
 
   test("a value that is not known yet may restart it", () => {
     expect(services(ONE, ONE, { replace: /\.Source/ })).toEqual([
-      "may-restart web: its environment may change in this deploy; rolling",
+      "may-restart web: environment.C may change in this deploy; rolling",
     ]);
   });
 
@@ -181,7 +202,14 @@ test("an image from a folder is built, and is the reason for the restart", () =>
   try {
     const first = version("1");
     const plan = planOf(first, version("2", { replicas: 2 }));
-    expect(itemsOf(plan, "services")).toEqual(["restart web: new image, from 1 to 2 replicas; rolling"]);
+    expect(itemsOf(plan, "services")).toEqual([
+      expect.stringMatching(
+        /^restart web: image from \S+site:\w+ to \S+site:\w+, from 1 to 2 replicas; rolling$/,
+      ),
+    ]);
+    expect(services(first, version("1", {}, { repair: "1" }))).toEqual([
+      "may-restart web: undoes a rollback, if there was one; rolling",
+    ]);
     expect(itemsOf(plan, "images")).toEqual(["build site"]);
     expect(services(first, version("2", { cpus: 0.7 }))).toEqual([
       "restart web: new image and definition; rolling",

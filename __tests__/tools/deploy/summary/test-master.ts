@@ -1,0 +1,51 @@
+import { COMMANDS } from "../../../../launcher/commands";
+import type { Command } from "../../../../launcher/commands/command";
+import { routesFile } from "../../../../launcher/routes/service-routes";
+import { changesOf, scriptCall, uploadOf } from "../../../../tools/deploy/summary/changes";
+import { agreed, type Answers } from "../../../../tools/deploy/summary/declarations";
+import type { Template } from "../../../../tools/stacks/template";
+import { TestHost } from "../../../launcher/support/test-host";
+import { evaluated, planOf, type PlanOptions } from "./plans";
+
+/** A master of the cluster `demo`, with the real commands of the launcher. Nothing runs there. */
+export class TestMaster extends TestHost {
+  /** Installs the services and jobs of a stack, with the values that its variables have before a deploy. */
+  public static async with(template: Template, options: PlanOptions = {}): Promise<TestMaster> {
+    const master = new TestMaster();
+    const changes = changesOf(planOf(undefined, template).plan, evaluated(template, 0, options));
+    master.files.put(
+      "/up/amendments",
+      changes.map((one) => uploadOf(one, "/etc/amendments")).find(Boolean) ?? "",
+    );
+    // It fails only at its last step, in which Mesos must serve the rules.
+    await master.command("amend-services", "/up/amendments");
+    for (const change of changes) {
+      const [service, job] = ["start-service", "deploy-job"].map((script) => scriptCall(change, script));
+      const name = service?.args[0] ?? (job?.args[0] === "install" ? job.args[1] : undefined);
+      if (name === undefined) continue;
+      const definitions = (service ?? job)?.environment.DEFINITIONS || uploadOf(change, `/${name}.json`);
+      master.files.put(`/up/${name}.json`, definitions ?? "");
+      master.files.put(`/up/${name}.secrets`, uploadOf(change, ".secrets") ?? "{}");
+      await master.command(
+        service ? "install-service" : "install-job",
+        name,
+        `/up/${name}.json`,
+        "20260101000000",
+      );
+    }
+    return master;
+  }
+
+  public command(name: string, ...args: string[]) {
+    return this.run(name, COMMANDS[name] as Command, args);
+  }
+
+  /** Gives a service routes, in the form that `accept-routes` prints. */
+  public serve(name: string, routes: object): void {
+    this.files.put(routesFile(this, name), `${name} ${JSON.stringify(routes)}\n`);
+  }
+
+  public async answers(): Promise<Answers> {
+    return new Map([["demo", agreed([(await this.command("list-declarations")).stdout])]]);
+  }
+}

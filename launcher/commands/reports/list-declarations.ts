@@ -1,0 +1,69 @@
+import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
+import { readDefinition, readServices, type Service } from "../../model/declared";
+import { parseJson, type TaskInfo } from "../../model/definition";
+import { generationAt } from "../../model/ids";
+import { readPolicy } from "../../protection/policies";
+import { routesFile } from "../../routes/service-routes";
+import type { Host } from "../../system/ports";
+import type { Command } from "../command";
+
+/**
+ * Prints the services and jobs that this master wants, without secrets, so that a plan can compare a program with them. It is a JSON array
+ * of `Declaration` in `tools/deploy/summary/declarations.ts`. Commands of all releases read these keys.
+ */
+export const listDeclarations: Command = {
+  usage: "",
+  accepts: () => true,
+  async run(context) {
+    const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
+    const jobs = jobNames(context).map((name) => ofJob(context, name));
+    const all = [...services, ...jobs].map((one) => ({ ...one, policy: readPolicy(context, one.name) }));
+    context.print(`${JSON.stringify(all)}\n`);
+  },
+};
+
+function ofService(host: Host, { name, wanted, installed, isPaused }: Service) {
+  const [first] = wanted;
+  if (first === undefined) return undefined;
+  const ids = new Set(wanted.map(({ id }) => id));
+  return {
+    name,
+    generation: first.declaredAt,
+    definition: withoutSecrets(readDefinition(host, first.id)),
+    isPaused,
+    replicas: wanted.length,
+    hash: first.hash,
+    isUpdating: installed.some(({ id }) => !ids.has(id)),
+    routes: routesOf(host, name),
+  };
+}
+
+function ofJob(host: Host, name: string) {
+  return {
+    name,
+    isJob: true,
+    generation: generationAt(readJob(host, name)?.declaredAt || 0),
+    definition: withoutSecrets(parseJson<TaskInfo>(host.files.read(jobFile(host, name, "json")))),
+    isPaused: isPaused(host, name),
+  };
+}
+
+/** A reference to a secret in AWS stays. */
+function withoutSecrets(definition: TaskInfo | undefined): TaskInfo | undefined {
+  const variables = definition?.command?.environment?.variables?.map((variable) =>
+    variable.secret?.type === "VALUE" ? { ...variable, secret: undefined } : variable,
+  );
+  if (definition === undefined || variables === undefined) return definition;
+  return { ...definition, command: { ...definition.command, environment: { variables } } };
+}
+
+/** The line of `accept-routes` also has the keys of certificates, and the hashes of passwords. */
+function routesOf(host: Host, name: string): object | undefined {
+  const line = host.files.read(routesFile(host, name))?.slice(name.length);
+  const all = parseJson<{ routes?: Record<string, unknown>[]; ports?: object[] }>(line);
+  const routes = all?.routes?.map(({ host, path, port, redirectTo, cidrs, certificate, login }) => ({
+    ...{ host, path, port, redirectTo, cidrs, certificate },
+    hasPassword: login !== undefined,
+  }));
+  return all && { routes, ports: all.ports };
+}

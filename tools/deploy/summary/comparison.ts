@@ -1,0 +1,126 @@
+/** Compares the definition of a service or a job with the one that is deployed. */
+import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
+import { amended } from "./amendments";
+import { type Change, isTainted, triggersOf } from "./changes";
+import type { Declaration } from "./declarations";
+import { readDefinition, replicasByHash, UNKNOWN } from "./definitions";
+import { differences } from "./differences";
+import { imageOf, labelOf, settingsOf } from "./settings";
+import type { Task, Tasks } from "./tasks";
+
+/** The result of a comparison. */
+export interface Comparison {
+  /** Whether tasks get another definition than they have. */
+  readonly differs: "yes" | "maybe" | "no";
+  /** What changes, or why that is not known. */
+  readonly reasons: readonly string[];
+  /** Number of replicas before the deploy, if it is known. */
+  readonly replicas?: number;
+}
+
+/** A version that is deployed. */
+interface Version extends Pick<Declaration, "definition" | "hash" | "replicas"> {
+  /** Whether the state has its Terraform values. */
+  readonly isInState: boolean;
+}
+
+/** The tag of an image from a folder is a hash. Only such an image can be rolled back. */
+const FOLDER_IMAGE = /:[0-9a-f]{16}$/;
+
+/** The resource that keeps replicas apart is the last one. */
+const SPREAD = /,\{"name":"spread","type":"RANGES","ranges":\{"range":\[[^\]]*\]\}\}/;
+
+/** Compares with what the masters have. */
+export function withMasters(task: Task, declaration: Declaration, tasks: Tasks): Comparison {
+  const [declared] = labelOf(declaration.definition, "declared")?.split(" ") ?? [];
+  // After a rollback, the hash is that of no program.
+  const hash = declared === undefined ? declaration.hash : undefined;
+  const comparison = compare(task, { ...declaration, hash, isInState: isInState(task, declaration) }, tasks);
+  if (declared !== undefined) {
+    const verb = declared === imageOf(task.definition.info) ? "undoes" : "ends";
+    return { ...comparison, differs: "yes", reasons: [`${verb} a rollback`, ...comparison.reasons] };
+  }
+  if (comparison.differs === "no" && declaration.isUpdating)
+    return { ...comparison, differs: "maybe", reasons: ["its last update is not complete"] };
+  return comparison;
+}
+
+/** Whether the masters have the version that the state records. After a failed deploy they may have an earlier one. */
+function isInState({ resource, old }: Task, { definition }: Declaration): boolean {
+  // A job has its triggers in another resource, which exists before the job is installed.
+  const installer = old === undefined || "repair" in triggersOf(old)[0] ? old : resource;
+  if (old === undefined || installer?.before === undefined || isTainted(installer)) return false;
+  const text = JSON.stringify(definition ?? {});
+  return Object.entries(triggersOf(old)[0]).every(
+    ([name, value]) => !name.startsWith("value_") || text.includes(JSON.stringify(value)),
+  );
+}
+
+/**
+ * Compares a service with its hash in the state. The only way to learn what has changed is to undo a likely change, and compare the hashes.
+ *
+ * @param images the deployed names of images from folders, by their new ones
+ */
+export function withState(task: Task, tasks: Tasks, images: ReadonlyMap<string, string>): Comparison {
+  const { old, definition } = task;
+  if (old === undefined) return { differs: "maybe", reasons: ["the state lacks its definition"] };
+  if (isTainted(old)) return { differs: "maybe", reasons: ["its last deploy did not finish"] };
+  const image = imageOf(definition.info);
+  const version = guessed(task, old, images.get(image) ?? image);
+  if (version === undefined) return { differs: "yes", reasons: [newDefinition(image, images, tasks)] };
+  const comparison = compare(task, version, tasks);
+  if (comparison.differs !== "no" || !FOLDER_IMAGE.test(image)) return comparison;
+  return { ...comparison, differs: "maybe", reasons: ["undoes a rollback, if there was one"] };
+}
+
+function guessed(
+  { definition: { text, info }, amendment }: Task,
+  old: Change,
+  image: string,
+): Version | undefined {
+  const [before] = triggersOf(old);
+  const texts = [text, text.replaceAll(JSON.stringify(imageOf(info)), () => JSON.stringify(image))];
+  for (const guess of new Set([...texts, ...texts.map((one) => one.replace(SPREAD, ""))])) {
+    const replicas = replicasByHash(guess).get(before.definition);
+    if (replicas === undefined) continue;
+    const { info: found, hash } = readDefinition(guess, before);
+    return { definition: amended(found, amendment), hash, replicas, isInState: true };
+  }
+  return undefined;
+}
+
+/** The image is the most likely part to have changed, so it is named. */
+function newDefinition(image: string, images: ReadonlyMap<string, string>, { sensitive }: Tasks): string {
+  if (images.has(image)) return images.get(image) === image ? "new definition" : "new image and definition";
+  const isHidden = image === "" || [UNKNOWN, ...sensitive].some((value) => image.includes(value));
+  return isHidden ? "new definition" : `new definition, with ${image}`;
+}
+
+/** The launcher restarts a replica if its hash changes. A job has no such hash. */
+function compare(
+  { definition: { info, hash }, amendment }: Task,
+  old: Version,
+  { sensitive }: Tasks,
+): Comparison {
+  const { replicas } = old;
+  if (hash !== undefined && hash === old.hash) return { differs: "no", reasons: [], replicas };
+  const now = amended(info, amendment);
+  const { certain, possible } = differences(settingsOf(old.definition ?? now), settingsOf(now), {
+    sensitive,
+    knowsOld: old.isInState,
+  });
+  const reasons = [...certain, ...possible.map((name) => `${name} may change in this deploy`)];
+  if (certain.length > 0) return { differs: "yes", reasons, replicas };
+  if (hash === undefined)
+    return {
+      differs: "maybe",
+      reasons: possible.length > 0 ? reasons : ["a value may change in this deploy"],
+      replicas,
+    };
+  if (old.hash === undefined) return { differs: "no", reasons, replicas };
+  return { differs: "yes", reasons: [sameSettings(old.definition)], replicas };
+}
+
+function sameSettings(old: Partial<TaskInfo> | undefined): string {
+  return old === undefined ? "new definition" : "the same properties in another order or form";
+}

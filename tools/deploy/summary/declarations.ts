@@ -1,0 +1,44 @@
+/** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
+import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
+import type { Policy } from "../../../lib/mesos/task-definitions/policy-format";
+import { parsed } from "./definitions";
+import type { Routes } from "./settings";
+
+/** A service or a job that the masters want, as `list-declarations` of the launcher prints it. */
+export interface Declaration {
+  readonly name: string;
+  readonly isJob?: boolean;
+  /** Time of the deploy or the rollback that declared it last. */
+  readonly generation: number;
+  /** That of the first replica, with the launcher's additions; absent if it is damaged. */
+  readonly definition?: Partial<TaskInfo>;
+  /** Whether it was stopped by hand. */
+  readonly isPaused: boolean;
+  readonly policy?: Policy;
+  /** Only a service has this and the rest. */
+  readonly replicas?: number;
+  /** Hash of the first replica's definition, as it was uploaded. */
+  readonly hash?: string;
+  /** Whether replicas may still run another version. */
+  readonly isUpdating?: boolean;
+  readonly routes?: Routes;
+}
+
+/** The services and jobs of a cluster, by their names. */
+export type Declarations = ReadonlyMap<string, Declaration>;
+
+/** The answers by the names of their clusters. It lacks those whose masters were not asked, and has undefined if they did not answer. */
+export type Answers = ReadonlyMap<string | undefined, Declarations | undefined>;
+
+/**
+ * Combines the answers of all masters. One that is new, or has missed a deploy, knows less, so the newest declaration counts.
+ *
+ * @param texts undefined for a master that did not answer, or has the launcher of an earlier release
+ * @returns undefined unless at least half of them have answered
+ */
+export function agreed(texts: readonly (string | undefined)[]): Declarations | undefined {
+  const lists = texts.map((text) => parsed<Declaration[]>(text)).filter((list) => Array.isArray(list));
+  if (lists.length === 0 || 2 * lists.length < texts.length) return undefined;
+  const all = lists.flat().sort((one, other) => one.generation - other.generation);
+  return new Map(all.map((one) => [one.name, one]));
+}

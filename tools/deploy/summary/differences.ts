@@ -1,0 +1,87 @@
+/** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
+import { UNKNOWN } from "./definitions";
+import type { Settings } from "./settings";
+
+/** What is known about the values that must not be shown. */
+export interface Discretion {
+  /** The values that Terraform calls sensitive, before and after the deploy. */
+  readonly sensitive: readonly string[];
+  /** Whether the state knows the old version. If not, any of its texts may have come from a sensitive value. */
+  readonly knowsOld: boolean;
+}
+
+/** The differences, each in a few words. */
+export interface Differences {
+  readonly certain: string[];
+  /** Properties whose new value is known only during the deploy. */
+  readonly possible: string[];
+}
+
+type Setting = NonNullable<ReturnType<Settings["get"]>>;
+
+/** Names and texts that may be, or have, a password. It is wider than the test for Compose files, because a wrong guess only hides a value. */
+const SUSPECT =
+  /pass|secret|token|credential|key|auth|salt|private|cookie|webhook|(?:^|[^a-z])(?:pwd?|psk|dsn|pin)(?:$|[^a-z])|:[^\s/]*@|\/\/[^\s/]*@|\s-[apu]|(?=\w*\d)(?=\w*[a-z])\w{20}/i;
+
+/** Number of characters of a text that are shown. */
+const WIDTH = 60;
+
+/** Compares two versions. The parts of something that comes or goes, which have a colon in their names, are left out. */
+export function differences(before: Settings, after: Settings, discretion: Discretion): Differences {
+  const names = [...new Set([...after.keys(), ...before.keys()])].filter((name) => {
+    const [whole = name] = name.split(": ");
+    const isAlone = whole === name || before.has(whole) === after.has(whole);
+    return isAlone && before.get(name)?.value !== after.get(name)?.value;
+  });
+  // The value of a new secret is often one that was a plain text until now.
+  const addsSecret = names.some((name) => /^(?:secrets\.|files \()/.test(name) && !before.has(name));
+  const own = { ...discretion, knowsOld: discretion.knowsOld && !addsSecret };
+  const isOpen = (name: string) => before.has(name) && after.get(name)?.value.includes(UNKNOWN);
+  return {
+    certain: names
+      .filter((name) => !isOpen(name))
+      .map((name) => worded(name, before.get(name), after.get(name), own)),
+    possible: names.filter(isOpen),
+  };
+}
+
+function worded(
+  key: string,
+  old: Setting | undefined,
+  now: Setting | undefined,
+  discretion: Discretion,
+): string {
+  const isSensitive = (text: string) => discretion.sensitive.some((value) => text.includes(value));
+  // The host name of a route may be a Terraform value.
+  const isOfRoute = !/^(?:environment|secrets|labels)\./.test(key) && isSensitive(key);
+  const name = isOfRoute ? "(sensitive)" : key.replace(": ", " ").replace(UNKNOWN, "(not known yet)");
+  const mayShow = ({ kind, value }: Setting) => {
+    if (kind === "number") return true;
+    if (kind === "hidden" || kind === "member" || isSensitive(value) || value.includes(UNKNOWN)) return false;
+    return kind === "name" || !SUSPECT.test(`${key} ${value}`);
+  };
+  const isShown = [old, now].every((one) => one === undefined || mayShow(one));
+  const [from, to] = excerpts(old, now);
+  if (old === undefined) return `adds ${name}${isShown ? ` ${to}` : ""}`;
+  if (now === undefined) return `removes ${name}${isShown && old.kind !== "text" ? ` ${from}` : ""}`;
+  if (!isShown) return `changes ${name}`;
+  return old.kind !== "text" || discretion.knowsOld
+    ? `${name} from ${from} to ${to}`
+    : `changes ${name} to ${to}`;
+}
+
+/** Quotes texts. Of long ones it takes the part in which they begin to differ. */
+function excerpts(old: Setting | undefined, now: Setting | undefined): string[] {
+  const [one = "", other = ""] = [old?.value, now?.value];
+  let same = 0;
+  while (same < one.length && one[same] === other[same]) same++;
+  const start = Math.max(one.length, other.length) <= WIDTH ? 0 : Math.max(0, same - WIDTH / 3);
+  return [old, now].map((setting) => {
+    if (setting?.kind !== "text") return setting?.value ?? "";
+    const { value } = setting;
+    const end = start + WIDTH;
+    return JSON.stringify(
+      `${start > 0 ? "…" : ""}${value.slice(start, end)}${value.length > end ? "…" : ""}`,
+    );
+  });
+}

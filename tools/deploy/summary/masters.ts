@@ -1,0 +1,51 @@
+import { clusterOf } from "../../cluster-client/deployed-cluster";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
+import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
+import { onEach } from "../../cluster-client/ssh/run";
+import { clusterSummaries } from "../../stacks/cluster-summary";
+import type { PlannedStack } from "../stack-runner";
+import { uploadsAmendments } from "./amendments";
+import { type Change, changesOf, scriptCall, triggersOf } from "./changes";
+import { agreed, type Answers } from "./declarations";
+import { changedTriggers, stoppedBy } from "./tasks";
+
+const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then ${launcherScript("list-declarations")}; else echo '[]'; fi`;
+
+/** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
+export async function askMasters(planned: PlannedStack): Promise<Answers> {
+  const answers = clustersToAsk(planned).map(async (output) => {
+    const texts = await askAll(output, planned.folder).catch(() => []);
+    return [output.name, agreed(texts)] as const;
+  });
+  return new Map(await Promise.all(answers));
+}
+
+async function askAll(output: ClusterOutput, folder: string): Promise<(string | undefined)[]> {
+  const cluster = await withKeyAgents(clusterOf(output, folder));
+  const runs = await onEach(cluster, cluster.masters, COMMAND);
+  return runs.map(({ status, stdout }) => (status === 0 ? stdout : undefined));
+}
+
+/** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */
+export function clustersToAsk({ plan = {}, template }: PlannedStack): ClusterOutput[] {
+  const changes = changesOf(plan, template);
+  const imported = clusterSummaries(template).flatMap(([, one]) => (one.isImported ? one.name : []));
+  const outputs = Object.entries(plan.output_changes ?? {}).flatMap(([name, change]) => {
+    if (change.before) return ownOutputs({ [name]: { value: change.before } });
+    if (!change.after || /true/.test(JSON.stringify(change.after_unknown ?? false))) return [];
+    return ownOutputs({ [name]: { value: change.after } }).filter((one) => imported.includes(one.name ?? ""));
+  });
+  return outputs.filter(({ name }) => {
+    const own = changes.filter(({ cluster }) => cluster === name);
+    // With `forget`, no resource contacts the masters at its end.
+    return own.some((one) => scriptCall(one, "on-masters") !== undefined) && own.some(concernsTasks);
+  });
+}
+
+function concernsTasks(change: Change): boolean {
+  if (change.action === undefined) return false;
+  if (stoppedBy(change) !== undefined) return change.action === "destroy";
+  if (uploadsAmendments(change)) return changedTriggers(change).includes("amendments");
+  return triggersOf(change).some((side) => "repair" in side || "policies" in side);
+}

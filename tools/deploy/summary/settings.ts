@@ -1,0 +1,228 @@
+/** Turns definitions and routes back into the properties that a program has set. */
+import type { Mount, TaskInfo, Variable } from "../../../lib/mesos/task-definitions/definition-format";
+
+/**
+ * - `number`: it cannot be a secret
+ * - `name`: it is shown unless Terraform calls it sensitive
+ * - `text`: it may be anything, also a password
+ * - `hidden`: it is only compared
+ * - `member`: it is there or not, and its key says all
+ */
+export type Kind = "number" | "name" | "text" | "hidden" | "member";
+
+/** Values by the names of their properties. */
+export type Settings = ReadonlyMap<string, { readonly kind: Kind; readonly value: string }>;
+
+/** The routes and published ports of a service, from `lib/mesos/task-definitions/route-upload.ts` or from the masters. */
+export interface Routes {
+  readonly routes?: readonly {
+    readonly host?: string;
+    readonly path?: string;
+    readonly port?: number;
+    readonly redirectTo?: string;
+    readonly cidrs?: readonly string[];
+    readonly certificate?: string;
+    /** The upload has this if the route has a password, and the masters have `hasPassword`. */
+    readonly user?: string;
+    readonly hasPassword?: boolean;
+  }[];
+  readonly ports?: readonly {
+    readonly protocol: string;
+    readonly port: number;
+    readonly taskPort: number;
+    readonly cidrs: readonly string[];
+  }[];
+}
+
+/** A property without a value is left out. */
+type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
+
+/** Beginnings of our own labels and variables, as in `lib/mesos/task-definitions/definition-format.ts`. */
+const [LABEL, VARIABLE] = ["cdktf-mesos:", "CDKTF_MESOS_"];
+
+/** The value of one of our labels. */
+export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
+  return info?.labels?.labels.find(({ key }) => key === `${LABEL}${name}`)?.value;
+}
+
+/** The image of a definition; empty if it has none. */
+export function imageOf(info: Partial<TaskInfo> | undefined): string {
+  return info?.container?.mesos?.image.docker.name ?? "";
+}
+
+/** The properties of a service or a job. What the launcher adds to a definition is left out. */
+export function settingsOf(info: Partial<TaskInfo>): Settings {
+  const { name, container, kill_policy: kill, labels, command } = info;
+  const grace = (kill as { grace_period?: { nanoseconds: number } } | undefined)?.grace_period;
+  const variables = command?.environment?.variables ?? [];
+  return settings([
+    ["image", "name", imageOf(info)],
+    ...(container?.volumes ?? []).map((mount) => member(mountText(mount))),
+    ...sizes(info),
+    ...program(info),
+    ...variables.flatMap(variableEntries),
+    ...healthCheck(info),
+    ["killGraceSec", "number", grace && grace.nanoseconds / 1e9],
+    ["localHostName", "name", container?.hostname === name ? undefined : container?.hostname],
+    ...(labels?.labels ?? []).flatMap(({ key, value }) => labelEntries(key, value)),
+  ]);
+}
+
+/** The properties of routes and published ports. */
+export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
+  return settings([
+    ...routes.flatMap((route): Entry[] => {
+      const title = `${route.host ?? "*"}${route.path ?? ""}`;
+      return [
+        member(title),
+        [`${title}: port`, "number", route.port],
+        [`${title}: redirectTo`, "name", route.redirectTo],
+        [`${title}: cidrs`, "name", route.cidrs?.join(" ")],
+        [`${title}: certificate`, "name", route.certificate],
+        [`${title}: password`, "name", (route.hasPassword ?? route.user !== undefined) ? "set" : undefined],
+      ];
+    }),
+    ...ports.flatMap(({ protocol, port, taskPort, cidrs }): Entry[] => [
+      [`${protocol} ${port}`, "name", `open to ${cidrs.join(" ")}`],
+      [`${protocol} ${port}: taskPort`, "number", taskPort === port ? undefined : taskPort],
+    ]),
+  ]);
+}
+
+function settings(entries: readonly Entry[]): Settings {
+  return new Map(
+    entries.flatMap(([name, kind, value]) =>
+      value === undefined ? [] : [[name, { kind, value: `${value}` }]],
+    ),
+  );
+}
+
+function member(name: string): Entry {
+  return [name, "member", ""];
+}
+
+function mountText({ host_path: folder, sub_path: subPath, container_path: path, mode }: Mount): string {
+  const volume = [folder?.split("/").at(-2), subPath].filter(Boolean).join("/");
+  return `volume ${volume} at ${path}${mode === "RO" ? " (read-only)" : ""}`;
+}
+
+function sizes({ resources = [], limits, discovery }: Partial<TaskInfo>): Entry[] {
+  const { ports } = (discovery ?? {}) as { ports?: { ports?: { number: number; protocol: string }[] } };
+  const listens = ports?.ports?.map(({ number, protocol }) => `${number}${protocol === "udp" ? "/udp" : ""}`);
+  return [
+    ...resources.flatMap((resource): Entry[] => {
+      const { name } = resource;
+      if (name === "spread") return [member(name)];
+      if (name.startsWith("group-")) return [["agentGroup", "name", name.slice("group-".length)]];
+      if (resource.type === "RANGES")
+        return [["hostPorts", "number", resource.ranges.range.map(({ begin }) => begin).join(" ")]];
+      if (name !== "cpus" && name !== "mem") return [];
+      return [[name === "mem" ? "memoryMiB" : name, "number", resource.scalar.value]];
+    }),
+    ["memoryLimitMiB", "number", limits?.mem.value],
+    ["ports", "number", listens?.join(" ") || undefined],
+  ];
+}
+
+function program({ command }: Partial<TaskInfo>): Entry[] {
+  if (command?.shell) return [["shellCommand", "text", command.value]];
+  return [[command?.value === undefined ? "args" : "command", "text", command?.arguments?.join(" ")]];
+}
+
+function variableEntries({ name, value, type, secret }: Variable): Entry[] {
+  const stored = secret?.type === "REFERENCE" ? JSON.stringify(secret.reference) : "";
+  // It has the content of a file.
+  if (name.startsWith("file "))
+    return [[`files (number ${name.slice("file ".length)})`, "hidden", value ?? stored]];
+  if (type === "SECRET") return [[`secrets.${name}`, "hidden", stored]];
+  if (!name.startsWith(VARIABLE)) return [[`environment.${name}`, "text", value]];
+  const words = name.slice(VARIABLE.length).toLowerCase();
+  const property = words.replace(/_(.)/g, (_, first: string) => first.toUpperCase());
+  switch (property) {
+    case "args":
+    case "healthCheck":
+      return [];
+    case "files":
+      return [[property, "hidden", value]];
+    case "mounts":
+      return (value ?? "").split("\n").flatMap(mountEntries);
+    default:
+      return [[property, "name", value || undefined]];
+  }
+}
+
+/** @param line of `MOUNTS_VARIABLE` */
+function mountEntries(line: string): Entry[] {
+  const [kind, , detail, path] = line.split("\t");
+  return kind === "volume" ? [] : [member(`${kind} ${path}${detail === "-" ? "" : ` (${detail})`}`)];
+}
+
+/** The fields of Mesos' `HealthCheck`, by the options that set them. */
+const CHECK_OPTIONS = {
+  intervalSec: "interval_seconds",
+  timeoutSec: "timeout_seconds",
+  graceSec: "grace_period_seconds",
+  consecutiveFailures: "consecutive_failures",
+} as const;
+
+interface HealthCheck extends Partial<Record<(typeof CHECK_OPTIONS)[keyof typeof CHECK_OPTIONS], number>> {
+  readonly http?: { readonly port: number; readonly path: string };
+  readonly tcp?: { readonly port: number };
+  readonly command?: { readonly value: string; readonly arguments?: readonly string[] };
+}
+
+function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
+  if (given === undefined) return [];
+  const check = given as HealthCheck;
+  const { http, tcp, command } = check;
+  // The first two words are the agent's own.
+  const words = command?.arguments?.slice(2).join(" ") ?? command?.value;
+  const question = http
+    ? `http ${http.port} ${http.path}`
+    : tcp
+      ? `tcp ${tcp.port}`
+      : words || "of the image";
+  return [
+    ["healthCheck", command ? "text" : "name", question],
+    ...Object.entries(CHECK_OPTIONS).map(([name, field]): Entry => [
+      `healthCheck: ${name}`,
+      "number",
+      check[field],
+    ]),
+  ];
+}
+
+function labelEntries(key: string, value: string): Entry[] {
+  if (!key.startsWith(LABEL)) return [[`labels.${key}`, "text", value]];
+  const words = value.split(" ");
+  const rest = (from: number) => words.slice(from).join(" ") || undefined;
+  switch (key.slice(LABEL.length)) {
+    case "update":
+      return [["updateStrategy", "name", value]];
+    case "secrets":
+      return [["secretsVersion", "hidden", value]];
+    case "concurrent":
+      return [member("allowConcurrentWriters")];
+    case "names":
+      return [
+        ["application", "name", words[0]],
+        ["aliases", "name", rest(1)],
+      ];
+    case "routes":
+      return [
+        ["routed ports", "number", rest(1)],
+        ["routed ports: drainSec", "number", words[0]],
+      ];
+    case "job":
+      return [
+        ...["tries", "timeLimitSec", "startTimeoutSec", "timeZone"].map((name, at): Entry => [
+          name,
+          "name",
+          words[at],
+        ]),
+        ["schedule", "name", rest(4)],
+      ];
+    default:
+      return [];
+  }
+}
