@@ -40,6 +40,8 @@ it.each(["aws", "hosts"] as const)(
 
     const program = read("main.ts");
     expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
+    // tsc would not notice a misspelt property in an object that is spread into another
+    expect(program).not.toContain("...");
     expect(program).toContain('clusterName: "notes"');
     const secrets = [...program.matchAll(/fromVariable\(stack, "(\w+)"\)/g)].map(([, name]) => name);
     expect(read("secrets.auto.tfvars").match(/^\w+(?= = "[0-9a-f]{48}"$)/gm)).toEqual(secrets);

@@ -5,12 +5,14 @@ import { CostReport } from "../guard/cost-report";
 import { SecurityGuard } from "../guard/security-guard";
 import type { OutboundRule } from "../mesos/cluster/outbound-rule";
 import { LoadBalancer } from "../mesos/load-balancer";
+import type { MesosClusterProps } from "../mesos/cluster/cluster-props";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import type { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { FlowLogs } from "../network/flow-logs";
 import type { INetwork } from "../network/i-network";
 import { Network } from "../network/network";
 import type { TerraformData } from "../private/terraform-data";
+import { ownProps } from "../private/unknown-properties";
 import { addShopVolumes } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
@@ -155,7 +157,7 @@ export class MesosStack extends TerraformStack {
     variables: Variables,
     { network, bastion, outbound }: MesosStackOptions,
   ): MesosCluster {
-    return new MesosCluster(this, "Cluster", {
+    const props: MesosClusterProps = {
       ...settings,
       ...artifacts,
       // `refuseSecondCluster` checks this earlier
@@ -178,7 +180,8 @@ export class MesosStack extends TerraformStack {
       outbound,
       clusterSecret: variables.clusterSecret,
       registryAuth: variables.registryAuth,
-    });
+    };
+    return new MesosCluster(this, "Cluster", ownProps(props));
   }
 
   /** Lets shop_cidrs reach the shop: its load balancer if there is one, else every agent. */

@@ -13,6 +13,7 @@ import { keepValue } from "../private/kept-value";
 import type { TerraformData } from "../private/terraform-data";
 import { CATCH_ALL, SHOP_ROUTES_VERSION } from "../sock-shop/shop-routes";
 import { SHOP_VOLUMES } from "../sock-shop/shop-volumes";
+import { ownProps } from "../private/unknown-properties";
 import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
 import { AwsProviderIfNeeded } from "./aws-provider";
@@ -87,7 +88,7 @@ function withLogins(deployed: readonly MesosHost[], { ownMasters }: Settings): M
   return deployed.map((master, index) => {
     const declared = ownMasters?.masters[index];
     return declared !== undefined && hasOwnLogin(declared)
-      ? { ...declared, instanceId: master.instanceId }
+      ? ownProps({ ...declared, instanceId: master.instanceId })
       : master;
   });
 }

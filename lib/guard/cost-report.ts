@@ -16,6 +16,7 @@ import { ValidationError } from "../errors";
 import { TerraformData } from "../private/terraform-data";
 import { terraformLiteral } from "../private/terraform-literal";
 import { validateKnownNumber } from "../private/whole-number";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { configurationOf, resolve } from "./configuration";
 import { budgetProblem, costPage, costText } from "./cost-text";
 import { type Costs, costsIn } from "./costs";
@@ -76,6 +77,7 @@ export class CostReport extends Construct {
     private readonly props: CostReportProps,
   ) {
     super(scope, id);
+    warnOfUnknownProperties(this, "CostReportProps", props);
     this.stack = TerraformStack.of(this);
     validate(this, props);
     if (props.monthlyBudget !== undefined) this.limit(props.region);

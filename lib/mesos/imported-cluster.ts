@@ -6,6 +6,7 @@ import { validateIdentifier } from "../private/identifier";
 import { validateOwnerName } from "../private/owner-name";
 import type { MachineSize } from "../machine/instance-type";
 import { validateWholeNumber } from "../private/whole-number";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { validateAgentResources, validateInstanceType } from "./cluster/agent-size";
 import { Launcher, type LauncherOptions } from "./launcher";
 import type { IMesosCluster } from "./i-mesos-cluster";
@@ -79,6 +80,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, attributes: MesosClusterAttributes) {
     super(scope, id);
+    warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
     if (attributes.masters.length === 0) {
       throw new ValidationError(this, "'masters' must name at least one host, got []");

@@ -9,6 +9,7 @@ import { validateCidrs } from "../network/cidr-checks";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { tags } from "../private/tags";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import { validateOpenPort } from "./cluster/firewall";
 import type { MesosCluster } from "./mesos-cluster";
@@ -89,6 +90,7 @@ export class LoadBalancer extends Construct {
     private readonly props: LoadBalancerProps,
   ) {
     super(scope, id);
+    warnOfUnknownProperties(this, "LoadBalancerProps", props);
     validateLoadBalancer(this, props);
     requireAwsProvider(this);
     const { cluster, port, accessLogBucket } = props;

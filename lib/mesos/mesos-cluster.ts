@@ -7,6 +7,7 @@ import { refuseErroredState } from "../private/errored-state";
 import { validateIdentifier } from "../private/identifier";
 import { ownDependencies } from "../private/own-dependencies";
 import { TerraformData } from "../private/terraform-data";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import {
   type AgentGroupProps,
   planAgentGroup,
@@ -121,6 +122,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: MesosClusterProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "MesosClusterProps", props);
     refuseErroredState(this);
     const plan = planCluster(this, props);
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
@@ -177,6 +179,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addAgentGroup(groupName: string, props: AgentGroupProps): void {
+    warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.taskNames);
     const hosts = this.nodes.addAgents(groupName, {
@@ -210,6 +213,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
   public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
+    warnOfUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
     refuseLateGroup(this, groupName, this._launcher.taskNames);
@@ -237,6 +241,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or a property is not valid
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
+    warnOfUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
     return this.volumes.add(volumeName, props);
   }
 

@@ -1,5 +1,6 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Construct } from "constructs";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import {
   definitionTriggers,
   generationTrigger,
@@ -48,6 +49,7 @@ export class MesosTask extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "MesosTaskProps", props);
     const spec = withMounts(this, taskSpec(this, props));
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);

@@ -9,6 +9,7 @@ import { ValidationError } from "../errors";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { validateKinds } from "../private/property-kinds";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
 import type { MesosCluster } from "./mesos-cluster";
 import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS } from "./node/ports";
@@ -80,6 +81,7 @@ export class NetworkLoadBalancer extends Construct {
     private readonly props: NetworkLoadBalancerProps,
   ) {
     super(scope, id);
+    warnOfUnknownProperties(this, "NetworkLoadBalancerProps", props);
     validateKinds(this, props, {
       required: { cluster: "object" },
       optional: { domainNames: "texts", hostedZoneId: "text" },

@@ -5,6 +5,7 @@ import { MesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
+import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
 import type { AlertOptions } from "./alert-options";
 import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
 import { openMailPort } from "./mail-port";
@@ -40,6 +41,7 @@ export class Monitoring extends Construct {
     private readonly props: MonitoringProps,
   ) {
     super(scope, id);
+    warnOfUnknownProperties(this, "MonitoringProps", props);
     const { cluster, alerts, route, historyGiB = DEFAULT_HISTORY_GIB } = props;
     validateRegistry(this, props.registry);
     validateCharts(this, props.charts ?? []);
@@ -87,7 +89,7 @@ export class Monitoring extends Construct {
     // They write their settings into folders of root.
     Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
-    return new MesosTask(this, id, { ...task, cluster, image, startTimeoutSec });
+    return new MesosTask(this, id, ownProps({ ...task, cluster, image, startTimeoutSec }));
   }
 }
 

@@ -2,6 +2,7 @@ import { type ITerraformDependable, Token } from "cdktf";
 import { Construct, type IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateIdentifier } from "../private/identifier";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 import { addressAt, Cidr, cidrContains, parseCidr } from "./cidr";
 import { CidrAllocator } from "./cidr-allocator";
 import type { INetwork } from "./i-network";
@@ -91,6 +92,7 @@ export class ImportedNetwork extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, attributes: NetworkAttributes) {
     super(scope, id);
+    warnOfUnknownProperties(this, "NetworkAttributes", attributes);
     const ranges = vpcRanges(this, attributes);
     const reserved = reservedRange(this, attributes, ranges);
     validateMasterAddresses(this, attributes, ranges);

@@ -23,6 +23,7 @@ import type { ZoneSubnet } from "./zone-subnet";
 import { longestPrefix, MAX_ZONES, subnetCidrs } from "./subnet-cidrs";
 import type { INetwork } from "./i-network";
 import { counted } from "../private/counted";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 
 /** NAT gateways, through which machines in private subnets reach the internet. */
 export enum NatGateways {
@@ -118,6 +119,7 @@ export class Network extends Construct implements INetwork {
 
   constructor(scope: Construct, id: string, props: NetworkProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "NetworkProps", props);
     validateOwnerName(this, "networkName", props.networkName);
     const zones = validateZones(this, props);
     const cidr = validateVpcCidr(this, props.cidr ?? "10.0.0.0/16", zones);

@@ -2,6 +2,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
+import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 import { ROUTER_PORTS } from "../mesos/node/ports";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import type { TaskRoute } from "../mesos/task-properties/task-route";
@@ -11,6 +12,7 @@ import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateRegistry } from "../private/docker-registry";
 import { validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
+import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
 import { SOCK_SHOP_CHARTS } from "./charts";
 import { corrections } from "./corrections";
 import { imageName } from "./image-name";
@@ -113,6 +115,7 @@ export class SockShop extends Construct {
 
   constructor(scope: Construct, id: string, props: SockShopProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "SockShopProps", props);
     const routes = shopRoutes(this, props.cluster, props.services ?? {}, props.routes);
     const services: Record<string, SockShopServiceOptions> = {
       ...props.services,
@@ -137,14 +140,15 @@ export class SockShop extends Construct {
 
   private monitor(services: readonly SockShopService[], shop: SockShopProps): void {
     const { cluster, registry, startTimeoutSec } = shop;
-    new Monitoring(this, "Monitoring", {
+    const props = {
       ...shop.monitoringOptions,
       cluster,
       registry,
       startTimeoutSec,
       charts: [...SOCK_SHOP_CHARTS],
       tasks: services.map(({ name: taskName, metricsPort }) => ({ taskName, metricsPort })),
-    });
+    };
+    new Monitoring(this, "Monitoring", ownProps(props));
   }
 
   private createTask(service: SockShopService, shop: SockShopProps, options: SockShopServiceOptions): void {
@@ -163,7 +167,7 @@ export class SockShop extends Construct {
     if (onEveryAgent) for (const port of hostPorts) servedPorts.add(port);
     // As with the edge router, so that the switch changes nothing for agents that AWS scales.
     if (routes?.length) servedPorts.add(ROUTER_PORTS[0].port);
-    new MesosTask(this, pascalCase(name), {
+    const props: MesosTaskProps = {
       cpus: shop.cpus,
       startTimeoutSec: shop.startTimeoutSec ?? START_TIMEOUT_SEC,
       ...service,
@@ -179,7 +183,8 @@ export class SockShop extends Construct {
       volumes: volume === undefined || dataPath === undefined ? undefined : [{ volume, path: dataPath }],
       image: options.image ?? imageName(service, shop),
       environment: { ...service.environment, ...shop.environment, ...options.environment },
-    });
+    };
+    new MesosTask(this, pascalCase(name), ownProps(props));
   }
 }
 

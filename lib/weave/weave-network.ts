@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
 import { validateWholeNumber } from "../private/whole-number";
+import { warnOfUnknownProperties } from "../private/unknown-properties";
 
 /** Name of the CNI network, which tasks use to join it. */
 export const WEAVE_NETWORK_NAME = "weave";
@@ -47,6 +48,7 @@ export class WeaveNetwork extends Construct {
 
   constructor(scope: Construct, id: string, props: WeaveNetworkProps = {}) {
     super(scope, id);
+    warnOfUnknownProperties(this, "WeaveNetworkProps", props);
     this.ipRange = props.ipRange ?? "10.32.0.0/12";
     this.mtu = props.mtu ?? 8916;
     this.encrypted = props.encrypted ?? true;

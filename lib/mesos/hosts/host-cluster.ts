@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import type { MachineFile } from "../../machine/cloud-config";
 import { refuseErroredState } from "../../private/errored-state";
 import { TerraformData } from "../../private/terraform-data";
+import { warnOfUnknownProperties } from "../../private/unknown-properties";
 import { AGENT_PORTS } from "../placement/host-ports";
 import { validateCidrs } from "../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../cluster/firewall";
@@ -58,6 +59,7 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   constructor(scope: Construct, id: string, props: HostClusterProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "HostClusterProps", props);
     refuseErroredState(this);
     const plan = planHosts(this, props);
     this.plan = plan;
@@ -136,6 +138,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * @throws ValidationError when the name is not valid or is taken, or the host is no agent
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
+    warnOfUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
     return this.volumes.add(volumeName, props);
   }
 

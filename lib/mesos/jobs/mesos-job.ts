@@ -1,4 +1,5 @@
 import { Construct } from "constructs";
+import { warnOfUnknownProperties } from "../../private/unknown-properties";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
@@ -11,6 +12,7 @@ export class MesosJob extends Construct {
 
   constructor(scope: Construct, id: string, props: MesosJobProps) {
     super(scope, id);
+    warnOfUnknownProperties(this, "MesosJobProps", props);
     const job = jobSpec(this, props);
     warnOfLittleMemory(this, job.task);
     installJob(this, job, jobInfo(job));

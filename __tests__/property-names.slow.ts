@@ -1,0 +1,52 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import ts from "typescript";
+
+const LIB = join(__dirname, "../lib");
+const TABLE = join(LIB, "private/property-names.ts");
+
+const HEAD = `/**
+ * The properties of each public struct. \`name:Type\` has a struct as its value, and \`name:Type*\` a list or a map of them.
+ *
+ * \`npm run test:update\` writes this file.
+ */
+// prettier-ignore
+export const PROPERTY_NAMES = {
+`;
+
+function statementsOf(module: string): readonly ts.Statement[] {
+  const file = join(LIB, `${module}.ts`);
+  return ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true).statements;
+}
+
+/** The interfaces that the library exports, except those like `IVolume`, which classes implement. */
+function publicStructs(): Map<string, ts.InterfaceDeclaration> {
+  const declarations = statementsOf("index")
+    .filter(ts.isExportDeclaration)
+    .flatMap(({ moduleSpecifier, exportClause }) => {
+      const names = (exportClause as ts.NamedExports).elements.map(({ name }) => name.text);
+      return statementsOf((moduleSpecifier as ts.StringLiteral).text)
+        .filter(ts.isInterfaceDeclaration)
+        .filter(({ name }) => names.includes(name.text) && !/^I[A-Z]/.test(name.text));
+    });
+  return new Map(declarations.map((one) => [one.name.text, one]));
+}
+
+it("the table of property names has those of the public types; if not, run npm run test:update", () => {
+  const structs = publicStructs();
+  const propertiesOf = (struct: string): string[] => {
+    const { heritageClauses = [], members } = structs.get(struct) as ts.InterfaceDeclaration;
+    const own = members.filter(ts.isPropertySignature).map(({ name, type }) => {
+      const text = type?.getText() ?? "";
+      const inner = text.match(/\w+/g)?.find((word) => structs.has(word));
+      return `${name.getText()}${inner === undefined ? "" : `:${inner}${inner === text ? "" : "*"}`}`;
+    });
+    const bases = heritageClauses.flatMap(({ types }) => types.map((type) => type.getText()));
+    return [...new Set([...own, ...bases.flatMap(propertiesOf)])];
+  };
+  const rows = [...structs.keys()].sort().map((name) => `  ${name}: "${propertiesOf(name).join(" ")}",\n`);
+  const table = `${HEAD}${rows.join("")}};\n`;
+  if (process.env.UPDATE_GOLDEN === "1") writeFileSync(TABLE, table);
+
+  expect(readFileSync(TABLE, "utf8")).toBe(table);
+});

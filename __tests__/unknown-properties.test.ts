@@ -1,0 +1,113 @@
+import type { TerraformStack } from "cdktf";
+
+import * as library from "../lib";
+import { HealthCheck, HostCluster, MesosJob, MesosTask, Monitoring, SockShop, TaskSecret } from "../lib";
+import { appStacks } from "./support/app";
+import { importedCluster, testCluster, testStack } from "./support/stacks";
+
+/** A misspelt property, which no compiler sees once it is spread. */
+const wrong = (name: string, value: unknown = 1): object => ({ [name]: value });
+
+function ignoredIn(stack: TerraformStack): string[] {
+  const entries = stack.node.findAll().flatMap(({ node }) => node.metadata);
+  return entries.map(({ data }) => String(data)).filter((text) => text.includes("no such property"));
+}
+
+function task(stack: TerraformStack, more: object): MesosTask {
+  const cluster = importedCluster(stack, { agentCount: 3 });
+  return new MesosTask(stack, "Web", { cluster, taskName: "web", image: "app:1", ...more });
+}
+
+function hosts(stack: TerraformStack, more: object = {}): HostCluster {
+  const machines = { masters: [{ host: "192.0.2.1" }], agents: [{ host: "192.0.2.2" }] };
+  return new HostCluster(stack, "Mesos", {
+    clusterName: "demo",
+    ssh: { privateKeyFile: "/key", user: "me" },
+    ...machines,
+    ...more,
+  });
+}
+
+describe("a property that does not exist", () => {
+  it.each([
+    ["replica", "did you mean 'replicas'?"],
+    ["memory", "did you mean 'memoryMiB'?"],
+    ["env", "did you mean 'environment'?"],
+    ["instances", "remove it, or find the right name in API.md"],
+  ])("gets a warning without its value: %s", (name, fix) => {
+    const stack = testStack();
+    task(stack, wrong(name, "secret"));
+
+    expect(ignoredIn(stack)).toEqual([
+      `'${name}' is ignored, because MesosTaskProps has no such property; ${fix}`,
+    ]);
+  });
+
+  it.each<[string, (stack: TerraformStack) => unknown]>([
+    ["healthCheck.grace", (stack) => task(stack, { healthCheck: HealthCheck.tcp(80, wrong("grace")) })],
+    [
+      "secrets.A.feld",
+      (stack) => task(stack, { secrets: { A: TaskSecret.fromParameter("a", wrong("feld")) } }),
+    ],
+    ["agentsCount", (stack) => testCluster(stack, wrong("agentsCount"))],
+    [
+      "data.sizeGB",
+      (stack) => testCluster(stack).addVolume("data", { deleteOnRemoval: true, ...wrong("sizeGB") }),
+    ],
+    [
+      "big.spott",
+      (stack) =>
+        testCluster(stack).addAgentGroup("big", { agentType: "m7i.large", agentCount: 1, ...wrong("spott") }),
+    ],
+    ["agentcount", (stack) => importedCluster(stack, wrong("agentcount"))],
+    [
+      "ssh.bastion",
+      (stack) => hosts(stack, { ssh: { privateKeyFile: "/key", user: "me", bastion: "gate" } }),
+    ],
+    ["agents[0].usr", (stack) => hosts(stack, { agents: [{ host: "192.0.2.2", usr: "me" }] })],
+    ["zone", (stack) => new library.Network(stack, "Network", { networkName: "demo", ...wrong("zone") })],
+    [
+      "domainName",
+      (stack) =>
+        new library.NetworkLoadBalancer(stack, "Balancer", {
+          cluster: testCluster(stack, { router: { cidrs: ["0.0.0.0/0"] } }),
+          ...wrong("domainName"),
+        }),
+    ],
+    [
+      "chart",
+      (stack) => new Monitoring(stack, "Monitoring", { cluster: testCluster(stack), ...wrong("chart") }),
+    ],
+    [
+      'services["carts"].memory',
+      (stack) =>
+        new SockShop(stack, "Shop", { cluster: testCluster(stack), services: { carts: wrong("memory") } }),
+    ],
+    [
+      "volumes[0].readonly",
+      (stack) => {
+        const cluster = hosts(stack);
+        const volumes = [{ volume: cluster.addVolume("data"), path: "/data", ...wrong("readonly") }];
+        return new MesosJob(stack, "Job", { cluster, jobName: "job", image: "app:1", volumes });
+      },
+    ],
+  ])("is found, and reported once, at %s", (path, declare) => {
+    const stack = testStack();
+    declare(stack);
+
+    expect(ignoredIn(stack)).toEqual([expect.stringContaining(`'${path}' is ignored`)]);
+  });
+
+  it("is not reported of the stacks of the app, which pass their settings on", () => {
+    const { mesos, sockShop } = appStacks({ CDKTF_MESOS_MONITORING: "true" });
+
+    expect([mesos, sockShop].flatMap(ignoredIn)).toEqual([]);
+  });
+
+  it("gets no warning if it is undefined", () => {
+    const stack = testStack();
+    task(stack, { replica: undefined });
+
+    expect(ignoredIn(stack)).toEqual([]);
+  });
+});

@@ -1,0 +1,68 @@
+import { Annotations, Token } from "cdktf";
+import type { IConstruct } from "constructs";
+import { misspeltName } from "./misspelt-key";
+import { PROPERTY_NAMES } from "./property-names";
+
+type Struct = keyof typeof PROPERTY_NAMES;
+
+/** Most properties are short, and a wrong guess costs nothing here. */
+const SHORTEST_GUESS = 4;
+
+const own = new WeakSet<object>();
+
+/** Marks props that this library has put together itself, from more than the construct reads. */
+export function ownProps<Props extends object>(props: Props): Props {
+  own.add(props);
+  return props;
+}
+
+/**
+ * Warns of each property that a public type does not have, also in the objects within it. `tsx` runs a program without a check of its
+ * types, and even `tsc` does not check an object that is spread into another.
+ *
+ * It is no error, because programs that work may pass on props of their own.
+ *
+ * @param prefix path of the object in the props, like `healthCheck.`
+ */
+export function warnOfUnknownProperties(
+  scope: IConstruct,
+  struct: Struct,
+  props: unknown,
+  prefix = "",
+): void {
+  if (!isObject(props) || own.has(props)) return;
+  const known = new Map(PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string?]));
+  for (const [name, value] of Object.entries(props)) {
+    if (value === undefined) continue;
+    if (!known.has(name)) warn(scope, struct, prefix, name, [...known.keys()]);
+    const [, inner, isMany] = /^(\w+)(\*)?$/.exec(known.get(name) ?? "") ?? [];
+    if (inner === undefined || !isObject(value)) continue;
+    if (!isMany) warnOfUnknownProperties(scope, inner as Struct, value, `${prefix}${name}.`);
+    for (const [key, one] of isMany ? Object.entries(value) : []) {
+      const place = Array.isArray(value) ? key : JSON.stringify(key);
+      warnOfUnknownProperties(scope, inner as Struct, one, `${prefix}${name}[${place}].`);
+    }
+  }
+}
+
+/** The value is left out, as it may be a secret. */
+function warn(
+  scope: IConstruct,
+  struct: Struct,
+  prefix: string,
+  name: string,
+  known: readonly string[],
+): void {
+  const meant = misspeltName(name, known, SHORTEST_GUESS) ?? known.find((one) => one.startsWith(name));
+  const fix =
+    meant === undefined ? "remove it, or find the right name in API.md" : `did you mean '${meant}'?`;
+  Annotations.of(scope).addWarning(
+    `'${prefix}${name}' is ignored, because ${struct} has no such property; ${fix}`,
+  );
+}
+
+/** An instance of a class has members that nobody means as properties. */
+function isObject(value: unknown): value is object {
+  if (typeof value !== "object" || value === null || Token.isUnresolved(value)) return false;
+  return Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+}
