@@ -68,6 +68,20 @@ describe("the preparation for npm start and npm test", () => {
     },
   );
 
+  it("stops npm start before it installs anything if namespaces are forbidden", () => {
+    const { scripts } = JSON.parse(readFileSync(join(MAIN, "../../../package.json"), "utf8"));
+    const [, args = ""] = /main\.js (.*?) &&/.exec(scripts.start) ?? [];
+    program("unshare", "echo 'unshare: no' >&2; exit 1");
+    program("apt-get", 'echo "$@" >>calls');
+    without("jq");
+
+    expect(prepare(...args.split(" "))).toEqual({
+      status: 1,
+      stderr: expect.stringMatching(/^cdktf-mesos: a rehearsal needs user namespaces, got "unshare: no"; /),
+    });
+    expect(npmCalls()).toBe("");
+  });
+
   it("names the package where it does not know the package manager", () => {
     without("ip");
 

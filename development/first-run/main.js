@@ -1,6 +1,7 @@
 // @ts-check
-// Prepares a clone for `npm start` and `npm test`: main.js [PROGRAM…], with the programs that are needed besides those of a rehearsal.
-// JavaScript, because it runs before any package is installed.
+// Prepares a clone for `npm start` and `npm test`: main.js [--namespaces] [PROGRAM…], with the programs that are needed besides those of
+// a rehearsal. JavaScript, because it runs before any package is installed.
+const { requireNamespaces } = require("../../tools/system/namespaces");
 const { provideSystemPrograms } = require("../../tools/system/programs");
 const { providePackages } = require("./packages");
 
@@ -20,7 +21,9 @@ function requireSupportedSystem() {
 /** @returns {Promise<void>} */
 async function main() {
   requireSupportedSystem();
-  provideSystemPrograms(process.argv.slice(2));
+  const args = process.argv.slice(2);
+  if (args.includes("--namespaces")) requireNamespaces();
+  provideSystemPrograms(args.filter((arg) => arg !== "--namespaces"));
   // npm runs its scripts in the folder of package.json
   await providePackages(process.cwd());
 }

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { requireNamespaces } from "../../system/namespaces";
 import { provideSystemPrograms } from "../../system/programs";
 import { originalTerraform, provideTerraform, terraformProgram } from "../../terraform/provide-terraform";
 
@@ -8,12 +9,13 @@ const OLDEST_TERRAFORM = { major: 1, minor: 10 };
 const INSTALL_TERRAFORM = "https://developer.hashicorp.com/terraform/install";
 
 /**
- * Checks that this host has the programs that a rehearsal runs. Downloads private copies of those that need no root.
+ * Checks that this host has the namespaces and the programs that a rehearsal needs. Downloads private copies of those that need no root.
  *
  * @returns Terraform's version
  * @throws Error that names what is missing or too old, and how to install it
  */
 export function requirePrograms(): string {
+  requireNamespaces();
   provideSystemPrograms();
   provideTerraform();
   const { error, status, stdout, stderr } = spawnSync(originalTerraform(), ["version", "-json"]);

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { namespaceFix } from "../../../system/namespaces";
 
 /** A way to create and enter namespaces for mounts, processes, host name and network. */
 export interface NamespaceMode {
@@ -55,10 +56,6 @@ const PROBE = [
   "ip link set lo up",
 ].join("\n");
 
-const WAY_OUT =
-  "run as root, allow user namespaces (sysctl user.max_user_namespaces, and on Ubuntu " +
-  "kernel.apparmor_restrict_unprivileged_userns=0), or start the container with --privileged";
-
 /**
  * Finds a way to isolate machines that works on this host, by trying each.
  *
@@ -108,7 +105,7 @@ export function requireLinux(platform: string): void {
  * @param refusals one text for each way that was tried
  */
 export function refusalMessage(refusals: readonly string[]): string {
-  return `rehearsal: this host does not allow isolated machines, got ${refusals.join(" and ")}; ${WAY_OUT}`;
+  return `rehearsal: this host does not allow isolated machines, got ${refusals.join(" and ")}; ${namespaceFix()}`;
 }
 
 async function refusalOf(mode: NamespaceMode): Promise<string | undefined> {

@@ -4,6 +4,7 @@ import {
   refusalMessage,
   requireLinux,
 } from "../../../../../tools/simulation/aws/account/namespace";
+import { namespaceFix } from "../../../../../tools/system/namespaces";
 
 describe("namespaceMode", () => {
   it("finds a way on this host, without a user namespace for root where it can", async () => {
@@ -36,12 +37,11 @@ describe("requireLinux", () => {
 });
 
 describe("refusalMessage", () => {
-  it("names each way with what refused it, and the way out, in one sentence", () => {
+  it("names each way with what refused it, and the fix", () => {
     expect(refusalMessage(['user namespaces: "unshare: unshare failed: Operation not permitted"'])).toBe(
       "rehearsal: this host does not allow isolated machines, " +
         'got user namespaces: "unshare: unshare failed: Operation not permitted"; ' +
-        "run as root, allow user namespaces (sysctl user.max_user_namespaces, and on Ubuntu " +
-        "kernel.apparmor_restrict_unprivileged_userns=0), or start the container with --privileged",
+        namespaceFix(),
     );
   });
 });
