@@ -117,6 +117,20 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
     ]);
   });
 
+  it("runs a task with a secret that AWS stores", async () => {
+    const script = "/opt/cdktf-mesos/launcher/bin/fetch-secrets";
+    // This comes first, because the launcher's own script would try the metadata address.
+    expect((await kept.shell(`npx cdktf-mesos ssh master-1 -- sudo cat ${script}`)).output).toContain(
+      "only-for-a-rehearsal",
+    );
+    await edit(
+      'taskName: "reader"',
+      'taskName: "reader", secrets: { A: TaskSecret.fromParameter("/a", { field: "b" }) }',
+    );
+
+    expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
+  });
+
   describeContainers(() => kept, edit);
 
   it("destroys everything, and leaves nothing", async () => {

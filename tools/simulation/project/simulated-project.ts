@@ -11,6 +11,7 @@ import { synthesize } from "../../stacks/synthesize";
 import { privateProgramsFolder } from "../../system/programs";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
+import { WITHOUT_AWS } from "../terraform/real-provider/loopback-aws";
 import { CALLS_FILE, RealProvider } from "../terraform/real-provider/real-provider";
 import { builderFolder, TerraformSandbox } from "../terraform/terraform-sandbox";
 import { startTestProvider } from "../aws/provider";
@@ -34,7 +35,8 @@ export interface SimulatedProjectOptions {
    */
   readonly context?: Readonly<Record<string, unknown>>;
   /**
-   * Called with a message when a connection of Terraform is refused, because its target is no machine of the account.
+   * Called with a message when a connection of Terraform is refused, because its target is no machine of the account, and when secrets
+   * are made up.
    *
    * @default - writes the message to standard error
    */
@@ -251,6 +253,7 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
         ...(!real && { aws: this.sandbox.inside(aws) }),
         null: this.sandbox.inside(none),
       }),
+      ...WITHOUT_AWS,
       ...real?.environment(this.sandbox.inside(real.server)),
       PATH: `${this.sandbox.programs}:${process.env.PATH}`,
       TERRAFORM_BINARY_NAME: "terraform",

@@ -56,6 +56,8 @@ connect_network() {
   ip link set lo up
   ip address add "$1/32" dev lo
   ip route add local default dev lo src "$1"
+  # the metadata address of EC2 has no owner here, whatever a task tries
+  ip route add prohibit 169.254.169.254 table local
 }
 
 main() {

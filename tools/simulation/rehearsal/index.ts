@@ -20,7 +20,7 @@ import type { ClusterOptions } from "./mesos/cluster";
 import { Clusters, Placement } from "./mesos/clusters";
 import { type Faults, planFaults } from "./mesos/faults";
 import { lackedForImages, NEEDS_ALL_USERS, OwnImages } from "./mesos/own-images";
-import { ADOPT_HOST } from "./node-stand-ins";
+import { ADOPT_HOST, FETCH_SECRETS } from "./node-stand-ins";
 import { OwnHosts } from "./own-hosts";
 import type { Forwarding } from "./ssh-server";
 
@@ -109,7 +109,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
       own.places.at(address, port) ?? bastions.at(address) ?? sshServerAt(address),
     addBastion: (address, user) => bastions.add(address, user),
     addHosts: (hosts) => own.add(hosts),
-    adoptHost: ADOPT_HOST,
+    ...{ adoptHost: ADOPT_HOST, fetchSecrets: FETCH_SECRETS },
     addCluster: (masters) => existing.add(masters),
     ...{ privateKeyFile, publicKey, images },
     machines: () => cloud.machines(),

@@ -13,6 +13,9 @@ const HOST_STAND_INS = path.join(__dirname, "host");
 /** Path on such a host of the script that makes it a node. */
 export const ADOPT_HOST = "/opt/cdktf-mesos/bin/adopt-host";
 
+/** Script that masters get instead of the one that reads secrets from AWS. */
+export const FETCH_SECRETS = path.join(__dirname, "launcher/bin/fetch-secrets");
+
 /** Lets deploys make a machine a node, and clean it again. Returns the program by which its scripts start and stop Mesos. */
 export function standInForHost({ root }: Pick<Machine, "root">, membership: Membership): StandIn {
   fs.cpSync(HOST_STAND_INS, root, { recursive: true });

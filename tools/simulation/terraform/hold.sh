@@ -11,6 +11,8 @@ main() {
 
   ip link set lo up
   ip route add local default dev lo
+  # the metadata address of EC2 has no owner here, whatever a script tries
+  ip route add prohibit 169.254.169.254 table local
   # a host may have no IPv6
   ip -6 route add local default dev lo 2>/dev/null || true
   while (($# > 1)); do

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { NamespaceMode } from "../aws/account/namespace";
+import { isOnPath } from "../../system/programs";
 import { findOriginal, findProgram } from "../../terminal/find-program";
 import { shellWord } from "../../terminal/shell-word";
 import { originalTerraform } from "../../terraform/provide-terraform";
@@ -29,7 +30,7 @@ export interface ProgramsOptions {
   readonly pluginCache?: string;
 }
 
-/** Writes `terraform`, which runs in the sandbox, and the SSH programs, which reach only the rehearsal's machines. */
+/** Writes `terraform` and `aws`, which run in the sandbox, and the SSH programs, which reach only the rehearsal's machines. */
 export function writePrograms(options: ProgramsOptions): void {
   const { folder, mode, holder, controlPort, dialPort, pluginCache } = options;
   const enter = (...namespaces: string[]) =>
@@ -64,6 +65,7 @@ export function writePrograms(options: ProgramsOptions): void {
   const scp = writeCopyProgram(path.join(folder, "inside"));
   write("terraform", originalTerraform(), "terraform.sh");
   for (const name of SSH_PROGRAMS) write(name, name === "scp" ? scp : findOriginal(name), "ssh.sh");
+  if (isOnPath("aws")) write("aws", findOriginal("aws"), "aws.sh");
 }
 
 /**

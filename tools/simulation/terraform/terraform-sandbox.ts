@@ -19,6 +19,7 @@ import { makeUpPasswords } from "./passwords";
 import { prepareConnections } from "./prepare-connections";
 import { Sandbox } from "./sandbox";
 import { keepStatesIn, type Stacks } from "./state-backend";
+import { fetchSecretsWith, hasStoredSecrets, MADE_UP_SECRETS } from "./stored-secrets";
 
 /** Options for running Terraform. */
 export interface TerraformSandboxOptions {
@@ -30,7 +31,14 @@ export interface TerraformSandboxOptions {
   readonly home: string;
   readonly account: Pick<
     SimulatedAccount,
-    "privateKeyFile" | "sshPorts" | "sshServerAt" | "addBastion" | "addCluster" | "addHosts" | "adoptHost"
+    | "privateKeyFile"
+    | "sshPorts"
+    | "sshServerAt"
+    | "addBastion"
+    | "addCluster"
+    | "addHosts"
+    | "adoptHost"
+    | "fetchSecrets"
   >;
   /** Addresses of servers that the providers need, or of the providers themselves, as `host:port`. */
   readonly providers: readonly string[];
@@ -48,7 +56,7 @@ export interface TerraformSandboxOptions {
    * @default - scripts find a builder themselves, inside the sandbox
    */
   readonly prepareImages?: (stacks: readonly Template[]) => Promise<void>;
-  /** Called with a message about a refused connection to an address without a machine. */
+  /** Called with a message about a refused connection to an address without a machine, or about made-up secrets. */
   readonly warn: (line: string) => void;
 }
 
@@ -114,12 +122,24 @@ export class TerraformSandbox {
   private answer(socket: Socket, address: string, port: number): boolean {
     const server = this.options.account.sshServerAt(address, port);
     server?.(socket);
-    const place = `${address}, port ${port}`;
-    if (server === undefined && !this.warned.has(place)) {
-      this.warned.add(place);
-      this.options.warn(`refused a connection to ${place}: no machine of this rehearsal has that address`);
-    }
+    if (server === undefined)
+      this.warnOnce(
+        `refused a connection to ${address}, port ${port}: no machine of this rehearsal has that address`,
+      );
     return server !== undefined;
+  }
+
+  private warnOnce(line: string): void {
+    if (!this.warned.has(line)) this.options.warn(line);
+    this.warned.add(line);
+  }
+
+  /** Keeps the masters from asking AWS. Each synth writes the launcher's own script again, also if the stack stays the same. */
+  private makeUpSecrets(folder: string, stack: Template = {}): void {
+    const { fetchSecrets } = this.options.account;
+    if (fetchSecrets === undefined) return;
+    fetchSecretsWith(fetchSecrets, folder);
+    if (hasStoredSecrets(stack)) this.warnOnce(MADE_UP_SECRETS);
   }
 
   private addressOf(name: string): string | undefined {
@@ -135,6 +155,7 @@ export class TerraformSandbox {
 
   private async prepare(folder: string, variables: Readonly<Record<string, string>>): Promise<string> {
     const stacks = readStacksAround(folder);
+    this.makeUpSecrets(folder, stacks.get(path.basename(folder)));
     const state = () => JSON.stringify([variables, ...stacks]);
     // Terraform is started several times for one deployment
     if (stacks.size === 0 || this.done.get(folder) === state()) return "";

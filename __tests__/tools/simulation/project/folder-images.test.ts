@@ -88,6 +88,15 @@ describe("images from folders", () => {
     await expect(call("podman", "push", "web")).rejects.toThrow("a rehearsal does not run 'podman push'");
   });
 
+  it("do not make the builder log in to Amazon ECR", async () => {
+    const name = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/web:1";
+    const stack = { locals: { ...STACK.locals, tasks: JSON.stringify({ docker: { name } }) } };
+
+    expect((await prepare({ stack })).slice(2)).toEqual([
+      expect.stringContaining("a rehearsal does not log in to Amazon ECR"),
+    ]);
+  });
+
   it("are only built where real images cannot run", async () => {
     expect((await prepare({ lacks: "root; use sudo" })).slice(1)).toEqual([
       "Their images are uploaded, but simulated ones run in their place: that needs root; use sudo.",

@@ -1,9 +1,13 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { App, TerraformLocal, TerraformStack } from "cdktf";
 
+import { scriptDirectory } from "../../../../lib/machine/script-directory";
+import { launcherFolder } from "../../../../lib/mesos/launcher-folder";
+import { METADATA_ADDRESS } from "../../../../tools/simulation/lab/metadata-service";
 import { leftBehind } from "../../../../tools/simulation/aws/account/leftovers";
 import {
   type RehearsedProject,
@@ -28,10 +32,15 @@ if (process.argv[2] === "wait") setInterval(() => undefined, 1000);
 /** Prints its home and the name servers that it would ask. */
 const TERRAFORM = '#!/bin/sh\necho "HOME=$HOME"\ncat /etc/resolv.conf\n';
 
+/** Prints the route that it would take to the metadata address. That sends nothing. */
+const AWS = `#!/bin/sh\nip route get ${METADATA_ADDRESS} 2>&1\n`;
+
 describe("RehearsedProject", () => {
   const { directory, remove } = temporaryDirectory();
   const source = join(directory, "source");
   const folder = join(directory, "rehearsal");
+  const { PATH } = process.env;
+  const warnings: string[] = [];
   let project: RehearsedProject;
 
   beforeAll(async () => {
@@ -41,11 +50,15 @@ describe("RehearsedProject", () => {
     process.env.TERRAFORM_BINARY_NAME = join(directory, "terraform");
     writeFileSync(process.env.TERRAFORM_BINARY_NAME, TERRAFORM, { mode: 0o755 });
     writeProjectWithCli(source, CLI);
-    project = await startRehearsedProject({ source, directory: folder });
+    mkdirSync(join(directory, "bin"));
+    writeFileSync(join(directory, "bin/aws"), AWS, { mode: 0o755 });
+    process.env.PATH = `${join(directory, "bin")}:${PATH}`;
+    project = await startRehearsedProject({ source, directory: folder, warn: (line) => warnings.push(line) });
   });
   afterAll(async () => {
     for (const name of ["AWS_PROFILE", "TF_LOG", "TF_VAR_access_key", "TERRAFORM_BINARY_NAME"])
       Reflect.deleteProperty(process.env, name);
+    process.env.PATH = PATH;
     await project.close();
     remove();
   });
@@ -90,6 +103,42 @@ describe("RehearsedProject", () => {
     expect(plan.output).toContain(`HOME=${join(folder, "home")}\nnameserver 127.0.0.1\n`);
   });
 
+  it("gives the programs of AWS no credentials, no server and no metadata address", () => {
+    const aws = (keys: object) =>
+      spawnSync("aws", ["s3", "ls"], { env: { ...project.variables(), ...keys }, encoding: "utf8" });
+
+    expect(project.variables()).toMatchObject({
+      AWS_EC2_METADATA_DISABLED: "true",
+      AWS_ENDPOINT_URL: "http://simulated-aws.test",
+      AWS_SHARED_CREDENTIALS_FILE: "/dev/null",
+    });
+    expect(aws({})).toMatchObject({ status: 1, stderr: expect.stringContaining("does not reach AWS") });
+    expect(aws({ AWS_ACCESS_KEY_ID: "made-up" }).stdout).toContain("Permission denied");
+  });
+
+  it("has the masters make up the secrets that AWS stores, after each synth", async () => {
+    const secret = { type: "REFERENCE", reference: { name: "ssm:/a", key: "password" } };
+    const definition = JSON.stringify({ command: { environment: { variables: [{ name: "A", secret }] } } });
+    writeFileSync(join(directory, "task.json"), definition);
+
+    for (let synths = 0; synths < 2; synths++) {
+      const app = new App({ outdir: join(project.project, "cdktf.out") });
+      const stack = new TerraformStack(app, "secrets");
+      const { path } = scriptDirectory(stack, "Files", launcherFolder());
+      new TerraformLocal(stack, "definition", definition);
+      app.synth();
+      await project.terraform("secrets", ["plan"]);
+
+      const script = join(app.outdir, "stacks/secrets", path, "bin/fetch-secrets");
+      // This comes first, because the launcher's own script must not run here.
+      expect(readFileSync(script, "utf8")).not.toContain(METADATA_ADDRESS);
+      expect(execFileSync(script, ["web", join(directory, "task.json")], { encoding: "utf8" })).toContain(
+        JSON.stringify({ type: "VALUE", value: { data: btoa("only-for-a-rehearsal") } }),
+      );
+    }
+    expect(warnings).toEqual([expect.stringContaining('have the value "only-for-a-rehearsal"')]);
+  });
+
   it("hands out the process, to send it a signal", async () => {
     const run = await project.cdktf(["wait"], {
       onStart: (child) => child.stdout?.once("data", () => child.kill("SIGTERM")),
@@ -121,6 +170,12 @@ describe("RehearsedProject", () => {
       { id: "i-2", name: "name-of-i-2", addresses: [] },
     ]);
     expect(project.orphans(["sock-shop"]).map(({ id }) => id)).toEqual(["i-1", "i-2"]);
+  });
+
+  it("has machines without a route to the metadata address", async () => {
+    const route = await project.account.machine("i-1")?.run(["ip", "route", "get", METADATA_ADDRESS]);
+
+    expect(route?.stderr).toContain("Permission denied");
   });
 
   it("leaves its key when it is closed, and nothing else, though a script outlives Terraform", async () => {

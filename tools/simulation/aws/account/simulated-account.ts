@@ -46,6 +46,8 @@ export interface SimulatedAccount {
   readonly images: ImageHost;
   /** Script on those machines that takes the place of the uploaded `adopt-host`; undefined if that itself can run. */
   readonly adoptHost?: string;
+  /** Script on this computer that takes the place of the launcher's `fetch-secrets`; undefined if the account answers that itself. */
+  readonly fetchSecrets?: string;
   /** The machines that run now. */
   machines(): MachineSummary[];
   /** The SSH server of the machine at an address, public or private, if there is one. Hosts of the user's own answer only on their port. */

@@ -23,6 +23,9 @@ export interface FolderImagesOptions {
 /** The image in the definition of a task, which is JSON inside the stack's JSON. */
 const IMAGE = /\\"docker\\":\{\\"name\\":\\"([\w./:@-]+)\\"/g;
 
+/** An image in a private registry of AWS. */
+const ECR = /^\d+\.dkr[.-]ecr[.-]/;
+
 /** Lets the stacks of a rehearsal or a lab build images from folders, and gets the images that these work with. */
 export class FolderImages {
   private builder?: Promise<string | undefined>;
@@ -64,7 +67,7 @@ export class FolderImages {
       offerSimulatedBuilder(this.folder);
       return undefined;
     }
-    this.endBuilder = await offerBuilder(builder, this.folder, env);
+    this.endBuilder = await offerBuilder(builder, this.folder, withoutMetadata(env));
     print(`Your Dockerfiles are built with ${builder}. To skip that, add --no-build.`);
     if (this.host.lacks === undefined) this.host.runFolderImages();
     else
@@ -79,9 +82,13 @@ export class FolderImages {
     const { print, env = process.env } = this.options;
     const archive = path.join(this.folder, "image.tar");
     try {
+      if (ECR.test(image))
+        throw new Error(
+          "a rehearsal does not log in to Amazon ECR; save the image, and give it with --image",
+        );
       this.host.check?.(image);
       print(`getting ${image} with ${builder}`);
-      await saveImage(builder, image, archive, env);
+      await saveImage(builder, image, archive, withoutMetadata(env));
       await this.host.add(archive, image);
     } catch (error) {
       print(`${image} cannot run here, so tasks that need it may fail: ${(error as Error).message}`);
@@ -96,4 +103,9 @@ function registryImages(stacks: string): string[] {
   const named = [...new Set([...stacks.matchAll(IMAGE)].map(([, image = ""]) => image))];
   const hasShop = named.some((image) => repositoryOf(image).startsWith("weaveworksdemos/"));
   return named.filter((image) => !isFolderImage(image) && !(hasShop && findImage(image) !== undefined));
+}
+
+/** A builder's credential helpers may be programs of AWS. */
+function withoutMetadata(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return { ...env, AWS_EC2_METADATA_DISABLED: "true" };
 }

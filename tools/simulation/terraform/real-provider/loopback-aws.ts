@@ -20,6 +20,19 @@ export function isSimulatedAws(name: string): boolean {
 }
 
 /**
+ * Environment variables with which the AWS CLI and the SDKs find no credentials, neither in files nor at the metadata address, and no
+ * server of AWS.
+ *
+ * @see https://docs.aws.amazon.com/sdkref/latest/guide/settings-reference.html
+ */
+export const WITHOUT_AWS = {
+  AWS_ENDPOINT_URL: `http://${SERVER}`,
+  AWS_CONFIG_FILE: "/dev/null",
+  AWS_SHARED_CREDENTIALS_FILE: "/dev/null",
+  AWS_EC2_METADATA_DISABLED: "true",
+} as const;
+
+/**
  * Environment variables with which the real provider asks the simulated AWS for every service, with keys that no account has.
  *
  * @param port where it listens in the sandbox
@@ -31,13 +44,11 @@ export function loopbackAwsEnvironment(
   const { NO_PROXY, no_proxy } = environment;
   const direct = [NO_PROXY || no_proxy, SERVER].filter(Boolean).join(",");
   return {
+    ...WITHOUT_AWS,
     AWS_ENDPOINT_URL: `http://${SERVER}:${port}`,
     AWS_ACCESS_KEY_ID: "rehearsal",
     AWS_SECRET_ACCESS_KEY: "rehearsal",
     AWS_REGION: usualRegion(environment),
-    AWS_CONFIG_FILE: "/dev/null",
-    AWS_SHARED_CREDENTIALS_FILE: "/dev/null",
-    AWS_EC2_METADATA_DISABLED: "true",
     NO_PROXY: direct,
     no_proxy: direct,
   };
