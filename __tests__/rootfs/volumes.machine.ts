@@ -142,6 +142,22 @@ describe("volumes", () => {
     expect(sandbox.read("run/cdktf-mesos-volumes.env")).toContain(";shared-volume-db@nas:1;volume-db@nas:1");
   });
 
+  it("deletes no data that another stack has taken over", async () => {
+    const release = (...owner: string[]) =>
+      sandbox.node("volumes", "release", "volume-db@nas", folder, "delete", ...owner);
+    sandbox.command("curl", "exit 7");
+    await sandbox.node("volumes", "create", folder, "empty", "old");
+    sandbox.write("volumes/home/db/data/rows", "");
+    await sandbox.node("volumes", "create", folder, "kept", "new");
+
+    // The state of an earlier release has no owner.
+    for (const owner of [["old"], []])
+      expect(await release(...owner)).toMatchObject({ code: 0, stdout: "taken\n" });
+    expect(existsSync(`${folder}/data/rows`)).toBe(true);
+    expect(await release("new")).toMatchObject({ code: 0, stdout: "" });
+    expect(existsSync(folder)).toBe(false);
+  });
+
   it("deletes data only when a stopped task has ended, and does not wait for one that has yet to be updated", async () => {
     const tasks = [
       { id: "db-1", resources: { "volume-db@nas": 1 } },
@@ -358,5 +374,10 @@ describe("scripts around volumes", () => {
         fate,
       ]),
     );
+    sandbox.command("sudo", "[[ ${*: -1} == old ]] && echo taken");
+    expect(await release("delete", { VOLUME_OWNER: "old" })).toMatchObject({
+      code: 0,
+      stderr: "The volume db on nas stays as it is, because another stack has taken it over.\n",
+    });
   });
 });

@@ -142,8 +142,14 @@ describe("a volume on a host of your own", () => {
       depends_on: expect.arrayContaining(["terraform_data.Mesos_Volumes_data_Record"]),
       for_each: {
         data: { machine: `${NAS}/${NAS}`, folder: `${FOLDER}/data`, fate: "keep" },
-        cache: { machine: `${OTHER}/${OTHER}`, folder: `${FOLDER}/cache`, fate: "delete" },
+        cache: {
+          machine: `${OTHER}/${OTHER}`,
+          folder: `${FOLDER}/cache`,
+          fate: "delete",
+          owner: "${terraform_data.Mesos_Volumes_cache_Record.id}",
+        },
       },
+      input: { owner: "${each.value.owner}" },
     });
     expect(JSON.stringify(all.Mesos_Volumes_Removal)).toContain('"KEPT_VOLUMES":"data"');
     expect(all.Mesos_Volumes_Kept?.for_each).toEqual({
@@ -154,8 +160,12 @@ describe("a volume on a host of your own", () => {
     // a new value there would release the volumes of a live cluster, and delete those that may go
     expect(all.Mesos_Volumes_Removal).not.toHaveProperty("triggers_replace");
     expect(all.Db?.triggers).toMatchObject({ volume_host: NAS });
-    expect(JSON.stringify(all.Mesos_Volumes_data_Record)).toContain(`volumes create ${FOLDER}/data empty"`);
-    expect(JSON.stringify(all.Mesos_Volumes_cache_Record)).toContain(`volumes create ${FOLDER}/cache kept"`);
+    expect(JSON.stringify(all.Mesos_Volumes_data_Record)).toContain(
+      `volumes create ${FOLDER}/data empty \${self.id}"`,
+    );
+    expect(JSON.stringify(all.Mesos_Volumes_cache_Record)).toContain(
+      `volumes create ${FOLDER}/cache kept \${self.id}"`,
+    );
     expect(all["Mesos_Volumes_Host-nashomearpa_Offer"]?.depends_on).toContain(
       "terraform_data.Mesos_Volumes_Removal",
     );

@@ -22,7 +22,11 @@ export class HostVolumes extends Volumes {
     id: string,
     private readonly props: HostVolumesProps,
   ) {
-    super(cluster, id, props, { GONE_HOSTS: props.gone.join(" ") });
+    super(cluster, id, props, {
+      GONE_HOSTS: props.gone.join(" "),
+      VOLUME_OWNER: '${try(self.output.owner, "")}',
+    });
+    this.removal.addOverride("input.owner", "${each.value.owner}");
   }
 
   /** @throws ValidationError when the name is not valid or is taken, or the host is no agent */
@@ -37,13 +41,21 @@ export class HostVolumes extends Volumes {
 
     const record = new TerraformData(volume, "Record", {
       dependsOn: [agent.scripts],
-      provisioners: agent.run(`create ${folder} ${firstData(props)}`),
+      provisioners: agent.run(`create ${folder} ${firstData(props)} \${self.id}`),
     });
     keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
     agent.add(volume);
     const mayGo = props.deleteOnRemoval === true;
     const kept = `The data of the volume ${name} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}\n`;
-    this.register({ volume, machine, record, fate: mayGo ? "delete" : "keep", kept: mayGo ? "" : kept });
+    const owner = record.getStringAttribute("id");
+    this.register({
+      volume,
+      machine,
+      record,
+      owner,
+      fate: mayGo ? "delete" : "keep",
+      kept: mayGo ? "" : kept,
+    });
     return volume;
   }
 

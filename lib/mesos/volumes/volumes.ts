@@ -35,6 +35,8 @@ export interface RegisteredVolume {
   readonly kept: string;
   /** A changed value releases the volume from its agent. */
   readonly mount?: string;
+  /** The id by which its agent knows who has it, if another stack could take it over. */
+  readonly owner?: string;
   /** More members of its entry in the output. */
   readonly facts?: Readonly<Record<string, unknown>>;
 }
@@ -60,7 +62,8 @@ export abstract class Volumes extends Construct {
     protected readonly cluster: Construct,
     id: string,
     private readonly common: VolumesProps,
-    private readonly environment: { readonly GONE_HOSTS: string } | { readonly ON_AWS: string },
+    private readonly environment:
+      { readonly GONE_HOSTS: string; readonly VOLUME_OWNER: string } | { readonly ON_AWS: string },
   ) {
     super(cluster, id);
     this.removal = this.createRemoval();
@@ -139,9 +142,9 @@ export abstract class Volumes extends Construct {
       },
       dependsOn: ready,
     });
-    this.forEachVolume(removal, ({ volume: { _place: place }, machine, fate, mount }) => ({
+    this.forEachVolume(removal, ({ volume: { _place: place }, machine, fate, mount, owner }) => ({
       ...{ machine: machineList([machine]), resource: place.resource, folder: place.folder },
-      ...{ fate, mount },
+      ...{ fate, mount, owner },
     }));
     return removal;
   }
