@@ -2,7 +2,7 @@ import { join } from "node:path";
 
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { type App, LocalBackend, TerraformStack } from "cdktf";
+import { type App, LocalBackend, type TerraformResource, TerraformStack } from "cdktf";
 
 import { LoadBalancer, MesosCluster, MesosTask, NatGateways, Network } from "../../lib";
 import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
@@ -11,6 +11,9 @@ import { rehearsedTerraform } from "./rehearsed-terraform";
 
 /** Not the default: nothing else of ours may assume where the launcher is. */
 const DIRECTORY = "/srv/mesos";
+
+/** The time of each plan. */
+const FAST_CLOCK = "20990101000000";
 
 const STACKS = ["network", "cluster", "balancer", "shop", "blog"];
 
@@ -25,7 +28,8 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
     return stack;
   }
 
-  it("are deployed one after the other, have nothing to do a second time, and are destroyed", async () => {
+  /** @param homes the stack of each task */
+  function declare(homes: Record<string, string>): void {
     terraform.project.synth((app) => {
       const stack = (name: string) => stackOf(app, name);
       const ssh = { privateKeyFile: terraform.rehearsal.privateKeyFile, port: terraform.rehearsal.sshPort };
@@ -44,22 +48,27 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
       });
       new LoadBalancer(stack("balancer"), "Balancer", { cluster, port: 80, cidrs: ["198.51.100.0/24"] });
       const { clusterName, masters, masterUrl, masterRoleArn } = cluster;
-      for (const taskName of ["shop", "blog"]) {
-        const tasks = stack(taskName);
-        new MesosTask(tasks, "Web", {
-          cluster: MesosCluster.fromAttributes(tasks, "Cluster", {
-            clusterName,
-            masters,
-            masterUrl,
-            masterRoleArn,
-            ssh,
-            directory: DIRECTORY,
-          }),
-          taskName,
-          image: "redis:6.0.17-alpine",
-        });
+      for (const name of ["shop", "blog"]) {
+        const tasks = stack(name);
+        const attributes = { clusterName, masters, masterUrl, masterRoleArn, ssh, directory: DIRECTORY };
+        const imported = MesosCluster.fromAttributes(tasks, "Cluster", attributes);
+        for (const taskName of Object.keys(homes).filter((task) => homes[task] === name)) {
+          const task = new MesosTask(tasks, taskName, {
+            cluster: imported,
+            taskName,
+            image: "redis:6.0.17-alpine",
+          });
+          (task.node.findChild("Resource") as TerraformResource).addOverride(
+            "triggers.generation",
+            FAST_CLOCK,
+          );
+        }
       }
     });
+  }
+
+  it("are deployed one after the other, and have nothing to do a second time", async () => {
+    declare({ shop: "shop", blog: "blog" });
 
     for (const name of STACKS) expect(await terraform.project.stack(name).apply()).toMatchObject({ code: 0 });
     for (const name of STACKS) {
@@ -70,10 +79,33 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
       "blog-1 TASK_RUNNING",
       "shop-1 TASK_RUNNING",
     ]);
+  });
+
+  it("take the generations of tasks from the masters, and not from a fast clock", () => {
+    expect(terraform.rehearsal.placements().filter(({ task }) => task.endsWith(FAST_CLOCK))).toEqual([]);
+  });
+
+  it("swap their tasks, which keep running", async () => {
+    const before = terraform.rehearsal.placements();
+    declare({ shop: "blog", blog: "shop" });
+
+    for (const [name, says] of [
+      ["shop", "shop stays until you deploy the stack blog"],
+      ["blog", "blog stays, because the stack shop has it now"],
+    ] as const) {
+      expect(await terraform.project.stack(name).apply()).toMatchObject({
+        code: 0,
+        output: expect.stringContaining(says),
+      });
+      expect(terraform.rehearsal.placements()).toEqual(before);
+    }
+  });
+
+  it("are destroyed, each with the task that it has now", async () => {
     for (const name of [...STACKS].reverse()) {
       expect(await terraform.project.stack(name).destroy()).toMatchObject({ code: 0 });
       if (name !== "blog") continue;
-      expect(terraform.rehearsal.placements()).toMatchObject([{ task: expect.stringMatching(/^shop-1-/) }]);
+      expect(terraform.rehearsal.placements()).toMatchObject([{ task: expect.stringMatching(/^blog-1-/) }]);
     }
     expect(terraform.project.cloud.objects()).toEqual([]);
   });
