@@ -206,6 +206,8 @@ export default tseslint.config(
     rules: {
       "max-lines-per-function": ["error", { max: 45, skipBlankLines: true, skipComments: true }],
       "no-console": "error",
+      // `addProperties` needs an interface with the name of its class.
+      "@typescript-eslint/no-unsafe-declaration-merging": "off",
       "no-restricted-properties": [
         "error",
         {

@@ -43,6 +43,11 @@ const publicTypes = exported.filter(
     publicNames.includes(statement.name?.text ?? ""),
 );
 
+/** Whether it is an interface with more properties of a class, which has the documentation for both. */
+function addsToClass(node: ts.Node): boolean {
+  return ts.isInterfaceDeclaration(node) && typeof Reflect.get(api, node.name.text) === "function";
+}
+
 function hasDoc(node: ts.Node): boolean {
   return ts.getJSDocCommentsAndTags(node).length > 0;
 }
@@ -72,6 +77,7 @@ function visibleMembers(declaration: Documented): (ts.Declaration & { readonly n
   return [...declaration.members].filter(
     (member) =>
       !ts.isConstructorDeclaration(member) &&
+      !member.name?.getText().startsWith("#") &&
       !(ts.getCombinedModifierFlags(member) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) &&
       !documentedElsewhere.includes(member.name?.getText() ?? ""),
   );
@@ -174,7 +180,7 @@ describe("the public API", () => {
       "WeaveNetwork",
       "WeaveNetworkProps",
     ]);
-    expect(publicTypes).toHaveLength(publicNames.length);
+    expect(publicTypes.filter((type) => !addsToClass(type))).toHaveLength(publicNames.length);
   });
 
   it("has these classes and enums when it runs", () => {
@@ -238,6 +244,6 @@ describe("the public API", () => {
 describe("everything exported", () => {
   it("says what it is, also where it is for the library only", () => {
     expect(exported.length).toBeGreaterThan(80);
-    expect(exported.filter((statement) => !hasDoc(statement)).map(where)).toEqual([]);
+    expect(exported.filter((one) => !hasDoc(one) && !addsToClass(one)).map(where)).toEqual([]);
   });
 });

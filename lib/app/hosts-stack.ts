@@ -60,33 +60,33 @@ export class HostsStack extends TerraformStack {
       router: hasShopRoutes(settings, defaultsVersion) ? SHOP_ROUTER : undefined,
       rebootHours: settings.rebootHours || undefined,
       agentResources: agentResources(settings),
-      weave: this.createWeave(settings),
+      weave: this.#createWeave(settings),
       ssh: { user, ...variables.ssh, ...bastionAccess(bastion) },
       clusterSecret: variables.clusterSecret,
       registryAuth: variables.registryAuth,
       registryAuthVersion: settings.registryAuthVersion,
     });
-    this.openShop(cluster, settings, variables.shopCidrs);
+    this.#openShop(cluster, settings, variables.shopCidrs);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
     prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
-    this.addOutputs(cluster, hosts);
+    this.#addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
   }
 
-  private createWeave(settings: Settings): WeaveNetwork | undefined {
+  #createWeave(settings: Settings): WeaveNetwork | undefined {
     if (defaultSettings(settings).includes("weaveRange")) return undefined;
     return new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange, mtu: HOST_MTU });
   }
 
-  private openShop(cluster: HostCluster, settings: Settings, cidrs: string[]): void {
+  #openShop(cluster: HostCluster, settings: Settings, cidrs: string[]): void {
     cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop");
     if (hasShopRoutes(settings, cluster._launcher.defaultsVersion))
       cluster.allowToAgents("ShopHttps", SHOP_HTTPS_PORT, cidrs, "routes over HTTPS");
   }
 
-  private addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {
+  #addOutputs(cluster: HostCluster, { firewall }: HostSettings): void {
     const urls = [...new Set(cluster.agents.map(({ host }) => `http://${host}`))];
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
     if (firewall !== false) return;

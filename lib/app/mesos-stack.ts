@@ -113,22 +113,22 @@ export class MesosStack extends TerraformStack {
     new CostReport(this, "Costs", { region: variables.region, monthlyBudget, failSynth });
 
     const versioned = { ...settings, defaultsVersion };
-    const cluster = this.createCluster(versioned, artifacts, variables, { network, bastion, outbound });
+    const cluster = this.#createCluster(versioned, artifacts, variables, { network, bastion, outbound });
     addGroups(cluster, groups);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
     prepareMonitoring(cluster, settings);
     tagScaledMachines(this, tags);
     addClusterOutputs(this, cluster, settings, variables, bastion);
-    const urls = this.openShop(cluster, settings, variables.shopCidrs);
+    const urls = this.#openShop(cluster, settings, variables.shopCidrs);
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
-    const record = this.record(cluster, settings, deployed, network);
+    const record = this.#record(cluster, settings, deployed, network);
     keepRegion(this, record, live.region);
     keepSshUser(record, settings.machineSystem, live);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables.privateKeyFile, record));
   }
 
   /** Records the settings, and stops plans that a live cluster would not survive. */
-  private record(
+  #record(
     cluster: MesosCluster,
     settings: Settings,
     deployed: DeployedSettings,
@@ -143,7 +143,7 @@ export class MesosStack extends TerraformStack {
     return recordDefaults(record, settings, cluster);
   }
 
-  private createNetwork({ clusterName, clusterZones = "", flowLogDays }: Settings): INetwork {
+  #createNetwork({ clusterName, clusterZones = "", flowLogDays }: Settings): INetwork {
     return new Network(this, "Network", {
       networkName: clusterName,
       availabilityZones: readZones(clusterZones),
@@ -151,7 +151,7 @@ export class MesosStack extends TerraformStack {
     });
   }
 
-  private createCluster(
+  #createCluster(
     settings: Settings & { readonly defaultsVersion: DefaultsVersion },
     artifacts: ArtifactSettings,
     variables: Variables,
@@ -172,7 +172,7 @@ export class MesosStack extends TerraformStack {
       weave: defaultSettings(settings).includes("weaveRange")
         ? undefined
         : new WeaveNetwork(this, "Weave", { ipRange: settings.weaveRange }),
-      network: network === undefined ? this.createNetwork(settings) : importNetwork(this, network),
+      network: network === undefined ? this.#createNetwork(settings) : importNetwork(this, network),
       keyName: variables.keyName,
       ssh: { ...variables.ssh, ...bastionAccess(bastion) },
       adminCidrs: variables.adminCidrs,
@@ -185,7 +185,7 @@ export class MesosStack extends TerraformStack {
   }
 
   /** Lets shop_cidrs reach the shop: its load balancer if there is one, else every agent. */
-  private openShop(cluster: MesosCluster, settings: Settings, cidrs: string[]): string[] {
+  #openShop(cluster: MesosCluster, settings: Settings, cidrs: string[]): string[] {
     cluster._launcher.servedPorts.add(SHOP_PORT);
     if (!settings.loadBalancer) {
       cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop from shop_cidrs");

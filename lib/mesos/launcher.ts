@@ -246,6 +246,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.props.clusterName;
   }
 
+  /** Number of agents, with those of groups, if it is known. Those that AWS scales do not count. */
+  public get agentCount(): number | undefined {
+    return this.agents.members?.length ?? this.agents.count;
+  }
+
   /** Whether the agents have IAM roles, which can get rights. */
   public get hasAgentRoles(): boolean {
     return (this.props.agentRoleArns?.() ?? []).length > 0;

@@ -6,6 +6,7 @@ import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { validateCidrs } from "../network/cidr-checks";
+import { EACH_AGENT, ROUTERS } from "../private/added-members";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { tags } from "../private/tags";
@@ -99,7 +100,7 @@ export class LoadBalancer extends Construct {
     if (leadsToRouters(props)) {
       const { vpcCidr, secondaryCidrs = [] } = cluster.network;
       const isPlain = props.certificateArn === undefined;
-      cluster._routers.putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
+      cluster[ROUTERS].putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
     }
     const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
     this.allowFromNetworks(parts);
@@ -137,7 +138,7 @@ export class LoadBalancer extends Construct {
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
-    cluster._eachAgent(
+    cluster[EACH_AGENT](
       ({ instanceId }, number) =>
         new AwsTargetGroupAttachment(this, `Agent${number}`, {
           targetGroupArn: arn,
@@ -183,7 +184,7 @@ export class LoadBalancer extends Construct {
 const [{ port: ROUTER_HTTP }, { port: ROUTER_HTTPS }] = ROUTER_PORTS;
 
 function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
-  return cluster._routers.options !== undefined && port === ROUTER_HTTP;
+  return cluster[ROUTERS].options !== undefined && port === ROUTER_HTTP;
 }
 
 const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
@@ -203,7 +204,7 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
     );
   }
   validateOpenPort(scope, props.port, SSH_PORT);
-  if (cluster._routers.options !== undefined && props.port === ROUTER_HTTPS) {
+  if (cluster[ROUTERS].options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(
       scope,
       `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,

@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import type { MachineSize } from "../machine/instance-type";
 import { validateCidrs } from "../network/cidr-checks";
 import type { INetwork } from "../network/i-network";
+import { addProperties, ALLOW_OUTBOUND, EACH_AGENT, NODES, ROUTERS } from "../private/added-members";
 import { refuseErroredState } from "../private/errored-state";
 import { validateIdentifier } from "../private/identifier";
 import { ownDependencies } from "../private/own-dependencies";
@@ -91,12 +92,6 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * The role may read the secrets that tasks use, and list machines if there is a group that AWS scales.
    */
   public readonly masterRoleArn: string;
-  /**
-   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others.
-   *
-   * The roles may pull the images of tasks from Amazon ECR.
-   */
-  public readonly agentRoleArns: string[];
   /** Id of the masters' security group, for use in the rules of other groups. Add no rules to this group itself. */
   public readonly masterSecurityGroupId: string;
   /** Id of the agents' security group, for use in the rules of other groups. To open a port, call `allowToAgents`. */
@@ -112,13 +107,14 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public readonly _routers: Routers;
-  private readonly firewall: Firewall;
-  private readonly nodes: Nodes;
-  private readonly join: Join;
-  private readonly volumes: CloudVolumes;
-  private readonly groups: AgentKind[] = [];
-  private readonly visitors: ((agent: MesosHost, number: number, key: string) => void)[] = [];
+  public readonly [ROUTERS]: Routers;
+  /** @internal */
+  public readonly [NODES]: Nodes;
+  readonly #firewall: Firewall;
+  readonly #join: Join;
+  readonly #volumes: CloudVolumes;
+  readonly #groups: AgentKind[] = [];
+  readonly #visitors: ((agent: MesosHost, number: number, key: string) => void)[] = [];
 
   constructor(scope: Construct, id: string, props: MesosClusterProps) {
     super(scope, id);
@@ -128,13 +124,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
 
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
-    this.firewall = createFirewall(this, props, plan);
-    const { groupIds } = this.firewall;
+    this.#firewall = createFirewall(this, props, plan);
+    const { groupIds } = this.#firewall;
     keepWeaveRange(this, plan.weave.ipRange);
-    const checks = createChecks(this, props, plan, this.firewall);
-    this.nodes = new Nodes(this, { plan, options: props, securityGroupIds: groupIds, dependsOn: checks });
-    this.nodes.addAgents("Agents", { instanceType: agentType, count, resources });
-    const { masters, agents, agentAddresses } = this.nodes;
+    const checks = createChecks(this, props, plan, this.#firewall);
+    this[NODES] = new Nodes(this, { plan, options: props, securityGroupIds: groupIds, dependsOn: checks });
+    this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
+    const { masters, agents, agentAddresses } = this[NODES];
 
     this.clusterName = props.clusterName;
     this.network = props.network;
@@ -142,7 +138,6 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.masters = masters.hosts;
     this.masterAddresses = addressesOf(plan);
     this.masterRoleArn = masters.roleArn;
-    this.agentRoleArns = this.nodes.agentRoleArns;
     this.masterSecurityGroupId = groupIds.masters;
     this.agents = agents;
     this.agentAddresses = agentAddresses;
@@ -151,23 +146,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.sshUser = ssh.user;
     this._givenArtifacts = props.artifacts ?? {};
 
-    this.join = this.createJoin(props, plan, privateKey, checks);
-    this.ready = [this.join.ready];
-    this.volumes = this.createVolumes(props, plan, privateKey);
-    this._routers = this.createRouters(props, plan);
-    this._launcher = this.createLauncher(props, plan);
+    this.#join = this.#createJoin(props, plan, privateKey, checks);
+    this.ready = [this.#join.ready];
+    this.#volumes = this.#createVolumes(props, plan, privateKey);
+    this[ROUTERS] = this.#createRouters(props, plan);
+    this._launcher = this.#createLauncher(props, plan);
     keepClusterRegion(this, props.network);
-    waitFor(privateKey, [this, props.network], this.volumes.report);
-  }
-
-  /** Version of the defaults for tasks on this cluster. */
-  public get defaultsVersion(): DefaultsVersion | undefined {
-    return this._launcher.defaultsVersion;
-  }
-
-  /** Number of agents, with those of groups. */
-  public get agentCount(): number | undefined {
-    return this.agents.length;
+    waitFor(privateKey, [this, props.network], this.#volumes.report);
   }
 
   /**
@@ -182,7 +167,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.taskNames);
-    const hosts = this.nodes.addAgents(groupName, {
+    const hosts = this[NODES].addAgents(groupName, {
       instanceType: agentType,
       count,
       resources,
@@ -190,13 +175,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
       ...others,
     });
     const first = this.agents.length - hosts.length;
-    const added = this.agentsFrom(first);
+    const added = this.#agentsFrom(first);
     for (const [index, [key, host]] of [...added].entries()) {
-      for (const visit of this.visitors) visit(host, first + index + 1, key);
+      for (const visit of this.#visitors) visit(host, first + index + 1, key);
     }
-    this.groups.push({ group: groupName, count, resources });
-    this.join.addAgents(groupName, hosts);
-    this._routers.install(added);
+    this.#groups.push({ group: groupName, count, resources });
+    this.#join.addAgents(groupName, hosts);
+    this[ROUTERS].install(added);
   }
 
   /**
@@ -217,19 +202,19 @@ export class MesosCluster extends Construct implements IMesosCluster {
     const plan = planScalingGroup(this, groupName, props);
     const { agentType, count, maxCount, resources, ...others } = plan;
     refuseLateGroup(this, groupName, this._launcher.taskNames);
-    const name = this.nodes.addScalingGroup(groupName, {
+    const name = this[NODES].addScalingGroup(groupName, {
       instanceType: agentType,
       minCount: count,
       maxCount,
       ...others,
       // A replica of what every agent serves would be missing on one of the others.
       offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
-      passwords: this.join.handed("agent"),
+      passwords: this.#join.handed("agent"),
       files: leanAgentArchive(),
-      reach: this.join.masters,
+      reach: this.#join.masters,
     });
-    this.join.acceptMore();
-    this.groups.push({ group: groupName, count, maxCount, resources });
+    this.#join.acceptMore();
+    this.#groups.push({ group: groupName, count, maxCount, resources });
     return name;
   }
 
@@ -242,7 +227,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
     warnOfUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
-    return this.volumes.add(volumeName, props);
+    return this.#volumes.add(volumeName, props);
   }
 
   /**
@@ -251,17 +236,9 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public _eachAgent(visit: (agent: MesosHost, number: number, key: string) => void): void {
-    [...this.agentsFrom(0)].forEach(([key, agent], index) => visit(agent, index + 1, key));
-    this.visitors.push(visit);
-  }
-
-  /**
-   * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
-   * `cdktf-mesos renew` replaces them.
-   */
-  public get outdatedMachines(): string[] {
-    return outdatedMachines(this.nodes.machines, this.nodes.outdatedInGroups);
+  public [EACH_AGENT](visit: (agent: MesosHost, number: number, key: string) => void): void {
+    [...this.#agentsFrom(0)].forEach(([key, agent], index) => visit(agent, index + 1, key));
+    this.#visitors.push(visit);
   }
 
   /**
@@ -277,10 +254,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, "id", id);
-    validateOpenPort(this, port, this.firewall.sshPort);
+    validateOpenPort(this, port, this.#firewall.sshPort);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
-    this.firewall.allowFromCidrs("agents", id, port, cidrs, why);
+    this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
   }
 
   /**
@@ -295,10 +272,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowGroupToAgents(id: string, port: number, securityGroupId: string, why: string): void {
     validateRuleId(this, "id", id);
-    validateOpenPort(this, port, this.firewall.sshPort);
+    validateOpenPort(this, port, this.#firewall.sshPort);
     validateIdentifier(this, "securityGroupId", securityGroupId);
     validateDescription(this, "why", why);
-    this.firewall.allowFromGroup("agents", id, port, securityGroupId, why);
+    this.#firewall.allowFromGroup("agents", id, port, securityGroupId, why);
   }
 
   /**
@@ -306,47 +283,47 @@ export class MesosCluster extends Construct implements IMesosCluster {
    *
    * @internal
    */
-  public _allowOutbound(port: number, why: string): void {
+  public [ALLOW_OUTBOUND](port: number, why: string): void {
     const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules: [] };
     const outbound = this.node.tryFindChild("Outbound") ?? new Outbound(this, "Outbound", props);
     (outbound as Outbound).allowPort(port, why);
   }
 
-  private createVolumes(
+  #createVolumes(
     { clusterName, forget = false }: MesosClusterProps,
     { ssh }: ClusterPlan,
     first: TerraformData,
   ): CloudVolumes {
-    const [ready, agents] = [this.ready, this.nodes.cloudAgents];
+    const [ready, agents] = [this.ready, this[NODES].cloudAgents];
     return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
   }
 
-  private createRouters(
+  #createRouters(
     { clusterName, router, image, forget = false }: MesosClusterProps,
     { ssh }: ClusterPlan,
   ): Routers {
     const routers = new Routers(this, "Routers", {
-      ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.join },
+      ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.#join },
       environment: { ON_AWS: "yes" },
       hasPlainImage: image?._isKnown ?? true,
       scaledGroups: () =>
-        this.groups.flatMap(({ group, maxCount }) =>
+        this.#groups.flatMap(({ group, maxCount }) =>
           maxCount === undefined ? [] : groupResource(group as string),
         ),
     });
-    openRouters(this, routers, this.firewall);
-    openPublishedPorts(this, routers, this.firewall);
-    routers.install(this.agentsFrom(0));
+    openRouters(this, routers, this.#firewall);
+    openPublishedPorts(this, routers, this.#firewall);
+    routers.install(this.#agentsFrom(0));
     return routers;
   }
 
   /** The agents from an index on, by keys that do not depend on other groups. */
-  private agentsFrom(first: number): Map<string, MesosHost> {
-    const members = this.nodes.members.slice(first);
+  #agentsFrom(first: number): Map<string, MesosHost> {
+    const members = this[NODES].members.slice(first);
     return new Map(members.map(({ key }, index) => [key, this.agents[first + index] as MesosHost]));
   }
 
-  private createJoin(
+  #createJoin(
     options: MesosClusterProps,
     { ssh, startTimeoutSec, rebootHours }: ClusterPlan,
     privateKey: TerraformData,
@@ -356,18 +333,18 @@ export class MesosCluster extends Construct implements IMesosCluster {
       clusterName: this.clusterName,
       masters: this.masters,
       agents: this.agents,
-      machines: this.nodes.machines,
+      machines: this[NODES].machines,
       agentAddresses: this.agentAddresses,
       ssh,
       privateKey,
       options,
       startTimeoutSec,
       rebootHours,
-      reach: [...checks, ...this.nodes.masters.reach],
+      reach: [...checks, ...this[NODES].masters.reach],
     });
   }
 
-  private createLauncher(
+  #createLauncher(
     options: MesosClusterProps,
     { ssh, masterType, agentCount, agentResources, rebootHours }: ClusterPlan,
   ): Launcher {
@@ -380,26 +357,55 @@ export class MesosCluster extends Construct implements IMesosCluster {
       options,
       mirror: options.artifactMirror,
       // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
-      reach: [...this.ready, this.volumes.removal, this._routers.removal, ...outbound],
-      routers: this._routers,
+      reach: [...this.ready, this.#volumes.removal, this[ROUTERS].removal, ...outbound],
+      routers: this[ROUTERS],
       machines: {
         agents: this.agents,
         addresses: () => [...this.masterAddresses, ...this.agentAddresses],
-        outdated: this.outdatedMachines,
+        outdated: outdatedIn(this[NODES]),
         rebootHours,
       },
       agents: {
         count: agentCount,
         resources: agentResources,
         ports: AGENT_PORTS,
-        members: this.nodes.members,
-        groups: this.groups,
+        members: this[NODES].members,
+        groups: this.#groups,
       },
       masterType,
       masterRoleArn: this.masterRoleArn,
-      agentRoleArns: (group) => this.nodes.rolesOf(group),
+      agentRoleArns: (group) => this[NODES].rolesOf(group),
     });
   }
+}
+
+export interface MesosCluster {
+  /** Version of the defaults for tasks on this cluster. */
+  readonly defaultsVersion: DefaultsVersion | undefined;
+  /** Number of agents, with those of groups. */
+  readonly agentCount: number | undefined;
+  /**
+   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others.
+   *
+   * The roles may pull the images of tasks from Amazon ECR.
+   */
+  readonly agentRoleArns: string[];
+  /**
+   * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
+   * `cdktf-mesos renew` replaces them.
+   */
+  readonly outdatedMachines: string[];
+}
+
+addProperties(MesosCluster, {
+  defaultsVersion: (cluster) => cluster._launcher.defaultsVersion,
+  agentCount: (cluster) => cluster.agents.length,
+  agentRoleArns: (cluster) => cluster[NODES].agentRoleArns,
+  outdatedMachines: (cluster) => outdatedIn(cluster[NODES]),
+});
+
+function outdatedIn({ machines, outdatedInGroups }: Nodes): string[] {
+  return outdatedMachines(machines, outdatedInGroups);
 }
 
 /** Private addresses of the masters. */

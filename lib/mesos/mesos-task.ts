@@ -24,13 +24,12 @@ import { type Forwarding, forwardings, listenedPorts } from "./task-properties/p
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { Launcher } from "./launcher";
+import { addProperties, PUBLISHED } from "../private/added-members";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
   /** Name of the task. */
   public readonly taskName: string;
-  /** Name in DNS under which other tasks reach all replicas: `<taskName>.mesos-executeinstance.weave.local`. */
-  public readonly hostName: string;
   /**
    * Image of the task.
    *
@@ -42,10 +41,10 @@ export class MesosTask extends Construct {
    *
    * @internal
    */
-  public readonly _published: readonly Forwarding[];
+  public readonly [PUBLISHED]: readonly Forwarding[];
 
   /** Every port it listens on. */
-  private readonly listens: readonly number[];
+  readonly #listens: readonly number[];
 
   constructor(scope: Construct, id: string, props: MesosTaskProps) {
     super(scope, id);
@@ -58,10 +57,9 @@ export class MesosTask extends Construct {
     const upload = routeUpload(spec);
     const routes = upload && renderDefinitions(this, [upload]);
     this.taskName = props.taskName;
-    this.hostName = `${props.taskName}.${TASK_DOMAIN}`;
     this._image = spec.image;
-    this.listens = listenedPorts(spec);
-    this._published = forwardings(spec);
+    this.#listens = listenedPorts(spec);
+    this[PUBLISHED] = forwardings(spec);
 
     const { taskName, startTimeoutSec, archive } = spec;
     const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
@@ -93,9 +91,16 @@ export class MesosTask extends Construct {
    * @throws ValidationError if the task does not have `port`, or has several ports and the options name none
    */
   public link(options: TaskLinkOptions = {}): TaskLink {
-    return linkTo(this, { taskName: this.taskName, listens: this.listens }, options);
+    return linkTo(this, { taskName: this.taskName, listens: this.#listens }, options);
   }
 }
+
+export interface MesosTask {
+  /** Name in DNS under which other tasks reach all replicas: `<taskName>.mesos-executeinstance.weave.local`. */
+  readonly hostName: string;
+}
+
+addProperties(MesosTask, { hostName: ({ taskName }) => `${taskName}.${TASK_DOMAIN}` });
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {

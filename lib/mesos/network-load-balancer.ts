@@ -6,6 +6,7 @@ import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route
 import { TerraformIterator, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { EACH_AGENT, ROUTERS } from "../private/added-members";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { validateKinds } from "../private/property-kinds";
@@ -71,17 +72,15 @@ interface Listening {
 export class NetworkLoadBalancer extends Construct {
   /** DNS name that AWS gives the load balancer. */
   public readonly dnsName: string;
-  private readonly parts: BalancerParts;
-  private readonly balancer: AwsLb;
-  private readonly ports = new Map<number, Listening>();
+  readonly #parts: BalancerParts;
+  readonly #balancer: AwsLb;
+  readonly #ports = new Map<number, Listening>();
+  readonly #props: NetworkLoadBalancerProps;
 
-  constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: NetworkLoadBalancerProps,
-  ) {
+  constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
     super(scope, id);
     warnOfUnknownProperties(this, "NetworkLoadBalancerProps", props);
+    this.#props = props;
     validateKinds(this, props, {
       required: { cluster: "object" },
       optional: { domainNames: "texts", hostedZoneId: "text" },
@@ -90,42 +89,42 @@ export class NetworkLoadBalancer extends Construct {
     const cidrs = validateCluster(this, cluster);
     validateNames(this, props);
     requireAwsProvider(this);
-    cluster._routers.putBehind(this, {});
-    this.parts = new BalancerParts(this, cluster, {
+    cluster[ROUTERS].putBehind(this, {});
+    this.#parts = new BalancerParts(this, cluster, {
       name: "network-balancer",
       title: "network load balancer",
     });
     // Without cross-zone balancing, the address of a zone without a healthy agent would serve nothing.
-    this.balancer = this.parts.createBalancer({
+    this.#balancer = this.#parts.createBalancer({
       loadBalancerType: "network",
       enableCrossZoneLoadBalancing: true,
     });
-    this.passRoutes(cidrs);
-    cluster._routers.published.each((port) => this.publish(port));
-    this.node.addValidation({ validate: () => this.problems() });
-    this.nameIt(this.balancer);
-    this.dnsName = this.balancer.dnsName;
+    this.#passRoutes(cidrs);
+    cluster[ROUTERS].published.each((port) => this.#publish(port));
+    this.node.addValidation({ validate: () => this.#problems() });
+    this.#nameIt(this.#balancer);
+    this.dnsName = this.#balancer.dnsName;
     if (cidrs.length > 0) cluster._launcher.output.addUrl(this, `http://${this.dnsName}`);
   }
 
-  private passRoutes(cidrs: string[]): void {
+  #passRoutes(cidrs: string[]): void {
     const [http] = ROUTER_PORTS;
     // The health checks need that port even then.
-    if (cidrs.length === 0) return this.parts.allowToAgents(http.id, http.port);
+    if (cidrs.length === 0) return this.#parts.allowToAgents(http.id, http.port);
     for (const { id, port, why } of ROUTER_PORTS) {
-      this.parts.allowFromCidrs(id, port, cidrs, why);
-      this.parts.allowToAgents(id, port);
-      this.listen(id, port, port);
+      this.#parts.allowFromCidrs(id, port, cidrs, why);
+      this.#parts.allowToAgents(id, port);
+      this.#listen(id, port, port);
     }
   }
 
   /** AWS allows one listener for each number, so TCP and UDP share it. Only pure TCP has the settings that are reset here. */
-  private publish({ id, port, protocol, cidrs, why }: ClusterPort): void {
+  #publish({ id, port, protocol, cidrs, why }: ClusterPort): void {
     const agentPort = port === DNS_PORT ? BALANCED_DNS_PORT : port;
-    this.parts.allowFromCidrs(id, port, cidrs, why, protocol);
-    this.parts.allowToAgents(id, agentPort, protocol);
-    const shared = this.ports.get(port);
-    const { listener, targets } = shared ?? this.listen(`Published-${port}`, port, agentPort);
+    this.#parts.allowFromCidrs(id, port, cidrs, why, protocol);
+    this.#parts.allowToAgents(id, agentPort, protocol);
+    const shared = this.#ports.get(port);
+    const { listener, targets } = shared ?? this.#listen(`Published-${port}`, port, agentPort);
     if (shared === undefined && protocol === "tcp") {
       listener.tcpIdleTimeoutSeconds = IDLE_SEC;
       return;
@@ -136,21 +135,21 @@ export class NetworkLoadBalancer extends Construct {
     targets.resetConnectionTermination();
   }
 
-  private listen(id: string, port: number, agentPort: number): Listening {
-    const targets = this.createTargets(id, agentPort);
+  #listen(id: string, port: number, agentPort: number): Listening {
+    const targets = this.#createTargets(id, agentPort);
     const listener = new AwsListener(this, id, {
-      loadBalancerArn: this.balancer.arn,
+      loadBalancerArn: this.#balancer.arn,
       port,
       protocol: "TCP",
       defaultAction: [{ type: "forward", targetGroupArn: targets.arn }],
-      tags: this.parts.tags(port),
+      tags: this.#parts.tags(port),
     });
-    this.ports.set(port, { listener, targets });
+    this.#ports.set(port, { listener, targets });
     return { listener, targets };
   }
 
-  private problems(): string[] {
-    const { size } = this.ports;
+  #problems(): string[] {
+    const { size } = this.#ports;
     if (size === 0) {
       return [
         `${this.node.path}: 'cluster' must have a network in 'router.cidrs', got []; name those that may connect to the load balancer, ` +
@@ -164,8 +163,8 @@ export class NetworkLoadBalancer extends Construct {
     ];
   }
 
-  private createTargets(id: string, port: number): AwsTargetGroup {
-    const { cluster } = this.props;
+  #createTargets(id: string, port: number): AwsTargetGroup {
+    const { cluster } = this.#props;
     const [http] = ROUTER_PORTS;
     const targets = new AwsTargetGroup(this, `${id}Targets`, {
       vpcId: cluster.network.vpcId,
@@ -178,11 +177,11 @@ export class NetworkLoadBalancer extends Construct {
         { enableUnhealthyConnectionTermination: false, unhealthyDrainingInterval: UNHEALTHY_DRAIN_SEC },
       ],
       healthCheck: { protocol: "HTTP", port: String(http.port), ...healthCheck(ROUTER_HEALTH_PATH) },
-      tags: this.parts.tags(port),
+      tags: this.#parts.tags(port),
       // A group that is replaced is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
-    cluster._eachAgent(
+    cluster[EACH_AGENT](
       ({ instanceId }, _number, key) =>
         new AwsTargetGroupAttachment(this, `${id}Agent-${key}`, {
           targetGroupArn: targets.arn,
@@ -193,8 +192,8 @@ export class NetworkLoadBalancer extends Construct {
     return targets;
   }
 
-  private nameIt(balancer: AwsLb): void {
-    const { domainNames, hostedZoneId } = this.props;
+  #nameIt(balancer: AwsLb): void {
+    const { domainNames, hostedZoneId } = this.#props;
     if (domainNames === undefined || hostedZoneId === undefined) return;
     const names = TerraformIterator.fromList(domainNames);
     new AwsRoute53Record(this, "Records", {
@@ -210,7 +209,7 @@ export class NetworkLoadBalancer extends Construct {
  * @returns the networks that may use the routes
  * @throws ValidationError when the cluster has no routers, or nobody could reach the balancer
  */
-function validateCluster(scope: Construct, { _routers: routers, network }: MesosCluster): string[] {
+function validateCluster(scope: Construct, { [ROUTERS]: routers, network }: MesosCluster): string[] {
   if (network === undefined) {
     throw new ValidationError(
       scope,

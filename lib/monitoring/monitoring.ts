@@ -35,13 +35,12 @@ import { Launcher } from "../mesos/launcher";
  * Each agent also runs a small task that measures it, if the number of agents is known.
  */
 export class Monitoring extends Construct {
-  constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: MonitoringProps,
-  ) {
+  readonly #props: MonitoringProps;
+
+  constructor(scope: Construct, id: string, props: MonitoringProps) {
     super(scope, id);
     warnOfUnknownProperties(this, "MonitoringProps", props);
+    this.#props = props;
     const { cluster, alerts, route, historyGiB = DEFAULT_HISTORY_GIB } = props;
     validateRegistry(this, props.registry);
     validateCharts(this, props.charts ?? []);
@@ -55,20 +54,20 @@ export class Monitoring extends Construct {
     const count = tasks.length - own.length;
     const prometheus = fitSize(this, prometheusTask(props, watchedTasks(tasks, specs)), count);
 
-    this.runPrometheus(prometheus, historyGiB);
+    this.#runPrometheus(prometheus, historyGiB);
     for (const { taskName, copies: replicas = 1 } of own) {
       policies.setInternal(taskName, ownLinks(taskName, tasks));
-      if (taskName === AGENT_TASK) this.run("AgentMetrics", exporterTask(replicas));
-      if (taskName === STANDBY_TASK) this.run("Standby", standbyTask(prometheus, replicas));
-      if (taskName === ALERTS_TASK) this.sendAlerts(alerts as AlertOptions, replicas);
+      if (taskName === AGENT_TASK) this.#run("AgentMetrics", exporterTask(replicas));
+      if (taskName === STANDBY_TASK) this.#run("Standby", standbyTask(prometheus, replicas));
+      if (taskName === ALERTS_TASK) this.#sendAlerts(alerts as AlertOptions, replicas);
     }
   }
 
-  private runPrometheus(task: OwnTask, historyGiB: number): void {
-    const { cluster, route, secretsVersion } = this.props;
+  #runPrometheus(task: OwnTask, historyGiB: number): void {
+    const { cluster, route, secretsVersion } = this.#props;
     const holdsVolumes = cluster instanceof MesosCluster || cluster instanceof HostCluster;
-    const volume = this.props.volume ?? (holdsVolumes ? addHistoryVolume(cluster, historyGiB) : undefined);
-    const started = this.run("Prometheus", {
+    const volume = this.#props.volume ?? (holdsVolumes ? addHistoryVolume(cluster, historyGiB) : undefined);
+    const started = this.#run("Prometheus", {
       ...task,
       ...(volume && { volumes: [{ volume, path: HISTORY_PATH }] }),
       ...(route && { routes: [route], secretsVersion }),
@@ -76,16 +75,16 @@ export class Monitoring extends Construct {
     if (holdsVolumes && volume !== undefined) startAfter(started, copyHistory(this, cluster, volume));
   }
 
-  private sendAlerts(alerts: AlertOptions, replicas: number): void {
-    const { cluster, secretsVersion } = this.props;
+  #sendAlerts(alerts: AlertOptions, replicas: number): void {
+    const { cluster, secretsVersion } = this.#props;
     if (cluster instanceof MesosCluster) openMailPort(cluster, alerts.mail);
     Launcher.of(cluster).policies.setOrigin(ALERTS_TASK, { place: "alerts of the Monitoring" });
-    const started = this.run("Alerts", { ...alertsTask(alerts, replicas), secretsVersion });
+    const started = this.#run("Alerts", { ...alertsTask(alerts, replicas), secretsVersion });
     startAfter(started, checkSecrets(this, alerts));
   }
 
-  private run(id: string, task: OwnTask): MesosTask {
-    const { cluster, registry, startTimeoutSec } = this.props;
+  #run(id: string, task: OwnTask): MesosTask {
+    const { cluster, registry, startTimeoutSec } = this.#props;
     // They write their settings into folders of root.
     Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { machineText } from "../machine/machine-text";
+import { Launcher } from "../mesos/launcher";
 import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 import { METRICS_PORT } from "../mesos/node/ports";
 import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
@@ -45,7 +46,8 @@ const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
 const GOSSIP_PORT = 9094;
 
 /** The tasks of the monitoring, which it watches like the others. */
-export function watchedOwnTasks({ cluster: { agentCount }, alerts }: MonitoringProps): MonitoredTask[] {
+export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): MonitoredTask[] {
+  const { agentCount } = Launcher.of(cluster);
   const copies = Math.min(agentCount ?? 1, 2);
   return [
     { taskName: PAGE_TASK, copies: 1 },
@@ -84,7 +86,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
     image: PROMETHEUS,
     shellCommand: startPrometheus({
       "rules.yml": JSON.stringify(rules(tasks)),
-      ...pageFiles(cluster.defaultsVersion),
+      ...pageFiles(Launcher.of(cluster).defaultsVersion),
     }),
     environment: {
       CONFIG: JSON.stringify(prometheusConfig(tasks, alerts && labels)),

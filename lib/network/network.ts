@@ -6,6 +6,7 @@ import { Vpc as AwsVpc } from "@cdktf/provider-aws/lib/vpc";
 import { Fn, ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
+import { FORMER_SUBNETS, KEEP_PLACE } from "../private/added-members";
 import { requireAwsProvider } from "../private/aws-provider-version";
 import { validateIdentifier } from "../private/identifier";
 import { keepAttribute } from "../private/kept-value";
@@ -112,10 +113,10 @@ export class Network extends Construct implements INetwork {
    *
    * @internal
    */
-  public readonly _formerSubnets: string[];
-  private readonly allocator: CidrAllocator;
-  private readonly vpc: AwsVpc;
-  private readonly subnets: ZoneSubnet[];
+  public readonly [FORMER_SUBNETS]: string[];
+  readonly #allocator: CidrAllocator;
+  readonly #vpc: AwsVpc;
+  readonly #subnets: ZoneSubnet[];
 
   constructor(scope: Construct, id: string, props: NetworkProps) {
     super(scope, id);
@@ -128,9 +129,9 @@ export class Network extends Construct implements INetwork {
 
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);
-    this.allocator = new CidrAllocator(this, parseCidr(cidrs.reserved) as Cidr);
+    this.#allocator = new CidrAllocator(this, parseCidr(cidrs.reserved) as Cidr);
     const vpc = createVpc(this, owner, this.vpcCidr);
-    this.vpc = vpc;
+    this.#vpc = vpc;
     this.vpcId = vpc.id;
     props.flowLogs?._record(this, owner, vpc.id);
 
@@ -163,12 +164,12 @@ export class Network extends Construct implements INetwork {
     this.privateSubnetIds = privateSubnets?.subnetIds ?? [];
     this.privateRouteTableIds = privateSubnets?.routeTableIds ?? [];
     this.internetAccess = [...publicSubnets.internetAccess, ...(privateSubnets?.internetAccess ?? [])];
-    this.subnets = [...publicSubnets.zones, ...(privateSubnets?.zones ?? [])];
-    this._formerSubnets = formerSubnets(owner, this);
+    this.#subnets = [...publicSubnets.zones, ...(privateSubnets?.zones ?? [])];
+    this[FORMER_SUBNETS] = formerSubnets(owner, this);
   }
 
   public allocateSubnetCidrs(count: number): string[] {
-    return this.allocator.allocate(count);
+    return this.#allocator.allocate(count);
   }
 
   /**
@@ -176,17 +177,17 @@ export class Network extends Construct implements INetwork {
    *
    * @internal
    */
-  public _keepPlace(): void {
+  public [KEEP_PLACE](): void {
     const cidr = JSON.stringify(this.vpcCidr);
     keepAttribute(
-      this.vpc,
+      this.#vpc,
       "cidr_block",
       cidr,
       (live) =>
         `${this.node.path}: 'cidr' is ${cidr}, but machines are in a VPC with "${live}", which ` +
         "cannot change. Set that again. For another range, create a second network and cluster.",
     );
-    for (const subnet of this.subnets) subnet.keepZone();
+    for (const subnet of this.#subnets) subnet.keepZone();
   }
 }
 

@@ -132,13 +132,13 @@ export class SockShop extends Construct {
       routes,
       volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes),
     };
-    for (const service of enabled) this.createTask(service, shop, services[service.name] ?? {});
+    for (const service of enabled) this.#createTask(service, shop, services[service.name] ?? {});
     const { monitoring, clusterMetrics, monitoringOptions } = props;
     if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
-      this.monitor(enabled, props);
+      this.#monitor(enabled, props);
   }
 
-  private monitor(services: readonly SockShopService[], shop: SockShopProps): void {
+  #monitor(services: readonly SockShopService[], shop: SockShopProps): void {
     const { cluster, registry, startTimeoutSec } = shop;
     const props = {
       ...shop.monitoringOptions,
@@ -151,7 +151,7 @@ export class SockShop extends Construct {
     new Monitoring(this, "Monitoring", ownProps(props));
   }
 
-  private createTask(service: SockShopService, shop: SockShopProps, options: SockShopServiceOptions): void {
+  #createTask(service: SockShopService, shop: SockShopProps, options: SockShopServiceOptions): void {
     const { name, onEveryAgent, hostPorts = [], dataPath } = service;
     validateKind(this, `services.${name}.links`, options.links, { kind: "objects" });
     const volume = shop.volumes?.[name];
@@ -197,7 +197,7 @@ function given(options: SockShopServiceOptions): SockShopServiceOptions {
 
 /** Otherwise each service would be refused on its own. */
 function refuseTooManyReplicas(scope: Construct, { cluster, copies = 1 }: SockShopProps): void {
-  const { agentCount = Infinity } = cluster;
+  const { agentCount = Infinity } = Launcher.of(cluster);
   if (copies === 1 || copies <= agentCount) return;
   throw new ValidationError(
     scope,
@@ -211,7 +211,7 @@ function replicasOf(
   { onEveryAgent, keepsData }: SockShopService,
   { cluster, copies = 1 }: SockShopProps,
 ): { readonly replicas?: number; readonly spread?: boolean } {
-  if (onEveryAgent) return { replicas: cluster.agentCount ?? 1 };
+  if (onEveryAgent) return { replicas: Launcher.of(cluster).agentCount ?? 1 };
   return keepsData || copies === 1 ? {} : { replicas: copies, spread: true };
 }
 

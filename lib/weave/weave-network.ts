@@ -2,6 +2,7 @@ import { Annotations, Token } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { Cidr, cidrsOverlap, parseCidr } from "../network/cidr";
+import { WARN_OF_ADMINISTRATORS } from "../private/added-members";
 import { validateWholeNumber } from "../private/whole-number";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
 
@@ -86,7 +87,7 @@ export class WeaveNetwork extends Construct {
    *
    * @internal
    */
-  public _warnOfAdministrators(cidrs: string[]): void {
+  public [WARN_OF_ADMINISTRATORS](cidrs: string[]): void {
     if (Token.isUnresolved(cidrs)) return;
     const range = parseCidr(this.ipRange) as Cidr;
     for (const text of cidrs) {

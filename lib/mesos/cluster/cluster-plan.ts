@@ -14,6 +14,7 @@ import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses";
 import { validateOutbound } from "./outbound-checks";
 import { defaultRebootHours, planRebootHours } from "./reboot-hours";
+import { WARN_OF_ADMINISTRATORS } from "../../private/added-members";
 
 /** The props of a cluster with defaults applied, and the values computed from them. */
 export interface ClusterPlan {
@@ -47,7 +48,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   const image = props.image ?? MachineImage.ubuntu2404();
   const weave = props.weave ?? new WeaveNetwork(scope, "Weave");
   for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) weave._validateAgainst(cidr);
-  weave._warnOfAdministrators(props.adminCidrs);
+  weave[WARN_OF_ADMINISTRATORS](props.adminCidrs);
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   return {
     masterType,

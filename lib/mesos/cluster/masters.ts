@@ -7,6 +7,7 @@ import { Machine } from "../../machine/machine";
 import { userDataBase64 } from "../../machine/user-data-base64";
 import { Network } from "../../network/network";
 import { ZoneSubnet } from "../../network/zone-subnet";
+import { KEEP_PLACE } from "../../private/added-members";
 import { sha256 } from "../../private/hash";
 import { ownDependencies } from "../../private/own-dependencies";
 import { tags } from "../../private/tags";
@@ -50,7 +51,7 @@ export class Masters extends Construct {
       part: "master",
       description: `Masters of the Mesos cluster ${props.owner}; may read the secrets that tasks name`,
     });
-    if (props.network instanceof Network) props.network._keepPlace();
+    if (props.network instanceof Network) props.network[KEEP_PLACE]();
     this.roleArn = profile.roleArn;
     this.instanceProfile = profile.instanceProfileName;
     const subnetIds =

@@ -1,6 +1,7 @@
 import { type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { MachineFile } from "../../machine/cloud-config";
+import { addProperties } from "../../private/added-members";
 import { refuseErroredState } from "../../private/errored-state";
 import { TerraformData } from "../../private/terraform-data";
 import { warnOfUnknownProperties } from "../../private/unknown-properties";
@@ -52,17 +53,17 @@ export class HostCluster extends Construct implements IMesosCluster {
   public readonly sshUser: string;
   /** Dependencies for resources that need a ready cluster. */
   public readonly ready: ITerraformDependable[];
-  private readonly plan: HostPlan;
-  private readonly volumes: HostVolumes;
-  private readonly routers: Routers;
-  private readonly open: OpenPort[] = [];
+  readonly #plan: HostPlan;
+  readonly #volumes: HostVolumes;
+  readonly #routers: Routers;
+  readonly #open: OpenPort[] = [];
 
   constructor(scope: Construct, id: string, props: HostClusterProps) {
     super(scope, id);
     warnOfUnknownProperties(this, "HostClusterProps", props);
     refuseErroredState(this);
     const plan = planHosts(this, props);
-    this.plan = plan;
+    this.#plan = plan;
     this.clusterName = props.clusterName;
     this.sshUser = plan.ssh.user;
     this.masters = plan.masters.map(({ machine }) => machine);
@@ -71,8 +72,8 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.masterUrl = zooKeeperUrl(addresses, ZOOKEEPER_PORT);
 
     const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
-    const files = this.createFiles(props);
-    const reach = this.setUp(props, files);
+    const files = this.#createFiles(props);
+    const reach = this.#setUp(props, files);
     const join = new Join(this, "Join", {
       clusterName: this.clusterName,
       masters: this.masters,
@@ -88,18 +89,13 @@ export class HostCluster extends Construct implements IMesosCluster {
       rebootHours: plan.rebootHours,
       reach,
     });
-    this.keepJoined(join);
+    this.#keepJoined(join);
     new HostPeers(this, "Peers", { ...plan, joined: join.masters });
     this.ready = [join.ready];
-    this.volumes = this.createVolumes(props, privateKey);
-    this.routers = this.createRouters(props, join);
-    this._launcher = this.createLauncher(props);
-    waitFor(privateKey, [this], this.volumes.report);
-  }
-
-  /** Version of the defaults for tasks on this cluster. */
-  public get defaultsVersion(): DefaultsVersion | undefined {
-    return this._launcher.defaultsVersion;
+    this.#volumes = this.#createVolumes(props, privateKey);
+    this.#routers = this.#createRouters(props, join);
+    this._launcher = this.#createLauncher(props);
+    waitFor(privateKey, [this], this.#volumes.report);
   }
 
   /** Number of agents. */
@@ -110,7 +106,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   /** Ports and interfaces that a firewall of your own must open, a line for each. SSH comes on top of them. */
   public get portsToOpen(): string[] {
     return (["masters", "agents"] as const).flatMap((role) =>
-      portsToOpen(role, this.open, this.routers.options, this.routers.published.all),
+      portsToOpen(role, this.#open, this.#routers.options, this.#routers.published.all),
     );
   }
 
@@ -125,10 +121,10 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, "id", id);
-    for (const { port: sshPort = this.plan.ssh.port } of this.agents) validateOpenPort(this, port, sshPort);
+    for (const { port: sshPort = this.#plan.ssh.port } of this.agents) validateOpenPort(this, port, sshPort);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
-    this.open.push({ id, port, cidrs, why });
+    this.#open.push({ id, port, cidrs, why });
   }
 
   /**
@@ -139,12 +135,12 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
     warnOfUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
-    return this.volumes.add(volumeName, props);
+    return this.#volumes.add(volumeName, props);
   }
 
-  private createVolumes({ forget = false, gone = [] }: HostClusterProps, first: TerraformData): HostVolumes {
+  #createVolumes({ forget = false, gone = [] }: HostClusterProps, first: TerraformData): HostVolumes {
     const { clusterName, agents, ready } = this;
-    const { ssh } = this.plan;
+    const { ssh } = this.#plan;
     return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
   }
 
@@ -152,8 +148,8 @@ export class HostCluster extends Construct implements IMesosCluster {
    * Releases differ in how they write an `instanceId` into the trigger by which a host joins. So such a host keeps that trigger, and
    * joins again whenever it is set up again.
    */
-  private keepJoined(join: Join): void {
-    for (const { id, name, instanceId, machine } of [...this.plan.masters, ...this.plan.agents]) {
+  #keepJoined(join: Join): void {
+    for (const { id, name, instanceId, machine } of [...this.#plan.masters, ...this.#plan.agents]) {
       if (instanceId === name) continue;
       join.resourceOf(machine).lifecycle = {
         ignoreChanges: ['triggers["instance_id"]'],
@@ -164,9 +160,9 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
   }
 
-  private createRouters({ router, forget = false, gone = [] }: HostClusterProps, join: Join): Routers {
+  #createRouters({ router, forget = false, gone = [] }: HostClusterProps, join: Join): Routers {
     const { clusterName, masters } = this;
-    const { ssh, agents } = this.plan;
+    const { ssh, agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
       ...{ clusterName, ssh, forget, masters, join, options: router },
       environment: { GONE_HOSTS: gone.join(" ") },
@@ -183,32 +179,32 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
     routers.install(new Map(agents.map(({ id, machine }) => [id, machine])), checked);
     const cidrs = router?.cidrs ?? [];
-    if (cidrs.length > 0) this.open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
+    if (cidrs.length > 0) this.#open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
     return routers;
   }
 
-  private createLauncher(props: HostClusterProps): Launcher {
+  #createLauncher(props: HostClusterProps): Launcher {
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
-      openPorts: this.open,
+      openPorts: this.#open,
       hosts: this.masters,
-      ssh: this.plan.ssh,
+      ssh: this.#plan.ssh,
       masterUrl: this.masterUrl,
       options: props,
       mirror: props.artifactMirror,
       // services stop before their volumes are released and their routers close
-      reach: [...this.ready, this.volumes.removal, this.routers.removal],
-      routers: this.routers,
+      reach: [...this.ready, this.#volumes.removal, this.#routers.removal],
+      routers: this.#routers,
       machines: {
         agents: this.agents,
-        addresses: () => [...this.plan.masters, ...this.plan.agents].map(({ nodeAddress }) => nodeAddress),
-        rebootHours: this.plan.rebootHours,
+        addresses: () => [...this.#plan.masters, ...this.#plan.agents].map(({ nodeAddress }) => nodeAddress),
+        rebootHours: this.#plan.rebootHours,
       },
       agents: {
-        count: this.plan.agents.length,
+        count: this.#plan.agents.length,
         resources: props.agentResources,
         ports: AGENT_PORTS,
-        members: this.plan.agents.map(({ id: key, instanceId, nodeAddress: address }) => ({
+        members: this.#plan.agents.map(({ id: key, instanceId, nodeAddress: address }) => ({
           key,
           instanceId,
           address,
@@ -218,8 +214,8 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  private setUp(props: HostClusterProps, files: NodeFiles): ITerraformDependable[] {
-    const { masters, agents, ssh, weave } = this.plan;
+  #setUp(props: HostClusterProps, files: NodeFiles): ITerraformDependable[] {
+    const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);
     const { record } = new MasterCount(this, "MasterCount", {
@@ -232,7 +228,7 @@ export class HostCluster extends Construct implements IMesosCluster {
         new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
       );
     }
-    const rules = this.createRules(props);
+    const rules = this.#createRules(props);
     const removalProps = { ssh, forget, gone, dependsOn };
     const setUp = (role: NodeRole, host: PlannedHost, removal: ITerraformDependable) =>
       new HostSetup(this, host.id, {
@@ -243,10 +239,10 @@ export class HostCluster extends Construct implements IMesosCluster {
         firewall: rules[role],
         traffic: Lazy.stringValue({
           produce: () =>
-            hostTraffic(host, this.plan, this.open, this.routers.options, this.routers.published.all),
+            hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),
         }),
         files: files.references[role],
-        settings: hostSettings(role, host, { ...props, ...this.plan, files: files.lists[role] }),
+        settings: hostSettings(role, host, { ...props, ...this.#plan, files: files.lists[role] }),
       }).done;
     const agentRemoval = removeAgents(this, "AgentRemoval", agents, removalProps);
     return [
@@ -260,7 +256,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** The files of each role, of which all hosts share a copy. */
-  private createFiles(props: HostClusterProps): NodeFiles {
+  #createFiles(props: HostClusterProps): NodeFiles {
     const artifacts = artifactsFile(this, props.artifacts ?? {}, {
       mirror: props.artifactMirror,
       tls: props.tls,
@@ -278,16 +274,25 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** References to the rules of each role's firewall. Ports may still be opened later. */
-  private createRules({ firewall = true }: HostClusterProps): Record<NodeRole, string> {
-    const { taskRange: tasks, nodeRange: nodes } = this.plan;
+  #createRules({ firewall = true }: HostClusterProps): Record<NodeRole, string> {
+    const { taskRange: tasks, nodeRange: nodes } = this.#plan;
     const refer = (id: string, role: Role) => {
       const produce = () =>
-        firewall ? nftablesRules(role, { tasks, nodes }, this.open, this.routers.options) : weaveOnlyRules();
+        firewall
+          ? nftablesRules(role, { tasks, nodes }, this.#open, this.#routers.options)
+          : weaveOnlyRules();
       return new TerraformLocal(this, id, Lazy.stringValue({ produce })).asString;
     };
     return { master: refer("MasterRules", "masters"), agent: refer("AgentRules", "agents") };
   }
 }
+
+export interface HostCluster {
+  /** Version of the defaults for tasks on this cluster. */
+  readonly defaultsVersion: DefaultsVersion | undefined;
+}
+
+addProperties(HostCluster, { defaultsVersion: (cluster) => cluster._launcher.defaultsVersion });
 
 /** The files of each role, as lists and as references to their archives. */
 interface NodeFiles {
