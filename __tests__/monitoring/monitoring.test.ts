@@ -77,7 +77,7 @@ describe("Monitoring", () => {
     ]);
   });
 
-  it("watches all tasks that were declared before it, if you name none", () => {
+  it("watches all tasks, if you name none", () => {
     const [rules = ""] =
       /^\{"groups".*/m.exec(tasksOf({ tasks: undefined }).monitoring?.[0].command.value) ?? [];
 

@@ -117,7 +117,7 @@ export class MesosStack extends TerraformStack {
     addGroups(cluster, groups);
     if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
     prepareMonitoring(cluster, settings);
-    tagScaledMachines(this, tags);
+    tagScaledMachines(cluster, tags);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     const urls = this.#openShop(cluster, settings, variables.shopCidrs);
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);

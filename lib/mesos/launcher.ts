@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { type ITerraformDependable, Lazy } from "cdktf";
+import { type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";
@@ -239,6 +239,16 @@ export class Launcher extends Construct implements ClusterLauncher {
   public get ownerOption(): string {
     this.upload();
     return `--owner=${this.teardown.owner}`;
+  }
+
+  /** The launchers through which other stacks of the program use the same cluster: it has the same name and masters there. */
+  public get inOtherStacks(): Launcher[] {
+    const place = ({ clusterName, hosts, ssh }: Launcher) =>
+      JSON.stringify([clusterName, hosts.map(({ host }) => host), ssh.bastionHost]);
+    return this.node.root.node
+      .findAll()
+      .filter((one) => one instanceof Launcher)
+      .filter((one) => TerraformStack.of(one) !== TerraformStack.of(this) && place(one) === place(this));
   }
 
   /** Name of the cluster. */

@@ -24,7 +24,7 @@ import { type Forwarding, forwardings, listenedPorts } from "./task-properties/p
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
 import { Launcher } from "./launcher";
-import { addProperties, PUBLISHED } from "../private/added-members";
+import { addProperties, PUBLISHED, REDEFINE } from "../private/added-members";
 
 /** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
 export class MesosTask extends Construct {
@@ -52,21 +52,16 @@ export class MesosTask extends Construct {
     const spec = withMounts(this, taskSpec(this, props));
     warnOfLittleMemory(this, spec);
     const launcher = Launcher.of(props.cluster);
-    const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));
-    const definitions = renderDefinitions(this, infos);
-    const upload = routeUpload(spec);
-    const routes = upload && renderDefinitions(this, [upload]);
+    const rendered = render(this, spec);
+    const { info, definitions, upload, routes } = rendered;
     this.taskName = props.taskName;
     this._image = spec.image;
     this.#listens = listenedPorts(spec);
     this[PUBLISHED] = forwardings(spec);
 
-    const { taskName, startTimeoutSec, archive } = spec;
-    const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
-    const uploads = { secrets, routes, archive, json: definitions };
     const resource = new NullResource(this, "Resource", {
       triggers: {
-        ...definitionTriggers(definitions, definitionTokens(infos[0])),
+        ...definitionTriggers(definitions, definitionTokens(info)),
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
@@ -74,14 +69,11 @@ export class MesosTask extends Construct {
       },
       lifecycle: KEEP_GENERATION,
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
-      provisioners: installOnLaunchers(this, launcher, taskName, uploads, [
-        "start-service",
-        `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
-      ]),
+      provisioners: installation(this, spec, rendered),
     });
-    launcher.agentCheck.add(spec, infos[0] as TaskInfo, resource);
+    launcher.agentCheck.add(spec, info, resource);
     launcher.policies.add(this, spec, resource);
-    launcher.startOrder.add(taskName, resource, awaitedBy(spec));
+    launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }
 
@@ -93,6 +85,20 @@ export class MesosTask extends Construct {
   public link(options: TaskLinkOptions = {}): TaskLink {
     return linkTo(this, { taskName: this.taskName, listens: this.#listens }, options);
   }
+
+  /**
+   * Gives the task another command and other variables. All other properties must stay the same, and there must be no `files`.
+   *
+   * @internal
+   */
+  public [REDEFINE](props: MesosTaskProps): void {
+    const spec = withMounts(this, taskSpec(this, props));
+    const rendered = render(this, spec);
+    const resource = this.node.defaultChild as NullResource;
+    const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
+    resource.triggers = { ...resource.triggersInput, ...triggers };
+    resource.provisioners = installation(this, spec, rendered);
+  }
 }
 
 export interface MesosTask {
@@ -101,6 +107,41 @@ export interface MesosTask {
 }
 
 addProperties(MesosTask, { hostName: ({ taskName }) => `${taskName}.${TASK_DOMAIN}` });
+
+/** The texts that launchers get of a task, and the objects from which they were made. */
+interface Rendered {
+  /** The first replica. */
+  readonly info: TaskInfo;
+  readonly definitions: string;
+  readonly upload?: object;
+  readonly routes?: string;
+}
+
+function render(scope: Construct, spec: CompleteTask): Rendered {
+  const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));
+  const definitions = renderDefinitions(scope, infos);
+  const upload = routeUpload(spec);
+  return {
+    info: infos[0] as TaskInfo,
+    definitions,
+    upload,
+    routes: upload && renderDefinitions(scope, [upload]),
+  };
+}
+
+function installation(
+  scope: Construct,
+  spec: CompleteTask,
+  { definitions, routes }: Rendered,
+): ReturnType<typeof installOnLaunchers> {
+  const { cluster, taskName, startTimeoutSec, archive } = spec;
+  const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
+  const uploads = { secrets, routes, archive, json: definitions };
+  return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
+    "start-service",
+    `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
+  ]);
+}
 
 /** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */
 function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {

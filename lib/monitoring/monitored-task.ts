@@ -5,7 +5,7 @@ export interface MonitoredTask {
   /**
    * Number of replicas that should run.
    *
-   * @default - its `replicas`, if it is declared before the monitoring and in the same stack; else 1
+   * @default - its `replicas`, if it is in the same stack; else 1
    */
   readonly copies?: number;
   /**

@@ -48,7 +48,7 @@ export interface MonitoringProps extends MonitoringOptions {
   /**
    * The tasks to watch.
    *
-   * @default - all tasks of the cluster that this stack has declared before the monitoring, without metrics of their own
+   * @default - all tasks that this stack declares on the cluster, without metrics of their own
    */
   readonly tasks?: MonitoredTask[];
   /**

@@ -1,8 +1,19 @@
-import { dependable, type ITerraformDependable, type TerraformResource } from "cdktf";
+import { isDeepStrictEqual } from "node:util";
+import {
+  Annotations,
+  Aspects,
+  dependable,
+  type ITerraformDependable,
+  type TerraformResource,
+  TerraformStack,
+} from "cdktf";
 import { Construct } from "constructs";
+import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
+import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
+import { REDEFINE } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
 import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties";
@@ -10,7 +21,7 @@ import type { AlertOptions } from "./alert-options";
 import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
 import { openMailPort } from "./mail-port";
 import type { MonitoringProps } from "./monitoring-props";
-import { AGENT_TASK, ALERTS_TASK, STANDBY_TASK } from "./names";
+import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "./names";
 import {
   alertsTask,
   exporterTask,
@@ -25,7 +36,7 @@ import { validateAlerts } from "./validate-alerts";
 import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
 import { fitSize, validateTasks } from "./validate-tasks";
-import { watchedTasks } from "./watched-tasks";
+import { type WatchedTask, watchedTasks } from "./watched-tasks";
 import { Launcher } from "../mesos/launcher";
 
 /**
@@ -36,6 +47,8 @@ import { Launcher } from "../mesos/launcher";
  */
 export class Monitoring extends Construct {
   readonly #props: MonitoringProps;
+  /** Its own tasks, with their properties. */
+  readonly #running = new Map<MesosTask, MesosTaskProps>();
 
   constructor(scope: Construct, id: string, props: MonitoringProps) {
     super(scope, id);
@@ -47,12 +60,12 @@ export class Monitoring extends Construct {
     validateWholeNumber(this, "historyGiB", historyGiB, [1, 16384]);
     if (alerts !== undefined) validateAlerts(this, alerts);
     if (route !== undefined) validatePageRoute(this, route);
-    const { specs, policies } = Launcher.of(cluster);
+    const { policies, services, specs } = Launcher.of(cluster);
     const own = watchedOwnTasks(props);
-    const tasks = [...(props.tasks ?? specs.map(({ taskName }) => ({ taskName }))), ...own];
+    const tasks = [...(props.tasks ?? services.map((taskName) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
-    const count = tasks.length - own.length;
-    const prometheus = fitSize(this, prometheusTask(props, watchedTasks(tasks, specs)), count);
+    const watched = watchedTasks(tasks, specs);
+    const prometheus = this.#prometheus(watched);
 
     this.#runPrometheus(prometheus, historyGiB);
     for (const { taskName, copies: replicas = 1 } of own) {
@@ -60,6 +73,42 @@ export class Monitoring extends Construct {
       if (taskName === AGENT_TASK) this.#run("AgentMetrics", exporterTask(replicas));
       if (taskName === STANDBY_TASK) this.#run("Standby", standbyTask(prometheus, replicas));
       if (taskName === ALERTS_TASK) this.#sendAlerts(alerts as AlertOptions, replicas);
+    }
+    Aspects.of(this).add({ visit: (node) => node === this && this.#complete(watched) });
+  }
+
+  /** @throws ValidationError if the settings for so many tasks are too large */
+  #prometheus(watched: readonly WatchedTask[]): OwnTask {
+    const count = watched.length - watchedOwnTasks(this.#props).length;
+    return fitSize(this, prometheusTask(this.#props, watched), count);
+  }
+
+  /** At synth, adds what the program has declared after the monitoring. */
+  #complete(before: readonly WatchedTask[]): void {
+    const launcher = Launcher.of(this.#props.cluster);
+    const own = watchedOwnTasks(this.#props);
+    const specs = launcher.specs.filter((spec) => !own.some(({ taskName }) => taskName === spec.taskName));
+    const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
+    if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
+    const watched = watchedTasks([...tasks, ...own], specs);
+    if (isDeepStrictEqual(watched, before)) return;
+    try {
+      this.#redefine(this.#prometheus(watched));
+    } catch (error) {
+      if (!(error instanceof ValidationError)) throw error;
+      Annotations.of(this).addWarning(
+        "it leaves out the tasks that are declared after it, because the settings of Prometheus would be too large; " +
+          "name the tasks to watch in 'tasks'",
+      );
+    }
+  }
+
+  #redefine(prometheus: OwnTask): void {
+    for (const [task, props] of this.#running) {
+      if (props.taskName !== PAGE_TASK && props.taskName !== STANDBY_TASK) continue;
+      const { shellCommand, environment } =
+        props.taskName === PAGE_TASK ? prometheus : standbyTask(prometheus, 1);
+      task[REDEFINE]({ ...props, shellCommand, environment });
     }
   }
 
@@ -88,7 +137,24 @@ export class Monitoring extends Construct {
     // They write their settings into folders of root.
     Launcher.of(cluster).amendments.setUser(task.taskName, "root");
     const image = registry === undefined ? task.image : `${registry}/${task.image}`;
-    return new MesosTask(this, id, ownProps({ ...task, cluster, image, startTimeoutSec }));
+    const props = ownProps({ ...task, cluster, image, startTimeoutSec });
+    const started = new MesosTask(this, id, props);
+    this.#running.set(started, props);
+    return started;
+  }
+}
+
+/** Those stacks are deployed on their own, so alerts for their tasks would be false in between. */
+function warnOfOtherStacks(scope: Construct, launcher: Launcher): void {
+  for (const other of launcher.inOtherStacks) {
+    const tasks = other.specs.map(
+      ({ taskName, replicas }) => `{ taskName: "${taskName}", copies: ${replicas} }`,
+    );
+    if (tasks.length === 0) continue;
+    Annotations.of(scope).addWarning(
+      `it does not watch the tasks of the stack ${TerraformStack.of(other).node.id}; to watch them, ` +
+        `name all tasks in 'tasks', with these: ${tasks.join(", ")}`,
+    );
   }
 }
 

@@ -13,7 +13,7 @@ export interface WatchedTask extends MonitoredTask {
 /**
  * Completes tasks with their replicas and links.
  *
- * @param specs the tasks that the program has declared so far; others may be in another stack
+ * @param specs the tasks of this stack; others may be in another one
  */
 export function watchedTasks(
   tasks: readonly MonitoredTask[],

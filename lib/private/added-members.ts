@@ -36,6 +36,8 @@ export const EACH_AGENT = Symbol("eachAgent");
 export const ALLOW_OUTBOUND = Symbol("allowOutbound");
 /** Key of a member of `MesosTask`. */
 export const PUBLISHED = Symbol("published");
+/** Key of a member of `MesosTask`. */
+export const REDEFINE = Symbol("redefine");
 /** Key of a member of `Network`. */
 export const FORMER_SUBNETS = Symbol("formerSubnets");
 /** Key of a member of `Network`. */
