@@ -4,7 +4,7 @@ import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
 import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
 import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 type Tasks = Record<string, Partial<MesosTaskProps>>;
 
@@ -31,9 +31,7 @@ function refusal(tasks: Tasks, attributes?: Partial<MesosClusterAttributes>): st
 }
 
 function warnings(tasks: Tasks): string[] {
-  const { stack, cluster } = declare(tasks);
-  Testing.synth(stack, true);
-  return cluster.node.metadata.map(({ data }) => data as string);
+  return warningsOf(declare(tasks).stack);
 }
 
 describe("the tasks of a cluster", () => {

@@ -1,8 +1,6 @@
-import { Testing } from "cdktf";
-
 import { type IMesosCluster, MesosJob, MesosTask } from "../../lib";
 import { masterLoadWarning, mostTasksOf } from "../../lib/mesos/placement/master-load";
-import { importedCluster, testCluster, testStack } from "../support/stacks";
+import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 
 describe("the tasks that a master can hold", () => {
   it.each([
@@ -33,10 +31,7 @@ describe("the tasks that a master can hold", () => {
       const cluster: IMesosCluster = create(stack, { masterType: "t3.micro" });
       new MesosTask(stack, "Web", { cluster, taskName: "web", image: "app:1", replicas });
       new MesosJob(stack, "Job", { cluster, jobName: "job", image: "app:1" });
-      Testing.synth(stack, true);
-      return cluster.node.metadata
-        .filter(({ type }) => type.endsWith("warn"))
-        .map(({ data }) => data as string);
+      return warningsOf(stack);
     };
 
     expect(warnings(7)).toEqual([]);

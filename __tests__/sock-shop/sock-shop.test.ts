@@ -13,7 +13,7 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";
 import { expectGolden } from "../support/golden";
-import { importedCluster, testStack } from "../support/stacks";
+import { importedCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, configurationOf, resourcesById } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
 
@@ -195,10 +195,7 @@ describe("SockShop", () => {
   });
 
   it("fits on the agents that are the default, without a warning", () => {
-    const { stack, cluster } = sockShop();
-    Testing.synth(stack, true);
-
-    expect(cluster.node.metadata).toEqual([]);
+    expect(warningsOf(sockShop().stack)).toEqual([]);
   });
 
   it("makes a launcher on each master and a resource for each service, and nothing else that runs", () => {

@@ -1,6 +1,6 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { HealthCheck, MesosCluster, MesosTask } from "cdktf-mesos";
+import { HealthCheck, MesosCluster, MesosTask, Protection } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "existing-cluster");
@@ -13,6 +13,8 @@ const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "admin" },
   agentCount: 3,
   agentResources: { cpus: 4, memoryMiB: 6144 },
+  // Only agents that this library has set up can isolate tasks.
+  protection: Protection.OFF,
 });
 new MesosTask(stack, "Cache", {
   cluster,

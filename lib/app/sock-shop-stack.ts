@@ -24,7 +24,7 @@ import type { GroupSettings } from "./settings/context-objects";
 import { groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
-import { protectionOf } from "./settings/protection";
+import { protectionOf, warnOfOldDefaults } from "./settings/protection";
 import { completeSettings, type Settings } from "./settings/settings";
 import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
@@ -65,6 +65,7 @@ export class SockShopStack extends TerraformStack {
       protection: protectionOf(settings),
       forget: settings.forgetCluster,
     });
+    warnOfOldDefaults(cluster, settings);
     const shop = new SockShop(this, "SockShop", {
       ...{ cluster, copies: settings.copies, volumes: volumesOf(cluster, settings) },
       monitoringOptions: monitoringOptions(cluster, settings, variables),

@@ -1,5 +1,5 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
+import { Aspects, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";
@@ -16,6 +16,7 @@ import { ImageFolder } from "./images/task-image";
 import { launcherFolder } from "./launcher-folder";
 import { nodeJsArguments } from "./node/node-artifacts";
 import type { OpenPort } from "./node/ports";
+import { warnOfNoProtection } from "./protection-warning";
 import { DeclaredRoutes } from "./routes/declared-routes";
 import type { Routers } from "./routes/routers";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "./ssh/connection";
@@ -178,6 +179,13 @@ export class Launcher extends Construct implements ClusterLauncher {
       masters,
       ...machines,
     });
+    Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
+  }
+
+  private checkProtection(cluster: Construct): void {
+    if (!this.policies.hasOpenDefaults) return;
+    const original = this.inOtherStacks.find(({ agents }) => agents.members !== undefined);
+    warnOfNoProtection(cluster, this.props.options, original?.props.options);
   }
 
   private summary(): ClusterSummary {

@@ -58,6 +58,13 @@ export class TaskPolicies {
     ];
   }
 
+  /** Whether a task or a job is unprotected because it names no protection of its own. */
+  public get hasOpenDefaults(): boolean {
+    return [...this.specs.values()].some(
+      (spec) => spec.protection === Protection.OFF && !spec.namesProtection,
+    );
+  }
+
   /** Makes a task part of the cluster itself. Its links are not checked, and may name tasks of any stack. */
   public setInternal(taskName: string, links: readonly TaskLink[]): void {
     this.internalLinks.set(taskName, links);

@@ -1,3 +1,7 @@
+import { Annotations } from "cdktf";
+import type { IMesosCluster } from "../../mesos/i-mesos-cluster";
+import { NOT_ISOLATED } from "../../mesos/protection-warning";
+import { DefaultsVersion } from "../../mesos/task-properties/defaults-version";
 import { Protection } from "../../mesos/task-properties/protection-options";
 import { oneOf } from "./kinds";
 
@@ -19,4 +23,18 @@ export function protectionOf({
   readonly protection?: string;
 }): Protection | undefined {
   return VALUES[protection];
+}
+
+/** Warns if tasks are unprotected because no version is set, and the cluster is older or its state is in S3. */
+export function warnOfOldDefaults(
+  cluster: IMesosCluster,
+  settings: { readonly protection?: string; readonly defaultsVersion?: number },
+): void {
+  const isChosen = protectionOf(settings) !== undefined || (settings.defaultsVersion ?? 0) > 0;
+  if (isChosen || cluster._launcher.defaultsVersion >= DefaultsVersion.V8) return;
+  Annotations.of(cluster).addWarning(
+    `${NOT_ISOLATED} To allow only their links, add this line to "context" in cdktf.json, which restarts no task:\n\n` +
+      '  "protection": "enforce"\n\n' +
+      'On a live cluster, renew its agents, and find missing links with "report" first. "off" keeps it as it is, without this warning.',
+  );
 }

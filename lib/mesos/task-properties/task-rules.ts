@@ -172,7 +172,11 @@ type Defaulted = {
 /** The props of a task with defaults applied, and the content of its `files`. */
 export type CompleteTask = MesosTaskProps &
   Required<Pick<MesosTaskProps, Defaulted>> &
-  Pick<TaskDefaults, "followsDocker"> & { readonly archive?: FilesArchive };
+  Pick<TaskDefaults, "followsDocker"> & {
+    readonly archive?: FilesArchive;
+    /** Whether `protection` was given, and is no default. */
+    readonly namesProtection?: boolean;
+  };
 
 /** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
 export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;

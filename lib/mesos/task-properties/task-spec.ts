@@ -42,7 +42,8 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
 export function withDefaults(props: MesosTaskProps): CompleteTask {
   const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
   const { followsDocker } = versionedDefaults(props);
-  return { ...Object.fromEntries(values), followsDocker } as CompleteTask;
+  const namesProtection = props.protection !== undefined;
+  return { ...Object.fromEntries(values), followsDocker, namesProtection } as CompleteTask;
 }
 
 /** Refuses lists that are tokens: the task would get the text of the token instead of the list. */

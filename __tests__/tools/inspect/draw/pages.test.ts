@@ -26,7 +26,9 @@ function chartOfExample(example: string): string {
     jest.doMock("cdktf-mesos", () => jest.requireActual("../../../../lib"), { virtual: true });
     jest.requireActual(join(REPOSITORY, "examples", example, "main.ts"));
     // The manifest has the warnings of the synth.
-    expect(readFileSync(join(folder, "manifest.json"), "utf8")).not.toContain("has the host name of");
+    expect(readFileSync(join(folder, "manifest.json"), "utf8")).not.toMatch(
+      /has the host name of|are not isolated/,
+    );
     return mermaidChart(drawStacks(readStacks(folder, [])));
   } finally {
     rmSync(folder, { recursive: true });
