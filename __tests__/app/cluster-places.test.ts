@@ -2,6 +2,7 @@ import { AutoscalingGroup } from "@cdktf/provider-aws/lib/autoscaling-group";
 import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { Subnet } from "@cdktf/provider-aws/lib/subnet";
 
+import type { MesosCluster } from "../../lib";
 import { MesosStack, StateLocation } from "../../lib/app/index";
 import { readGroups } from "../../lib/legacy/app";
 import { readSettings } from "../../lib/app/settings/read-settings";
@@ -37,6 +38,15 @@ describe("clusterTags", () => {
       ...["Name", "cdktf-mesos:cluster"],
       ...Object.keys(tags),
     ]);
+  });
+
+  it("reach a group that the program adds afterwards", () => {
+    const stack = stackWith({ clusterTags: "Owner=me" });
+    const cluster = stack.node.findChild("Cluster") as MesosCluster;
+    cluster.addScalingGroup("Burst", { agentType: "m7i.large", maxCount: 2 });
+
+    const [template] = resourcesOf(stack, LaunchTemplate) as [Block];
+    expect(template.tag_specifications[0].tags).toMatchObject({ Owner: "me" });
   });
 
   it.each(["Owner", "=me", "Owner=me,Owner=you", "Name=web", "aws:x=1", "Owner=${var.x}"])(

@@ -2,7 +2,14 @@ import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 
-import { type IMesosCluster, MesosJob, MesosTask, Monitoring, type MonitoringProps, TaskSecret } from "../../lib";
+import {
+  type IMesosCluster,
+  MesosJob,
+  MesosTask,
+  Monitoring,
+  type MonitoringProps,
+  TaskSecret,
+} from "../../lib";
 import { sha256 } from "../../lib/private/hash";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";
@@ -14,14 +21,20 @@ type Declare = (stack: TerraformStack, cluster: IMesosCluster) => void;
 const notes: Declare = (stack, cluster) => {
   const db = new MesosTask(stack, "Db", { cluster, taskName: "db", image: "redis:7", ports: [6379] });
   new MesosTask(stack, "Web", { cluster, taskName: "web", image: "web:1", replicas: 2, links: [db.link()] });
-  new MesosJob(stack, "Report", { cluster, jobName: "report", image: "web:1", schedule: "0 3 * * *" });
+  new MesosJob(stack, "Report", { cluster, jobName: "report", image: "web:1" });
 };
 
+/** Tasks whose names are long, and hard to compress. */
 const many =
-  (count: number, name = (index: number) => `service-${index}`): Declare =>
+  (count: number): Declare =>
   (stack, cluster) => {
     for (let index = 0; index < count; index++)
-      new MesosTask(stack, `Task${index}`, { cluster, taskName: name(index), image: "web:1", cpus: 0.1 });
+      new MesosTask(stack, `Task${index}`, {
+        cluster,
+        taskName: sha256(`${index}`).replace(/^../, "s"),
+        image: "web:1",
+        cpus: 0.1,
+      });
   };
 
 /** How the tasks of a monitoring are installed, if it is declared before or after the others. */
@@ -58,7 +71,7 @@ describe("a monitoring that is declared before its tasks is the same as one afte
   });
 
   it("if they make its settings so large that they are compressed", () => {
-    const declare = many(100, (index) => sha256(`${index}`).replace(/^../, "s"));
+    const declare = many(100);
 
     const first = installed("first", declare);
 
@@ -67,8 +80,36 @@ describe("a monitoring that is declared before its tasks is the same as one afte
   });
 });
 
+it("a monitoring without room for later tasks stays as it is, and warns", () => {
+  const declare = (count: number) => {
+    const stack = testStack();
+    const cluster = importedCluster(stack);
+    const charts = Array.from({ length: count }, () => ({ title: "Orders", query: "1".repeat(1000) }));
+    new Monitoring(stack, "Monitoring", { cluster, charts });
+    return { stack, cluster };
+  };
+  const fits = (count: number) => {
+    try {
+      return declare(count) !== undefined;
+    } catch {
+      return false;
+    }
+  };
+  const most = Array.from({ length: 20 }, (_, index) => 55 - index).find(fits) as number;
+  const { stack, cluster } = declare(most);
+
+  many(100)(stack, cluster);
+
+  expect(warningsOf(stack)).toContainEqual(
+    expect.stringContaining("leaves out the tasks that are declared after it"),
+  );
+});
+
 describe("tasks of another stack", () => {
-  function warnings(other: Parameters<typeof importedCluster>[1], props: Partial<MonitoringProps> = {}): string[] {
+  function warnings(
+    other: Parameters<typeof importedCluster>[1],
+    props: Partial<MonitoringProps> = {},
+  ): string[] {
     const stack = testStack();
     new Monitoring(stack, "Monitoring", { cluster: importedCluster(stack), ...props });
     const services = new TerraformStack(App.of(stack), "services");
