@@ -15,6 +15,7 @@ import {
   withShopDefaults,
 } from "./live-cluster-rules/cluster-defaults";
 import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
+import { hostsKey, keepClusterData } from "./live-cluster-rules/kept-data";
 import { recordSettings, warnOfDefaults } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { ArtifactSettings } from "./settings/artifact-settings";
@@ -72,6 +73,7 @@ export class HostsStack extends TerraformStack {
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);
     const record = recordDefaults(recordSettings(this, recorded, {}), settings, cluster);
+    keepClusterData(record, settings, [hostsKey(true)], state.selectedFile(this), live);
     checkPrivateKeyFirst(this, variables.privateKeyFile, record);
   }
 

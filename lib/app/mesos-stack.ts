@@ -26,6 +26,7 @@ import {
   withShopDefaults,
 } from "./live-cluster-rules/cluster-defaults";
 import { type DeployedSettings, readDeployedCluster } from "./live-cluster-rules/deployed-settings";
+import { groupsKey, hostsKey, keepClusterData } from "./live-cluster-rules/kept-data";
 import { keepNetwork, recordWithNetwork } from "./live-cluster-rules/kept-network";
 import { keepRegion } from "./live-cluster-rules/kept-region";
 import { keepSshUser } from "./live-cluster-rules/kept-ssh-user";
@@ -122,6 +123,7 @@ export class MesosStack extends TerraformStack {
     const urls = this.#openShop(cluster, settings, variables.shopCidrs);
     addOutput(this, "shop_urls", "URLs of the shop, once it is deployed", urls);
     const record = this.#record(cluster, settings, deployed, network);
+    keepClusterData(record, settings, [groupsKey(this, groups), hostsKey(false)], stateFile, live);
     keepRegion(this, record, live.region);
     keepSshUser(record, settings.machineSystem, live);
     refuseSecondCluster(this, settings, checkPrivateKeyFirst(this, variables.privateKeyFile, record));

@@ -10,13 +10,8 @@ import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import type { TerraformData } from "../private/terraform-data";
 import { hasShopRoutes } from "./live-cluster-rules/cluster-defaults";
 import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
-import type { Settings } from "./settings/settings";
+import { hasMonitoring, type Settings } from "./settings/settings";
 import type { Variables } from "./variables/variables";
-
-/** Whether any of the settings asks for monitoring. */
-export function hasMonitoring({ monitoring, clusterMetrics, alerts, monitoringPage }: Settings): boolean {
-  return monitoring || clusterMetrics || alerts !== undefined || monitoringPage !== undefined;
-}
 
 /** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
 export function prepareMonitoring(cluster: MesosCluster | HostCluster, settings: Settings): void {

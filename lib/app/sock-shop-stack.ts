@@ -18,6 +18,8 @@ import { SockShop } from "../sock-shop/sock-shop";
 import { agentResources } from "./agent-resources";
 import { AwsProviderIfNeeded } from "./aws-provider";
 import { clusterDefaults, hasShopVolumes, requireDefaults } from "./live-cluster-rules/cluster-defaults";
+import { readDeployedCluster } from "./live-cluster-rules/deployed-settings";
+import { keepShopData } from "./live-cluster-rules/kept-data";
 import { compareWithCluster } from "./live-cluster-rules/settings-check";
 import { checkPrivateKeyFirst } from "./preflight";
 import type { GroupSettings } from "./settings/context-objects";
@@ -76,6 +78,8 @@ export class SockShopStack extends TerraformStack {
     addOutput(this, "services", "Names of the services", shop.serviceNames);
     const deployed = `data.terraform_remote_state.${mesos.friendlyUniqueId}.outputs.${CLUSTER_OUTPUT}`;
     const record = keepWorkspace(compareWithCluster(this, settings, deployed), state.workspaceOf("mesos"));
+    const live = readDeployedCluster(state.selectedFile(this));
+    keepShopData(record, settings, hasShopVolumes(settings, cluster), live);
     const checked = requireDefaults(record, settings, cluster, deployed);
     checkPrivateKeyFirst(this, variables.privateKeyFile, requireMonitoring(checked, settings, deployed));
   }

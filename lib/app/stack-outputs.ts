@@ -4,9 +4,8 @@ import type { MesosCluster } from "../mesos/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
 import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
 import type { JumpHost } from "./settings/context-objects";
-import type { Settings } from "./settings/settings";
+import { hasMonitoring, type Settings } from "./settings/settings";
 import { bastionOutput, shellExports, sshLineThrough } from "./shell-outputs";
-import { hasMonitoring } from "./shop-monitoring";
 import { CLUSTER_OUTPUT, clusterOutput } from "./state/cluster-output";
 
 /** Port of the shop on every agent, where the router or the shop's edge router listens. */

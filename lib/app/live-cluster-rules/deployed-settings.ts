@@ -21,12 +21,20 @@ interface StateResource {
 /** Construct id of the resource that records the settings in the state. */
 export const SETTINGS_RECORD = "Settings";
 
+/** Beginning of the keys that `keepData` adds to that record. */
+export const KEPT_PREFIX = "kept_";
+
+/** Name in Terraform of the resource in the stack `mesos` that `copyHistory` creates for the monitoring. */
+export const HISTORY_COPY = "Cluster_Volumes_monitoring-history_History_01D6D417";
+
 /** A deployed cluster, as far as a local state shows it. */
 export interface DeployedCluster {
   /** Settings that the last deploy recorded; none if the state has no record. */
   readonly recorded: DeployedSettings;
   /** Settings derived from a state without a record. */
   readonly unrecorded: DeployedSettings;
+  /** The texts that `keepData` has recorded, by their keys. `monitoring` also follows from the resources. */
+  readonly kept?: Readonly<Record<string, string>>;
   /** Region of the masters. */
   readonly region?: string;
   /** Whether nothing is deployed. A file that only Terraform can read, as it is encrypted, counts as deployed. */
@@ -40,6 +48,7 @@ export function readDeployedCluster(stateFile: string | undefined): DeployedClus
   return {
     recorded: recordedSettings(state),
     unrecorded: deployedSettings(state),
+    kept: keptKeys(state),
     region: regionIn(state),
     isEmpty: state.resources?.every(({ mode }) => mode !== "managed") ?? hasNoText,
   };
@@ -55,6 +64,21 @@ function recordedSettings({ resources = [] }: State): DeployedSettings {
   const record = resources.find(isRecord);
   const output = record?.instances?.[0]?.attributes?.output as { value?: DeployedSettings } | undefined;
   return output?.value ?? {};
+}
+
+function keptKeys(state: State): Record<string, string> {
+  const recorded = Object.entries(recordedSettings(state))
+    .filter(([key]) => key.startsWith(KEPT_PREFIX))
+    .map(([key, text]) => [key.slice(KEPT_PREFIX.length), String(text)]);
+  return {
+    ...(state.resources?.some(isOfMonitoring) && { monitoring: "true" }),
+    ...Object.fromEntries(recorded),
+  };
+}
+
+function isOfMonitoring({ name, instances = [] }: StateResource): boolean {
+  if (name === HISTORY_COPY) return instances.some(({ attributes }) => attributes?.triggers_replace);
+  return name.startsWith("SockShop_Monitoring_Prometheus_") && instances.length > 0;
 }
 
 function regionIn({ resources = [] }: State): string | undefined {

@@ -8,8 +8,8 @@ import { type SettingName, SETTING_VARIABLES } from "../settings/schema";
 type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
 /**
- * Settings whose defaults are not compared with the last deploy. `forgetCluster` only affects a destroy, `allowSameName` a first deploy,
- * and the monitoring has no data of customers. `defaultsVersion` has checks of its own.
+ * Settings whose defaults are not compared with the last deploy. `forgetCluster` only affects a destroy, and `allowSameName`
+ * a first deploy. The monitoring and `defaultsVersion` have checks of their own.
  */
 const UNCOMPARED: readonly SettingName[] = [
   ...(["forgetCluster", "allowSameName", "monitoring", "clusterMetrics"] as const),

@@ -46,3 +46,8 @@ export function defaultSettings(settings: Settings): SettingName[] {
     (name) => settings.given?.includes(name) !== true && settings[name] === SETTING_VARIABLES[name].default,
   );
 }
+
+/** Whether any of the settings asks for monitoring. */
+export function hasMonitoring({ monitoring, clusterMetrics, alerts, monitoringPage }: Settings): boolean {
+  return monitoring || clusterMetrics || alerts !== undefined || monitoringPage !== undefined;
+}

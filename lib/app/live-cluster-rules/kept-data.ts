@@ -1,0 +1,166 @@
+/** Stops plans that would lose data because a key was forgotten, for the keys whose defaults `recordSettings` cannot compare. */
+import { Annotations, TerraformStack } from "cdktf";
+import { DEFAULT_HISTORY_GIB } from "../../monitoring/history";
+import { TerraformData } from "../../private/terraform-data";
+import { terraformLiteral } from "../../private/terraform-literal";
+import type { GroupSettings } from "../settings/context-objects";
+import type { ContextName } from "../settings/schema";
+import { hasMonitoring, type Settings } from "../settings/settings";
+import { type DeployedCluster, HISTORY_COPY, KEPT_PREFIX } from "./deployed-settings";
+
+/** A key of cdktf.json without which a deploy loses data. */
+export interface DataKey {
+  readonly name: ContextName;
+  /** Its value as JSON, if there is something to lose. */
+  readonly text?: string;
+  /** Whether it is set, also to a value that gives up the data. */
+  readonly isSet: boolean;
+  /** The end of the sentence "This deploy would …". */
+  readonly loss: string;
+  /** A sentence on how to accept that loss. */
+  readonly onPurpose: string;
+}
+
+/**
+ * Keeps the data of the stack `mesos`.
+ *
+ * @param record resource that Terraform checks first
+ * @param others keys besides `monitoring`
+ * @param stateFile the local state, from which `live` was read
+ */
+export function keepClusterData(
+  record: TerraformData,
+  settings: Settings,
+  others: readonly DataKey[],
+  stateFile: string | undefined,
+  live: DeployedCluster,
+): void {
+  const monitoring = monitoringKey(settings);
+  keepData(record, [monitoring, ...others], live);
+  if (stateFile === undefined) keepUnrecordedHistory(TerraformStack.of(record), monitoring);
+}
+
+/** Keeps the data of the stack `sock-shop`, which can be deployed alone. */
+export function keepShopData(
+  record: TerraformData,
+  settings: Settings,
+  hasVolumes: boolean,
+  live: DeployedCluster,
+): void {
+  keepData(
+    record,
+    [monitoringKey(settings), historySizeKey(settings), shopVolumesKey(settings, hasVolumes)],
+    live,
+  );
+}
+
+/** Monitoring is on with any of four keys, and off on purpose only with `"monitoring": false`. */
+function monitoringKey(settings: Settings): DataKey {
+  const isOn = hasMonitoring(settings);
+  return {
+    name: "monitoring",
+    text: isOn ? "true" : undefined,
+    isSet: isOn || settings.given?.includes("monitoring") === true,
+    loss: "remove the monitoring, and delete its history",
+    onPurpose: 'To delete it, set "monitoring": false.',
+  };
+}
+
+/** Prometheus deletes its oldest data when it gets less room. */
+function historySizeKey(settings: Settings): DataKey {
+  const { monitoringGiB } = settings;
+  return {
+    name: "monitoringGiB",
+    text: (monitoringGiB ?? 0) > DEFAULT_HISTORY_GIB ? `${monitoringGiB}` : undefined,
+    isSet: monitoringGiB !== undefined || !hasMonitoring(settings),
+    loss: `delete the monitoring's history that does not fit into ${DEFAULT_HISTORY_GIB} GiB`,
+    onPurpose: `To delete it, set "monitoringGiB": ${DEFAULT_HISTORY_GIB}.`,
+  };
+}
+
+function shopVolumesKey(settings: Settings, isOn: boolean): DataKey {
+  return {
+    name: "shopVolumes",
+    text: isOn ? "true" : undefined,
+    isSet: isOn || settings.given?.includes("shopVolumes") === true,
+    loss: "start the shop's databases without their data",
+    onPurpose: 'To do that, set "shopVolumes": false.',
+  };
+}
+
+/** Tasks without volumes have their data on their agents. */
+export function groupsKey(stack: TerraformStack, groups: GroupSettings): DataKey {
+  const hasGroups = Object.keys(groups).length > 0;
+  return {
+    name: "agentGroups",
+    text: hasGroups ? JSON.stringify(groups) : undefined,
+    isSet: hasGroups || stack.node.tryGetContext("agentGroups") !== undefined,
+    loss: "remove these agents, with the data on their disks",
+    onPurpose: 'To remove them, set "agentGroups": {}.',
+  };
+}
+
+/** Without hosts, the same state gets a cluster on AWS. */
+export function hostsKey(hasHosts: boolean): DataKey {
+  return {
+    name: "hosts",
+    text: hasHosts ? "{ your hosts }" : undefined,
+    isSet: hasHosts,
+    loss: "remove the cluster from your hosts, and create an empty one on AWS",
+    onPurpose: "To do that, destroy the cluster first.",
+  };
+}
+
+/** Records keys in the state, and stops a plan without one that the last deploy had. A destroy passes. */
+function keepData(record: TerraformData, keys: readonly DataKey[], live: DeployedCluster): void {
+  for (const key of keys) {
+    const attribute = `input.${KEPT_PREFIX}${key.name}`;
+    record.addOverride(attribute, terraformLiteral(key.text ?? NOTHING));
+    if (key.isSet) continue;
+    const { ignoreChanges = [], precondition = [], postcondition = [], ...others } = record.lifecycle ?? {};
+    const recorded = `try(self.${attribute}, "${NOTHING}")`;
+    const check = {
+      condition: `\${${recorded} == "${NOTHING}"}`,
+      errorMessage: refusal(key, `\${${recorded}}`),
+    };
+    record.lifecycle = {
+      ...others,
+      ignoreChanges: [...ignoreChanges, attribute],
+      precondition: [...precondition, ...refuseKnown(record, key, live.kept?.[key.name])],
+      postcondition: [...postcondition, check],
+    };
+  }
+}
+
+/** The recorded text of a key that is off. */
+const NOTHING = "none";
+
+/** States of earlier releases have no record, and `cdktf deploy` can lose the end of Terraform's output, so the synth warns too. */
+function refuseKnown(record: TerraformData, key: DataKey, deployed = NOTHING) {
+  if (deployed === NOTHING) return [];
+  Annotations.of(TerraformStack.of(record)).addWarning(`a deploy will be refused: ${refusal(key, deployed)}`);
+  // A condition must refer to something.
+  return [
+    { condition: '${terraform.workspace == ""}', errorMessage: terraformLiteral(refusal(key, deployed)) },
+  ];
+}
+
+/**
+ * Does the same for a monitoring that an earlier release has deployed, if a synth cannot read the state. It declares a resource at the
+ * address of one that only a cluster with monitoring has, and checks that it has nothing of that one.
+ */
+function keepUnrecordedHistory(stack: TerraformStack, key: DataKey): void {
+  if (key.isSet) return;
+  const check = { condition: "${self.triggers_replace == null}", errorMessage: refusal(key, "true") };
+  new TerraformData(stack, "NoMonitoring", {
+    lifecycle: { ignoreChanges: ["triggers_replace"], postcondition: [check] },
+  }).overrideLogicalId(HISTORY_COPY);
+}
+
+/** The message for a forgotten key, with its deployed value. */
+function refusal({ name, loss, onPurpose }: DataKey, deployed: string): string {
+  return (
+    `${name} is not set, so this deploy would ${loss}. ${onPurpose} ` +
+    `Otherwise, add this line to "context" in cdktf.json:\n\n  "${name}": ${deployed}`
+  );
+}
