@@ -1,0 +1,38 @@
+import { join } from "node:path";
+import { Sandbox } from "../../rootfs/sandbox";
+import { BEGINS } from "../../support/login-shells";
+
+const COMMAND = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
+const [OLD, NEW] = ["1", "2"].map((digit) => `cdktf-mesos.local/report:${digit.repeat(16)}`);
+
+const OUTPUTS = {
+  cluster: { value: { ssh_user: "ubuntu", masters: [{ host: "192.0.2.1" }, { host: "192.0.2.2" }] } },
+  agent_addresses: { value: [] },
+  exports: { value: "export KEY=key SSH_PORT=22" },
+};
+
+let sandbox: Sandbox;
+beforeEach(() => (sandbox = new Sandbox()));
+afterEach(() => sandbox.remove());
+
+it.each([
+  ["the largest generation that a master proposes", 'echo "2099010100000${host: -1}"', /20990101000002/],
+  ["the time on this computer for launchers of an earlier release", "exit 1", /20[2-8]\d{11}/],
+])("rollback takes %s", async (_, answer, generation) => {
+  sandbox.command("terraform", `echo '${JSON.stringify(OUTPUTS)}'`);
+  // This ssh connects nowhere.
+  sandbox.command(
+    "ssh",
+    `${BEGINS}; host=\${*: -2:1}
+    case $* in
+      *list-images*) echo "earlier ${OLD} 20260101000000"; echo "job ${NEW} 20260201000000 report ${NEW}" ;;
+      *next-generation*) ${answer} ;;
+    esac`,
+  );
+
+  const script = sandbox.write("run", `cd "$HOME" && exec '${process.execPath}' '${COMMAND}' rollback`);
+
+  expect(await sandbox.run(script, [])).toMatchObject({ code: 0, stderr: "" });
+  const changes = sandbox.calls("ssh").filter((args) => args.join().includes("set-image"));
+  expect(changes.map((args) => args.at(-1))).toEqual([1, 2].map(() => expect.stringMatching(generation)));
+});
