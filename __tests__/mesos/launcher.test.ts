@@ -69,7 +69,7 @@ describe("Launcher", () => {
           {
             file: {
               connection: connectionTo(number),
-              content: "",
+              content: "\n",
               destination: ".cdktf-mesos/launcher/etc/amendments",
             },
           },
@@ -77,6 +77,7 @@ describe("Launcher", () => {
             "remote-exec": {
               connection: connectionTo(number),
               inline: [
+                expect.stringContaining("the upload is damaged"),
                 `sudo bash .cdktf-mesos/launcher/bin/install-launcher /opt/cdktf-mesos/launcher 2 ${DOWNLOADS}`,
               ],
             },
@@ -94,9 +95,13 @@ describe("Launcher", () => {
     const [upload] = uploads({ directory: "/srv/cdktf_mesos-1.0" });
 
     expect(upload.triggers.root).toBe("/srv/cdktf_mesos-1.0/launcher");
-    expect(upload.provisioner.at(-1)["remote-exec"].inline).toEqual([
+    expect(upload.provisioner.at(-1)["remote-exec"].inline.at(-1)).toBe(
       `sudo bash .cdktf-mesos/launcher/bin/install-launcher /srv/cdktf_mesos-1.0/launcher 2 ${DOWNLOADS}`,
-    ]);
+    );
+  });
+
+  it("is installed again for a repair, which replaces its damaged files", () => {
+    expect(uploads({ repair: "${today}" })[0].triggers.repair).toBe("$${today}");
   });
 
   it("downloads Node from the cluster's mirror", () => {

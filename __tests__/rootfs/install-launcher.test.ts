@@ -9,7 +9,7 @@ import { testWith } from "./test-with";
 /** Since this version systemd-analyze verifies a unit without those it names. */
 const SYSTEMD_OF_ONE = 250;
 /** The script sees no other programs of this computer. */
-const TOOLS = "bash cat cp gzip install mktemp mv readlink rm sed sha256sum tar".split(" ");
+const TOOLS = "bash cat cp gzip install mktemp mv readlink rm sed sha256sum sync tar".split(" ");
 const URL = "https://example.com/node.tar.gz";
 
 const nodeScript = (version: string) =>

@@ -124,8 +124,7 @@ describe("the steps of a deploy, with the real ssh", () => {
   });
 
   it("log in again if the connection breaks", async () => {
-    onCommand = (command, connection) =>
-      void (logins === 1 && command.includes("exec cat") && connection.end());
+    onCommand = (command, connection) => void (logins === 1 && command.includes("cat >") && connection.end());
 
     expect(await deploy(["a", "+", "b"])).toMatchObject({ code: 0 });
     expect(installed(["a", "b"])).toEqual(["of a", "of b"]);

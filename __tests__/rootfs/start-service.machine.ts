@@ -129,7 +129,7 @@ describe("start-service", () => {
       Object.assign(env, { DEFINITIONS, SSH_TIMEOUT_SEC: "600" });
       sandbox.command(
         "ssh",
-        `${before}; [[ $* == *"exec cat"* ]] || { ${BEGINS}; exit; }
+        `${before}; [[ $* == *"cat >"* ]] || { ${BEGINS}; exit; }
         mkdir -p "$HOME/\${*: -2:1}"; cd "$HOME/\${*: -2:1}"; exec sh -c "\${*: -1}"`,
       );
     }

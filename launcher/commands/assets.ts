@@ -32,8 +32,7 @@ export async function linkAsset(host: Host, name: string, path: string): Promise
     host.log((error as Error).message);
     return false;
   }
-  const known = madeOn(host);
-  for (const one of made) if (!known.includes(one)) files.append(listOf(host), `${one}\n`);
+  files.write(listOf(host), [...new Set([...madeOn(host), ...made])].map((one) => `${one}\n`).join(""));
   const { code } = await host.processes.run("ln", ["--symbolic", "--force", "--no-dereference", path, link]);
   return code === 0;
 }

@@ -40,6 +40,11 @@ export function readClaims(host: Host, name: string): Claim[] {
   return Array.isArray(claims) ? claims : [];
 }
 
+/** If so, the task may belong to any stack. */
+export function hasDamagedClaims(host: Host, name: string): boolean {
+  return host.files.exists(`${folderOf(host)}/${name}`) && readClaims(host, name).length === 0;
+}
+
 export function writeClaims(host: Host, name: string, claims: readonly Claim[]): void {
   const [file, text] = [`${folderOf(host)}/${name}`, `${JSON.stringify(claims)}\n`];
   if (claims.length === 0) return host.files.remove(file);

@@ -1,4 +1,5 @@
 import type { LauncherClient } from "../commands/command";
+import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
 import { jobsPart } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
@@ -22,6 +23,7 @@ export function startLauncher(host: Host): LauncherClient {
     routesPart(launcher),
     namesPart(launcher),
     protectionPart(launcher),
+    damagePart(launcher),
     eventsPart(launcher),
   ]);
   return {

@@ -1,10 +1,12 @@
 import type { Launcher, LaunchRequest, LaunchResult } from "../daemon/part";
 import { hasOldJobRunner } from "../legacy/takeover";
+import { damageText, isDamaged } from "../model/damage";
 import { labelOf, parseJson, type TaskInfo } from "../model/definition";
 import { fillId, type TaskId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { View } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
+import { amendmentFile } from "../protection/policies";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
 import { notEnded, volumesObstacle } from "../services/volumes";
@@ -31,7 +33,11 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   const { id, service } = start.task;
   if (hasOldJobRunner(host)) return { kind: "cancelled" };
   const installed = parseJson<TaskInfo>(host.files.read(jobFile(host, service, "json")));
-  if (installed === undefined) return refused("its definition on this master is damaged; deploy again");
+  if (installed === undefined) return refused(damageText(jobFile(host, service, "json")));
+  const damaged = [jobFile(host, service, "job"), amendmentFile(host, service)].find((one) =>
+    isDamaged(host, one),
+  );
+  if (damaged !== undefined) return refused(damageText(damaged));
   if (isPaused(host, service)) return refused(PAUSED);
   const definition = { ...installed, task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)

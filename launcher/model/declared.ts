@@ -9,6 +9,7 @@
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
 import type { Host } from "../system/ports";
+import { isDamaged } from "./damage";
 import { labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import type { View } from "./view";
@@ -16,7 +17,7 @@ import { readVolumeUse, withShares } from "./volume-use";
 
 /** The parts of a definition that the rules need. The rest, with its secrets, stays on disk. */
 export interface Installed extends TaskId {
-  /** `-` if the definition is damaged, which `mesos-execute` then reports. */
+  /** `-` if the definition is damaged. */
   readonly hash: string;
   /** Whether a replica must never have two tasks. */
   readonly stopsFirst: boolean;
@@ -45,6 +46,8 @@ export interface Service {
   readonly pausedAt: number;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
+  /** The paths of its damaged definitions, `.wanted` files and amendment. While it has any, it is not known what should run. */
+  readonly damaged: readonly string[];
 }
 
 type Reader = Pick<Host, "files" | "paths">;
@@ -85,23 +88,29 @@ export function leads({ files, paths, address }: Reader & Pick<Host, "address">,
 }
 
 function serviceOfFile(file: string): string | undefined {
-  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous)$/.exec(file)?.[1];
+  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment)$/.exec(file)?.[1];
 }
 
 function serviceOf(host: Reader, name: string, files: readonly string[]): Service {
   const installed: Installed[] = [];
   const wanted: Wanted[] = [];
+  const damaged: string[] = [];
   for (const file of files) {
+    const path = `${host.paths.tasks}/${file}`;
     if (file.endsWith(".json")) {
       const id = parseTaskId(file.slice(0, -".json".length));
-      if (id !== undefined) installed.push(installedOf(id, readDefinition(host, id.id)));
-    } else if (file.endsWith(".wanted")) {
-      const line = host.files.read(`${host.paths.tasks}/${file}`) ?? "";
-      const [task = "", hash = "-", declaredAt] = line.trim().split(" ");
+      if (id === undefined) continue;
+      const definition = readDefinition(host, id.id);
+      if (definition === undefined && isDamaged(host, path)) damaged.push(path);
+      installed.push(installedOf(id, definition));
+    } else if (!file.endsWith(".previous") && isDamaged(host, path)) damaged.push(path);
+    else if (file.endsWith(".wanted")) {
+      const [task = "", hash = "-", declaredAt] = (host.files.read(path) ?? "").trim().split(" ");
       const id = parseTaskId(task);
       if (id !== undefined) wanted.push({ ...id, hash, declaredAt: Number(declaredAt ?? id.generation) });
     }
   }
+  for (const path of damaged) wanted.push(...guessedWanted(host, path, installed));
   const inOrder = (a: TaskId, b: TaskId): number => a.number - b.number || a.generation - b.generation;
   const paused = host.files.read(`${host.paths.tasks}/${name}.paused`);
   return {
@@ -111,7 +120,14 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
     isPaused: paused !== undefined,
     pausedAt: Number(paused) || 0,
     hasPrevious: files.includes(`${name}.previous`),
+    damaged,
   };
+}
+
+/** A replica with a damaged `.wanted` file can still be restarted if it has only one definition. */
+function guessedWanted({ paths }: Reader, path: string, installed: readonly Installed[]): Wanted[] {
+  const own = installed.filter(({ replica }) => path === `${paths.tasks}/${replica}.wanted`);
+  return own.length === 1 ? own.map((one) => ({ ...one, declaredAt: one.generation })) : [];
 }
 
 function installedOf(id: TaskId, definition: TaskInfo | undefined): Installed {

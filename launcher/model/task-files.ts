@@ -32,13 +32,14 @@ export function storeArchive(
   const hash = archiveHash(definition);
   if (hash === undefined) return true;
   const file = `${folderOf(host, name)}/${hash}`;
-  if (hashOf(archive) !== hash) return host.files.exists(file);
+  if (hashOfArchive(archive) !== hash) return hashOfArchive(host.files.read(file) ?? "") === hash;
   host.files.makeFolder(folderOf(host, name), 0o700);
   host.files.write(file, archive);
   return true;
 }
 
-function hashOf(archive: string): string | undefined {
+/** Undefined if it is damaged. */
+export function hashOfArchive(archive: string): string | undefined {
   try {
     return createHash("sha256")
       .update(gunzipSync(Buffer.from(archive, "base64")))

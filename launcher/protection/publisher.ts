@@ -1,11 +1,12 @@
 /** Publishes the rules of all agents, once a task is protected. Only the leader does: it is the first to learn of a new task. */
 import type { Launcher, Part, Update } from "../daemon/part";
+import { isDamaged } from "../model/damage";
 import { hostOf, isLive } from "../model/mesos-json";
 import type { Paths } from "../model/paths";
 import { isSettled, type View } from "../model/view";
 import { isAddress, membersOf } from "./members";
 import { Newcomers } from "./newcomers";
-import { amendedNames, type Policy, readPolicy } from "./policies";
+import { amendedNames, amendmentFile, type Policy, readPolicy } from "./policies";
 import { RefusalLog } from "./refusal-log";
 import { eachRuleFile, indexText, type RuleFile } from "./rule-files";
 
@@ -31,6 +32,8 @@ class Publisher implements Part {
   private readonly folder: string;
   /** The services whose amendment is gone. They keep their policy until their tasks have ended. */
   private readonly removed = new Set<string>();
+  /** The services whose amendment is damaged. They keep their policy, if this process has read it before. */
+  private readonly damaged = new Set<string>();
   private cancelStamp?: () => void;
   private isUsed = false;
   private usedAt = -Infinity;
@@ -52,10 +55,14 @@ class Publisher implements Part {
   public reload(name?: string): void {
     const { host } = this.launcher;
     const isAll = name === undefined || name === ALL_POLICIES;
-    for (const one of isAll ? new Set([...this.policies.keys(), ...amendedNames(host)]) : [name]) {
+    for (const one of isAll
+      ? new Set([...this.policies.keys(), ...this.damaged, ...amendedNames(host)])
+      : [name]) {
       const policy = readPolicy(host, one);
-      if (policy === undefined) this.removed.add(one);
-      else this.removed.delete(one);
+      this.removed.delete(one);
+      this.damaged.delete(one);
+      if (policy === undefined)
+        (isDamaged(host, amendmentFile(host, one)) ? this.damaged : this.removed).add(one);
       if (policy === undefined || JSON.stringify(policy) === JSON.stringify(this.policies.get(one))) continue;
       this.policies.set(one, policy);
       this.source = undefined;
@@ -88,7 +95,8 @@ class Publisher implements Part {
     if (isComplete) this.forgetRemoved(view);
     if (isComplete && this.isUsed) this.refusals.follow();
     host.files.makeFolder(this.folder, 0o755);
-    if (!leads || !isComplete) {
+    // A service without its policy would lose its protection and its links too.
+    if (!leads || !isComplete || [...this.damaged].some((name) => !this.policies.has(name))) {
       host.files.remove(`${this.folder}/index`);
       return undefined;
     }

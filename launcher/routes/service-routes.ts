@@ -1,6 +1,7 @@
 /** The routes of services. `tasks/NAME.routes` has the line of one. It is no part of the definition, so other routes restart no task. */
 import { Failure } from "../commands/command";
 import type { Upload } from "../commands/upload";
+import { isDamaged } from "../model/damage";
 import { LABELS } from "../model/definition";
 import { parseTaskId } from "../model/ids";
 import type { Host } from "../system/ports";
@@ -17,11 +18,16 @@ export function publishingFile({ paths }: Host): string {
   return `${paths.root}/etc/publishes-routes`;
 }
 
-/** The routes of all services, or of all but one. */
+/** The routes of all services, or of all but one. Damaged ones are left out: routers keep those of a service that still has replicas. */
 export function routeLines({ files, paths }: Host, except = ""): string[] {
   const names = files
     .list(paths.tasks)
-    .filter((one) => one.endsWith(".routes") && one !== `${except}.routes`);
+    .filter(
+      (one) =>
+        one.endsWith(".routes") &&
+        one !== `${except}.routes` &&
+        !isDamaged({ files }, `${paths.tasks}/${one}`),
+    );
   return names.flatMap((name) => files.read(`${paths.tasks}/${name}`)?.trimEnd() ?? []);
 }
 

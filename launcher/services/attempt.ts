@@ -1,6 +1,6 @@
 import type { Launcher, LaunchRequest, LaunchResult, RunResult } from "../daemon/part";
-import { type Installed, needsOf } from "../model/declared";
-import { parseJson, type TaskInfo } from "../model/definition";
+import { type Installed, needsOf, readDefinition } from "../model/declared";
+import type { TaskInfo } from "../model/definition";
 import { fillId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { Leader } from "../model/view";
@@ -41,14 +41,12 @@ export class Attempt {
   public async run(): Promise<Outcome> {
     const { launcher, task } = this;
     const { host } = launcher;
-    const text = host.files.read(`${host.paths.tasks}/${task.id}.json`);
-    if (text === undefined) {
+    const definition = readDefinition(host, task.id);
+    // It has been removed or damaged since the rules saw it.
+    if (definition === undefined) {
       launcher.reload(task.service);
       return OVER;
     }
-    const definition = parseJson<TaskInfo>(text);
-    // If the definition is damaged, mesos-execute reports that.
-    if (definition === undefined) return this.launch(text);
     if (!task.hasVolumes) return this.launchWithSecrets(definition);
     const use = readVolumeUse(host, task.service, definition);
     const rival = launcher.claims.rivalOf(task, use);

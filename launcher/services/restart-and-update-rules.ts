@@ -1,4 +1,5 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
+import { damageText } from "../model/damage";
 import type { Installed, Service, Wanted } from "../model/declared";
 import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
@@ -75,7 +76,19 @@ export function planService(service: Service, tasks: readonly Task[], at: Circum
     );
   if (at.leads)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
-  return plan;
+  return service.damaged.length === 0 ? plan : despiteDamage(plan, service.damaged);
+}
+
+/** A damaged file may hide that a task is wanted, so nothing ends. Without its amendment, a task could start unprotected. */
+function despiteDamage(plan: Plan, damaged: readonly string[]): Plan {
+  for (const [definition, decision] of plan.decisions) {
+    const needed = damaged.find(
+      (path) => path.endsWith(`/${definition.id}.json`) || path.endsWith(".amendment"),
+    );
+    if (needed !== undefined && decision === "start")
+      plan.decisions.set(definition, `wait ${damageText(needed)}`);
+  }
+  return { ...plan, endings: [], retired: [], isUpdated: false };
 }
 
 /** Tasks that have outlasted the stop of their service, as on an agent that was away. A later one shows that this host has missed a start. */

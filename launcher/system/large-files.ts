@@ -1,9 +1,11 @@
 /** Files that are too large to hold in memory, such as the layers of images. */
 import { createHash } from "crypto";
 import * as fs from "fs";
+import { dirname } from "path";
 import { pipeline, type Readable, Writable } from "stream";
 import { createGunzip } from "zlib";
 import { sendToMesos } from "./mesos-http";
+import { nodeDisk } from "./node-disk";
 import type { Host } from "./ports";
 
 const DOWNLOAD_MS = 3600_000;
@@ -16,6 +18,7 @@ export interface LargeFiles {
   download(host: Host, endpoint: string, urlPath: string, path: string): Promise<boolean>;
   /** The SHA-256 of the content of a gzip file, or undefined if that is damaged. */
   unpackedHash(path: string): Promise<string | undefined>;
+  /** Afterwards, the file outlasts a loss of power. */
   rename(from: string, to: string): void;
   /** Sets the time of a file's last change, in seconds since 1970. */
   touch(path: string, time: number): void;
@@ -46,7 +49,11 @@ export function nodeLargeFiles(input: () => Readable = () => process.stdin): Lar
         ),
       );
     },
-    rename: (from, to) => fs.renameSync(from, to),
+    rename(from, to) {
+      nodeDisk.sync(from);
+      nodeDisk.rename(from, to);
+      nodeDisk.sync(dirname(to));
+    },
     touch: (path, time) => fs.utimesSync(path, time, time),
     stat(path) {
       try {

@@ -1,7 +1,8 @@
 import type { Paths } from "../model/paths";
 import { parsePeriods } from "../model/periods";
+import { durableFiles } from "./durable-files";
 import { nodeClock } from "./node-clock";
-import { nodeFiles } from "./node-files";
+import { nodeDisk } from "./node-disk";
 import { nodeMesos } from "./node-mesos";
 import { nodeProcesses } from "./node-processes";
 import type { Host } from "./ports";
@@ -12,14 +13,14 @@ export async function nodeHost(
   log: Host["log"],
   ignore?: (word: string) => void,
 ): Promise<Host> {
-  const machine = { files: nodeFiles, paths, address: await ownAddress(paths) };
-  const periods = parsePeriods(nodeFiles.read(`${paths.root}/etc/periods`), ignore);
+  const machine = { files: durableFiles(nodeDisk, paths), paths, address: await ownAddress(paths) };
+  const periods = parsePeriods(nodeDisk.read(`${paths.root}/etc/periods`), ignore);
   return { ...machine, periods, clock: nodeClock, processes: nodeProcesses, mesos: nodeMesos(machine), log };
 }
 
 /** Our own nodes know their address. On other hosts this sends no packet; their name may resolve to loopback. */
 async function ownAddress(paths: Paths): Promise<string> {
-  const known = /^NODE_ADDRESS="(.+)"$/m.exec(nodeFiles.read(paths.facts) ?? "")?.[1];
+  const known = /^NODE_ADDRESS="(.+)"$/m.exec(nodeDisk.read(paths.facts) ?? "")?.[1];
   if (known !== undefined) return known;
   const route = await nodeProcesses.run("ip", ["-4", "-oneline", "route", "get", "192.0.2.1"]);
   return / src ([0-9.]+)/.exec(route.stdout)?.[1] ?? "";

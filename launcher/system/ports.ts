@@ -28,6 +28,7 @@ export interface Clock {
   sleep(seconds: number): Promise<void>;
 }
 
+/** Outside `/run`, each change but `append` outlasts a loss of power. */
 export interface Files {
   /** The text of a file, or undefined if there is none. */
   read(path: string): string | undefined;
@@ -51,6 +52,13 @@ export interface Files {
    * @returns the function that releases it, or undefined if another process has held it for that long
    */
   lock(path: string, waitSec: number): Promise<(() => void) | undefined>;
+}
+
+/** The file system below `Files`. It writes in place, and a loss of power can undo any change that `sync` has not flushed. */
+export interface Disk extends Files {
+  rename(from: string, to: string): void;
+  /** Flushes the content of a file, or the names in a folder. */
+  sync(path: string): void;
 }
 
 export interface RunOptions {

@@ -43,7 +43,7 @@ export interface LauncherOptions {
   readonly directory?: string;
   /**
    * Value to change when tasks need repair, at most 255 printable ASCII characters. A deploy with a new value checks
-   * every task again and starts those that do not run as declared. It leaves the others alone.
+   * every task again and starts those that do not run as declared. It leaves the others alone. It also replaces damaged files of the launcher.
    *
    * @default ""
    */
@@ -339,6 +339,7 @@ export class Launcher extends Construct implements ClusterLauncher {
           master_url: terraformLiteral(this.props.masterUrl),
           root: this.root,
           launchers: `${this.hosts.length}`,
+          ...(this.repair !== "" && { repair: terraformLiteral(this.repair) }),
           amendments: Lazy.stringValue({ produce: () => this.amendments.hash() }),
         },
         dependsOn: [removal],
@@ -361,12 +362,17 @@ export class Launcher extends Construct implements ClusterLauncher {
           },
           {
             type: "file",
-            content: Lazy.stringValue({ produce: () => this.amendments.text() }),
+            content: Lazy.stringValue({ produce: () => this.amendments.text() || "\n" }),
             destination: `${upload}/etc/amendments`,
           },
           {
             type: "remote-exec",
-            inline: [`sudo bash ${upload}/bin/install-launcher ${args}`],
+            inline: [
+              // Terraform goes on if the master has lost power since the last step, and an empty program would succeed.
+              `for file in bin/install-launcher launcher.js etc/amendments; do test -s ${upload}/$file || ` +
+                "{ echo 'the upload is damaged; deploy again' >&2; exit 1; }; done",
+              `sudo bash ${upload}/bin/install-launcher ${args}`,
+            ],
           },
         ]),
       });

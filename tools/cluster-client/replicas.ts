@@ -93,7 +93,13 @@ export function declaredReplicas(cluster: DeployedCluster): ReplicaStatus[] {
 }
 
 function replicasBy(cluster: DeployedCluster, command: string): ReplicaStatus[] {
-  return JSON.parse(onMaster(cluster, command).stdout) as ReplicaStatus[];
+  const { host, stdout } = onMaster(cluster, command);
+  // an empty program succeeds
+  if (stdout.trim() === "")
+    throw new Error(
+      `the launcher on ${host} is damaged, and prints nothing; deploy with a new value of 'repair'`,
+    );
+  return JSON.parse(stdout) as ReplicaStatus[];
 }
 
 /**

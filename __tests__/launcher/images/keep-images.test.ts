@@ -8,7 +8,7 @@ import { runCommand } from "../../../launcher/commands/run-command";
 import { pathsOf } from "../../../launcher/model/paths";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
 import { type LargeFiles, nodeLargeFiles } from "../../../launcher/system/large-files";
-import { nodeFiles } from "../../../launcher/system/node-files";
+import { nodeDisk } from "../../../launcher/system/node-disk";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
 import type { Host } from "../../../launcher/system/ports";
 import { sha256 } from "../../../lib/private/hash";
@@ -35,14 +35,14 @@ class Disk {
       JSON.stringify({ flags: { webui_dir: join(this.folder, "usr/webui") } });
   }
 
-  public list = (part: string): string[] => nodeFiles.list(join(this.images, part));
+  public list = (part: string): string[] => nodeDisk.list(join(this.images, part));
 
   public async run(args: string[], input: string | Buffer = "") {
     const output = { stdout: "", stderr: "" };
     const host: Host = {
       ...(this.simulated as Host),
       paths: pathsOf(join(this.folder, "launcher"), this.folder),
-      files: { ...nodeFiles, lock: async () => () => undefined },
+      files: { ...nodeDisk, lock: async () => () => undefined },
       processes: {
         ...nodeProcesses,
         run: async (program, words) =>
@@ -115,6 +115,19 @@ describe("keep-images", () => {
     });
   });
 
+  it.each(["manifests/web:a", `blobs/${digestOf("base")}`])(
+    "asks again for an image whose %s is empty",
+    async (file) => {
+      await disk.add("a", "base");
+      fs.truncateSync(join(disk.images, file));
+
+      expect((await disk.run(["ask", imageOf("a")])).stdout).toBe("");
+      expect((await disk.run(["missing"], configurationOf(["base"]))).stdout).toBe(
+        file.startsWith("blobs") ? `1=${digestOf("base")}\n` : "",
+      );
+    },
+  );
+
   it.each<[string, string[], string | Buffer]>([
     ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("layer").subarray(0, -4)],
     ["has arrived damaged", ["receive", digestOf("layer")], gzipSync("another")],
@@ -159,7 +172,8 @@ describe("keep-images", () => {
   it("removes after two hours what no definition, deploy or earlier version needs", async () => {
     for (const tag of ["a", "b", "c", "d"]) await disk.add(tag, "base", tag);
     fs.mkdirSync(join(disk.folder, "launcher/tasks"));
-    fs.writeFileSync(join(disk.folder, "launcher/tasks/web.previous"), `"${imageOf("c")}"`);
+    const previous = join(disk.folder, "launcher/tasks/web.previous");
+    fs.writeFileSync(previous, "");
     fs.writeFileSync(join(disk.images, "part.left"), "");
     const keep = () => disk.run(["keep", imageOf("d")], `1 ${imageOf("b")}\n`);
 
@@ -167,6 +181,11 @@ describe("keep-images", () => {
     expect([disk.list("manifests").length, disk.list("").length]).toEqual([4, 3]);
 
     disk.simulated.clock.offset += 7300;
+    // A damaged definition may need any image.
+    await keep();
+    expect(disk.list("manifests")).toHaveLength(4);
+
+    fs.writeFileSync(previous, JSON.stringify({ name: imageOf("c") }));
     await keep();
     expect([disk.list("manifests"), disk.list("")]).toEqual([
       ["web:b", "web:c", "web:d"],
@@ -199,6 +218,6 @@ describe("keep-images", () => {
 
     expect((await disk.run(["remove"])).code).toBe(0);
     expect([fs.existsSync(disk.images), fs.existsSync(join(disk.folder, "usr"))]).toEqual([false, hasWebUi]);
-    expect(nodeFiles.list(join(disk.folder, "usr/webui/assets"))).toEqual([]);
+    expect(nodeDisk.list(join(disk.folder, "usr/webui/assets"))).toEqual([]);
   });
 });

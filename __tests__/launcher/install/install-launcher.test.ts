@@ -31,6 +31,7 @@ describe("install-launcher on a new master", () => {
     );
     expect(master.calls).toEqual([
       "systemctl --quiet --no-reload enable mesos-launcher.service",
+      `sync ${LINKS}`,
       "systemctl list-units --plain --no-legend --state=failed mesos-*",
       "systemctl restart mesos-launcher.service",
       `/usr/bin/node ${ROOT}/launcher.js ping`,
@@ -63,6 +64,28 @@ describe("install-launcher on a new master", () => {
     master.files.append(`${UPLOAD}/lib/mesos-launcher.service`, "# more\n");
     await master.installLauncher();
     expect(master.calls).toContain("systemctl daemon-reload");
+  });
+
+  it("replaces its empty files, and takes an empty unit for no earlier release", async () => {
+    const master = new Master();
+    await master.installLauncher();
+    master.files.put(`${ROOT}/tasks/${WEB}.json`, "{}");
+    const before = master.installed();
+    for (const path of Object.keys(before).filter((one) => !one.includes("/tasks/")))
+      master.files.put(path, "");
+
+    await master.installLauncher();
+    expect(master.installed()).toEqual(before);
+  });
+
+  it("installs no upload that a loss of power has emptied", async () => {
+    const master = new Master();
+    master.files.put(`${UPLOAD}/etc/master`, "");
+
+    expect(await master.installLauncher()).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("etc/master is empty"),
+    });
   });
 
   it("tells amend-services which stack has uploaded it", async () => {

@@ -36,7 +36,7 @@ beforeEach(() => {
   host.mesos.agentTasks = async (endpoint) => (asked.push(endpoint), answers[endpoint]);
   host.mesos.tasks = async () => (asked.push("leader"), {});
   put("job.json", JSON.stringify(definitionOf("job")));
-  put("job.job", "h1 0 1 100 600 UTC");
+  put("job.job", "h1 0 1 100 600 UTC\n");
   store.read("job");
 });
 
@@ -193,7 +193,7 @@ describe("the record of a job", () => {
     ["needs the leader while a lost agent may have its run", () => record("TASK_UNREACHABLE", { began: planner.now() - 96, ended: 1 }), {}, false, ["leader"]],
     ["needs no request after the time limit of that run", () => record("TASK_UNREACHABLE", { began: planner.now() - 97, ended: 1 }), {}, false, []],
   ])("%s", async (_, change, state, mustAsk, expected) => {
-    put("idle.job", "h1 0 1 100 600 UTC");
+    put("idle.job", "h1 0 1 100 600 UTC\n");
     store.read("idle");
     await follow(0);
     change();

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathsOf } from "../../../launcher/model/paths";
 import { encrypt, idOf, queryRoutes, routerSecret } from "../../../launcher/routes/router";
 import { shareRoutes } from "../../../launcher/routes/service-routes";
-import { nodeFiles } from "../../../launcher/system/node-files";
+import { nodeDisk } from "../../../launcher/system/node-disk";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
 import type { Host } from "../../../launcher/system/ports";
 import { TestHost } from "../support/test-host";
@@ -13,7 +13,7 @@ import { TestHost } from "../support/test-host";
 describe("the real router.sh", () => {
   const folder = mkdtempSync(join(tmpdir(), "router-"));
   const paths = pathsOf(`${folder}/launcher`, folder);
-  const host: Host = { ...(new TestHost() as Host), paths, files: nodeFiles, processes: nodeProcesses };
+  const host: Host = { ...(new TestHost() as Host), paths, files: nodeDisk, processes: nodeProcesses };
   const library = `${paths.router}/lib/router.sh`;
   const router = (call: string[], input: Buffer | string = "") =>
     execFileSync("bash", ["-c", 'source "$0" && "$@"', library, ...call], { input, encoding: "utf8" });
@@ -52,7 +52,7 @@ describe("the real router.sh", () => {
     expect(router(["router_cipher", "-d"], readFileSync(`${paths.routes}/public/routes`))).toBe(
       lines.api + lines.web,
     );
-    expect(nodeFiles.read(`${paths.routes}/names`)).toBe("web.org\n");
+    expect(nodeDisk.read(`${paths.routes}/names`)).toBe("web.org\n");
     expect(await queryRoutes(host, lines.web, ".[] | title")).toEqual(["web.org"]);
     expect(await queryRoutes(host, lines.web, ".[].host // empty")).toEqual(["web.org"]);
   });

@@ -131,17 +131,13 @@ describe("a try to start a service", () => {
     expect(recorder.record.restarts).toEqual({ stage: "starting", followers: [] });
   });
 
-  it("passes a damaged definition to mesos-execute, and reads the service again if it is gone", async () => {
+  it("reads the service again if its definition is damaged or gone", async () => {
     const [attempt, file] = [prepare(), `${launcher.host.paths.tasks}/${TASK}.json`];
     launcher.host.files.put(file, "{");
     await attempt();
     launcher.host.files.remove(file);
 
-    expect([await attempt(), launcher.requests, launcher.reloaded]).toMatchObject([
-      OVER,
-      [{ definition: "{" }],
-      ["db"],
-    ]);
+    expect([await attempt(), launcher.requests, launcher.reloaded]).toMatchObject([OVER, [], ["db", "db"]]);
   });
 
   it.each([
@@ -217,6 +213,8 @@ describe("a try to start the run of a job", () => {
     ["is cancelled if the leader is gone", {}, () => (seemsFull(), (launcher.host.state = undefined)), { kind: "cancelled" }, []],
     ["launches nothing without its secret", WITH_SECRET, () => undefined, refused("access denied"), []],
     ["launches nothing if its definition is damaged", {}, () => put("json", "{"), refused("is damaged"), []],
+    ["launches nothing if its settings are damaged", {}, () => put("job"), refused("db.job is damaged"), []],
+    ["launches nothing if its amendment is damaged", {}, () => launcher.host.files.put(`${launcher.host.paths.tasks}/db.amendment`, ""), refused("db.amendment is damaged"), []],
     ["passes an incomplete definition to mesos-execute", { container: undefined, labels: undefined }, () => undefined, { ...SUBMITTED, hash: "-" }, [TASK]],
     ["fails with its mesos-execute", {}, launches(ENDED), { kind: "refused", why: "mesos-execute has ended: no such flag; usage" }, [TASK]],
     ["finds no master", {}, launches({ kind: "no-master" }), refused("does not answer"), [TASK]],

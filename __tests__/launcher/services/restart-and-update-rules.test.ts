@@ -187,6 +187,28 @@ describe("the wanted definition of a replica", () => {
   });
 });
 
+describe("a service with a damaged file", () => {
+  const [DEFINITION, AMENDMENT] = [`${MINE}.json`, "web.amendment"];
+  const waits = (file: string): unknown => expect.stringMatching(new RegExp(`^wait /.*/${file} is damaged`));
+
+  // prettier-ignore
+  it.each<[string, Run[], Setting, string, unknown]>([
+    ["does not start a damaged definition", [], {}, DEFINITION, waits(DEFINITION)],
+    ["starts nothing without its amendment", [], {}, AMENDMENT, waits(AMENDMENT)],
+    ["still looks after a task that runs", [["mine", "serves"]], {}, AMENDMENT, "go"],
+    ["starts a replica whose own files are whole", [], { replicas: 2 }, `${id("mine", 2)}.json`, "start"],
+    ["does not guess among several definitions", [], { earlier: "old" }, "web-1.wanted", undefined],
+    ["does not end the old version for one that cannot start", [["old", "serves"]], { ...STOP, earlier: "old" }, AMENDMENT, `wait ${OLD} must end first`],
+    ["does not take a replica for one that was scaled away", [["mine", "serves"], ["old", "serves", id("old", 2)]], {}, "web-2.wanted", "go"],
+    ["keeps its previous version", [["mine", "serves"]], UPDATING, "web-2.wanted", "go"],
+  ])("%s", (_, runs, setting, file, decision) => {
+    const damaged = { ...setting, files: { ...setting.files, [file]: "" } };
+    const { decisions, ended, retired } = plan(runs, damaged);
+
+    expect([decisions[MINE], ended, retired, wholePlan(runs, damaged).isUpdated]).toEqual([decision, [], [], false]);
+  });
+});
+
 describe("an earlier definition", () => {
   // prettier-ignore
   it.each<[string, Run[], Setting, string | undefined]>([

@@ -1,4 +1,5 @@
 /** What goes wrong in a simulation. Each fault ends by itself, and its promise resolves then. */
+import { PATHS } from "./host-process";
 import type { LauncherMachine } from "./launcher-machine";
 import type { Agent } from "./mesos/agent";
 import type { Cluster } from "./mesos/cluster";
@@ -59,7 +60,7 @@ function spell(
 function rebootMaster(scene: Scene): Promise<void> {
   const master = someMaster(scene);
   return spell(scene, master, `${master.machine.name} has no power`, 120, () => {
-    master.machine.switchOff();
+    for (const path of master.losePower()) scene.world.fail(`lost file: ${path} is damaged`);
     return () => master.boot();
   });
 }
@@ -121,6 +122,17 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
       for (const machine of machines) machine.isCutOff = true;
       return () => machines.forEach((machine) => (machine.isCutOff = false));
     });
+  },
+  /** As an earlier release could leave it after a loss of power. */
+  emptyFile(scene) {
+    const { world } = scene;
+    const master = someMaster(scene);
+    const files = master.disk.list(PATHS.tasks).filter((file) => /\.(json|wanted|previous)$/.test(file));
+    if (files.length === 0) return;
+    const path = `${PATHS.tasks}/${world.random.pick(files)}`;
+    world.note("FAULT", `${path} on ${master.machine.name} is empty`);
+    master.disk.put(path, "");
+    if (master.machine.isAwake) master.daemon?.kill();
   },
   congest: (scene) =>
     spell(scene, "congestion", "messages are late, and updates get lost", 120, () => {

@@ -1,8 +1,9 @@
 import { pathsOf } from "../../../launcher/model/paths";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
+import { durableFiles } from "../../../launcher/system/durable-files";
 import type { Clock, Files, Finished, Host, Processes } from "../../../launcher/system/ports";
-import { MemoryFiles } from "../support/memory-files";
 import { SimulatedClock } from "../support/simulated-clock";
+import { VolatileDisk } from "../support/volatile-disk";
 import { mesosClient } from "./mesos/client";
 import type { Cluster } from "./mesos/cluster";
 import { MesosExecute } from "./mesos/mesos-execute";
@@ -12,7 +13,7 @@ import { SCHEDULE_SEC } from "./workload";
 export const PATHS = pathsOf("/opt/cdktf-mesos/launcher");
 
 /** The files of a master. Its processes take the locks by their own clocks. */
-export class Disk extends MemoryFiles {
+export class Disk extends VolatileDisk {
   constructor() {
     super(new SimulatedClock());
   }
@@ -71,7 +72,7 @@ export class HostProcess extends Process {
   }
 
   private files(clock: Clock): Files {
-    const { disk } = this;
+    const disk = durableFiles(this.disk, PATHS);
     const mayChange = (path: string): boolean => {
       if (this.isAlive && --this.changesLeft < 0) {
         this.host.log(`is killed before it changes ${path}`);

@@ -2,7 +2,9 @@ import { COMMANDS } from "../../../launcher/commands";
 import type { Context, LauncherClient } from "../../../launcher/commands/command";
 import { runCommand } from "../../../launcher/commands/run-command";
 import { startLauncher } from "../../../launcher/daemon/start";
+import { damagedFiles } from "../../../launcher/model/damage";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
+import { durableFiles } from "../../../launcher/system/durable-files";
 import { Disk, HostProcess, PATHS } from "./host-process";
 import type { Cluster } from "./mesos/cluster";
 import type { Machine } from "./world/machine";
@@ -33,14 +35,23 @@ export class LauncherMachine {
     this.disk.put(`${PATHS.root}/etc/launchers`, `${servers.length}\n`);
     this.disk.put(`${PATHS.root}/etc/master`, `zk://${servers.join(",")}/mesos`);
     this.disk.put(`${PATHS.root}/bin/fill-volumes`, "true\n");
-    this.disk.makeFolder(PATHS.tasks, 0o700);
+    durableFiles(this.disk, PATHS).makeFolder(PATHS.tasks, 0o700);
     this.boot();
   }
 
   public boot(): void {
     this.machine.isOn = true;
-    this.disk.remove("/run");
     this.serve();
+  }
+
+  /** Returns the files that this has damaged. */
+  public losePower(): string[] {
+    const { disk, machine } = this;
+    const damaged = (): string[] => damagedFiles({ files: disk, paths: PATHS });
+    const before = damaged();
+    machine.switchOff();
+    disk.losePower(() => machine.world.random.between(0, 1));
+    return damaged().filter((path) => !before.includes(path));
   }
 
   /** Runs a command as by SSH. */

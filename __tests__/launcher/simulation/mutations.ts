@@ -59,6 +59,14 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     seed: 5,
   },
   {
+    name: "does not flush what it writes",
+    file: "system/durable-files.ts",
+    from: "if (isLasting(path)) disk.sync(draft);",
+    to: "",
+    violation: "lost file",
+    seed: 1,
+  },
+  {
     name: "forgets which services were removed",
     file: "daemon/process.ts",
     from: "this.endStrays(owns);",

@@ -95,6 +95,18 @@ export class ImageStore {
     });
   }
 
+  /** Removes empty files, and the images that need one, so that they are uploaded or copied again. */
+  public dropDamaged(): void {
+    const { files } = this.host;
+    const isEmpty = (path: string): boolean => (this.large.stat(`${this.folder}/${path}`)?.bytes ?? 0) === 0;
+    for (const image of files.list(`${this.folder}/manifests`).map((name) => `manifests/${name}`)) {
+      const blobs = digestsIn(files.read(`${this.folder}/${image}`)).map((digest) => `blobs/${digest}`);
+      if (blobs.length === 0 || blobs.some(isEmpty)) files.remove(`${this.folder}/${image}`);
+    }
+    for (const digest of files.list(`${this.folder}/blobs`))
+      if (isEmpty(`blobs/${digest}`)) files.remove(`${this.folder}/blobs/${digest}`);
+  }
+
   /** Removes all other images, then the blobs that no image has, and what killed commands have left. */
   public keepOnly(images: ReadonlySet<string>): void {
     const { files } = this.host;

@@ -1,3 +1,4 @@
+import { isDamaged } from "../../model/damage";
 import type { LargeFiles } from "../../system/large-files";
 import { linkAsset, MASTER_PORT, unlinkAsset } from "../assets";
 import { type Command, type Context, Failure, holding } from "../command";
@@ -37,7 +38,9 @@ export function keepImages(large: LargeFiles): Command {
           return store.missing(input).forEach((number, digest) => context.print(`${number}=${digest}\n`));
         await addVersions(context, parseVersions(input));
         await keep(context, store, image);
-        store.keepOnly(neededImages(context, large));
+        // A damaged definition may need any image.
+        if (!definitionFiles(context).some((file) => isDamaged(context, file)))
+          store.keepOnly(neededImages(context, large));
       });
     },
   };
@@ -49,6 +52,7 @@ async function ask(context: Context, store: ImageStore, image: string): Promise<
     throw new Failure(
       "Mesos does not answer on this master, so it cannot serve images; see: sudo systemctl status mesos-master",
     );
+  store.dropDamaged();
   if (store.has(image)) context.print("has\n");
   context.print(formatVersions(readVersions(context)));
 }
@@ -77,15 +81,20 @@ function imagesIn(text = ""): string[] {
   return (text.match(new RegExp(IMAGE, "g")) ?? []).map((image) => image.slice(REGISTRY.length));
 }
 
+function filesIn({ files }: Context, folder: string): string[] {
+  return files.list(folder).map((name) => `${folder}/${name}`);
+}
+
+function definitionFiles(context: Context): string[] {
+  const all = [context.paths.tasks, context.paths.jobs].flatMap((folder) => filesIn(context, folder));
+  return all.filter((one) => /\.(json|previous)$/.test(one));
+}
+
 /** The images that definitions name, those of the last deploys, and their earlier versions. After `set-image`, a definition names two. */
 function neededImages(context: Context, large: LargeFiles): Set<string> {
-  const { files, paths, clock } = context;
-  const filesIn = (folder: string): string[] => files.list(folder).map((name) => `${folder}/${name}`);
-  const definitions = [paths.tasks, paths.jobs]
-    .flatMap(filesIn)
-    .filter((one) => /\.(json|previous)$/.test(one));
-  const needed = new Set(definitions.flatMap((file) => imagesIn(files.read(file))));
-  for (const file of filesIn(deployedFolder(context))) {
+  const { files, clock } = context;
+  const needed = new Set(definitionFiles(context).flatMap((file) => imagesIn(files.read(file))));
+  for (const file of filesIn(context, deployedFolder(context))) {
     if (clock.now() - (large.stat(file)?.changedAt ?? 0) > UNUSED_SEC) files.remove(file);
     else needed.add(files.read(file)?.trim() ?? "");
   }

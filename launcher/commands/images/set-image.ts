@@ -2,7 +2,7 @@ import { readDefinition, readService } from "../../model/declared";
 import { imageOf, labelOf, LABELS, parseJson, type Ranges, type TaskInfo } from "../../model/definition";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { switchTo } from "../services/roll-back";
-import { isJob } from "../services/service-files";
+import { isJob, requireUndamaged } from "../services/service-files";
 import { isChangedAfter } from "../services/wanted";
 import { sha256 } from "../upload";
 import { isFolderImage } from "./versions";
@@ -41,6 +41,7 @@ async function setOfService(
   generation: number,
 ): Promise<void> {
   const service = readService(context, name);
+  requireUndamaged(service);
   if (service.wanted.length === 0)
     throw new Failure(`${name}: this master has no definition of it; deploy again`);
   if (isChangedAfter(service, generation))

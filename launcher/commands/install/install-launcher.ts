@@ -57,6 +57,7 @@ async function install(context: Context, installation: Installation): Promise<vo
   const needsReload = [writeUnit(context, LAUNCHER_UNIT, unit), writeMarkers(context)].includes(true);
   // From here on, a reboot starts the new launcher and nothing of the old one.
   await systemctl(context, "--quiet", "--no-reload", "enable", LAUNCHER_UNIT);
+  await context.processes.run("sync", [`${context.paths.units}/multi-user.target.wants`]);
   if (isTakeover) await endOldLauncher(context);
   else if (needsReload) await systemctl(context, "daemon-reload");
   await clearFailedUnits(context);
@@ -110,6 +111,7 @@ function uploaded({ files }: Host, path: string): string {
   const text = files.read(path);
   if (text === undefined)
     throw new Failure(`${path} is gone, because another deploy is uploading; deploy again`);
+  if (text === "") throw new Failure(`${path} is empty, as after a loss of power; deploy again`);
   return text;
 }
 

@@ -11,9 +11,10 @@ const MARKER = `# This unit runs nothing: ${LAUNCHER_UNIT} does its work.`;
 /** With these settings, stopping a unit that still runs a script runs none of its traps, and its `mesos-execute` keeps running. */
 const IDLE = "ExecStart=/bin/true\nKillMode=process\nKillSignal=SIGKILL\n";
 
-/** Whether a unit's file is that of an earlier release, which runs a script. */
+/** Whether a unit's file is that of an earlier release, which runs a script. A damaged one is not. */
 export function runsScript({ files, paths }: Host, unit: string): boolean {
-  return files.read(`${paths.units}/${unit}`)?.startsWith(MARKER) === false;
+  const text = files.read(`${paths.units}/${unit}`) ?? "";
+  return !text.startsWith(MARKER) && /[^\0]/.test(text);
 }
 
 /** @returns whether systemd must read its units again */

@@ -1,5 +1,6 @@
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import { jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
+import { isDamaged } from "../../model/damage";
 import { readService } from "../../model/declared";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
@@ -63,12 +64,14 @@ async function install(
   dropFormerSharers(context, job, () => volumeResources(old?.resources ?? []));
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
-  const installed = readJob(context, job);
+  const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
   const declaredAt =
     installed?.hash === hash ? installed.declaredAt : timeOfDeploy(context, generation, options);
   files.write(jobFile(context, job, "json"), `${JSON.stringify(definition)}\n`);
   files.write(jobFile(context, job, "job"), `${hash} ${declaredAt} ${label}\n`);
   files.remove(jobFile(context, job, "paused"));
+  for (const file of [jobFile(context, job, "asked"), jobFile(context, job, "runs")])
+    if (isDamaged(context, file)) files.remove(file);
   files.remove(statusFiles(context).refusal(job));
   await serveMetrics(context).finally(() => context.launcher.reload(job));
 }

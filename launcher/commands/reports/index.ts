@@ -1,4 +1,5 @@
 import type { Commands } from "../command";
+import { listDamagedFiles } from "./damaged-files";
 import { events } from "./events";
 import { isLeading } from "./is-leading";
 import { listDeclarations } from "./list-declarations";
@@ -9,6 +10,7 @@ import { unitLog } from "./unit-log";
 import { waitService } from "./wait-service";
 
 export const REPORT_COMMANDS: Commands = {
+  "damaged-files": listDamagedFiles,
   events,
   "is-leading": isLeading,
   "list-declarations": listDeclarations,

@@ -33,6 +33,8 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly launcher_down?: true;
   /** Only of a replica with `memoryLimitMiB` that runs again: how it has run out of memory within the last hour. */
   readonly out_of_memory?: string;
+  /** The damaged files that its service needs on this master, if there are any. */
+  readonly damaged?: readonly string[];
   readonly routed?: true;
   /** Absent if its service is not protected. */
   readonly protection?: Policy["mode"];
@@ -140,6 +142,7 @@ function knownHere(
     // The record has none if this launcher did not start the task.
     state: record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
     decision: record.decision,
+    damaged: service.damaged.length > 0 ? service.damaged : undefined,
     routed: labelOf(definition, "routes") !== undefined || undefined,
     volumes: listedMounts(definition),
   };

@@ -66,7 +66,7 @@ async function servePolicies(context: Context): Promise<void> {
 
 async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {
   const amendment = parseAmendment(name, text);
-  const { installed } = readService(context, name);
+  const { installed, damaged } = readService(context, name);
   for (const { id } of installed) {
     const [file, definition] = [definitionFile(context, id), readDefinition(context, id)];
     if (isObject(definition))
@@ -78,4 +78,5 @@ async function amendService(context: Context, name: string, text: string, stack:
   keepFormerSharers(context, name, amendment.sharers ?? {}, stack);
   // Written last, so that a retry amends the definitions that this try missed.
   context.files.write(amendmentFile(context, name), `${text}\n`);
+  if (damaged.length > 0) await context.launcher.reload(name);
 }

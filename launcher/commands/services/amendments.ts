@@ -1,4 +1,5 @@
 /** Amendments are additions to the definitions of a service. They are not part of the hash, so a changed one restarts no task. */
+import { REPAIR } from "../../model/damage";
 import { LABELS, parseJson, type TaskInfo, type Sharers } from "../../model/definition";
 import { amendmentFile, type Policy } from "../../protection/policies";
 import type { Host } from "../../system/ports";
@@ -23,7 +24,7 @@ export function amendmentText(host: Host, name: string): string {
 
 export function parseAmendment(name: string, text: string): Amendment {
   const amendment = parseJson<Amendment>(text);
-  if (!isObject(amendment)) throw new Failure(`${name}: its amendment is damaged; deploy again`);
+  if (!isObject(amendment)) throw new Failure(`${name}: its amendment is damaged; ${REPAIR}`);
   return amendment;
 }
 

@@ -3,7 +3,7 @@ import { jobFile, statusFiles } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";
-import { isJob, pausedFile } from "./service-files";
+import { isJob, pausedFile, requireUndamaged } from "./service-files";
 import { mayStillRun } from "./stop-service";
 import { startTasks } from "./wanted";
 
@@ -61,7 +61,9 @@ export const restartReplica: Command = {
     const replica = requireName(given);
     const name = replica.replace(/-[^-]*$/, "");
     await changing(context, name, async () => {
-      const own = readService(context, name).installed.filter((one) => one.replica === replica);
+      const service = readService(context, name);
+      requireUndamaged(service);
+      const own = service.installed.filter((one) => one.replica === replica);
       if (own.length === 0) throw unknown(replica);
       const why = "it was restarted by hand";
       const { leader } = await endIfLeading(context, name, (task) => task.replica === replica, why);

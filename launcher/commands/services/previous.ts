@@ -4,6 +4,7 @@
  * `NAME.previous` has the definition of each replica on a line, with its secrets. It exists from the beginning of an update until all
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
+import { isDamaged } from "../../model/damage";
 import type { Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { isSteady, type Task, type View } from "../../model/view";
@@ -17,15 +18,19 @@ export function keepPrevious(host: Host, service: Service, view: View): void {
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
   const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);
   const mayServe = view.leader?.lacking !== 0 || [...stages.values()].includes("done");
-  if (!(service.hasPrevious ? areAllDone(stages) : mayServe)) return;
+  const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
+  if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
   // This master has missed a deploy and given up a replica. To return to what it has left would remove that replica.
   const isGivenUp = (task: Task): boolean =>
     !stages.has(task.replica) &&
     isSteady(task, host.clock.now(), stableSec) &&
     service.wanted.every(({ declaredAt }) => task.generation > declaredAt);
   if (view.tasks.some(isGivenUp)) return;
+  // The same goes for a replica whose `.wanted` file is damaged.
+  if (service.damaged.length > 0 && service.installed.some(({ replica }) => !stages.has(replica))) return;
   const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
-  if (!lines.includes("")) host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
+  if (lines.every((line) => parseJson(line) !== undefined))
+    host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);
 }
 
 /** The definitions of that version that are not damaged. */

@@ -1,6 +1,15 @@
-import { changing, type Command, type Context, requireName } from "../command";
+import { REPAIR } from "../../model/damage";
+import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { removeLockedJob } from "../jobs/remove-job";
-import { isOwn, otherOwner, type Owner, parseOwner, readClaims, writeClaims } from "../owners";
+import {
+  hasDamagedClaims,
+  isOwn,
+  otherOwner,
+  type Owner,
+  parseOwner,
+  readClaims,
+  writeClaims,
+} from "../owners";
 import { kindOf, stopServices } from "./stop-service";
 
 /**
@@ -19,6 +28,11 @@ export const releaseService: Command = {
 
 export function release(context: Context, name: string, owner: Owner, successor = ""): Promise<void> {
   return changing(context, name, async () => {
+    if (hasDamagedClaims(context, name))
+      throw new Failure(
+        `the file that names the stack of ${name} is damaged on this master. If another stack has it now, ${REPAIR} there; ` +
+          `if not, run on this master: sudo ${context.paths.root}/bin/stop-service ${name}`,
+      );
     const [claims, kind] = [readClaims(context, name), kindOf(context, name)];
     const others = claims.filter((claim) => !isOwn(owner, claim));
     const other = otherOwner(claims, owner, kind);

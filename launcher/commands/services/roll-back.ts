@@ -1,3 +1,4 @@
+import { isDamaged } from "../../model/damage";
 import { readService, type Service } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { parseTaskId } from "../../model/ids";
@@ -25,6 +26,8 @@ export const previousVersion: Command = {
     await changing(context, name, async () => {
       const service = readService(context, name);
       if (isChangedAfter(service, Number(generation))) return;
+      // Another master may have all of it.
+      if (isDamaged(context, previousFile(context, name))) return;
       // The deploy itself may have returned to that version.
       const hash = service.wanted.find(({ number }) => number === 1)?.hash ?? "none";
       const previous = readPrevious(context, name);

@@ -1,5 +1,8 @@
 /** The paths of the files that model/declared.ts describes. */
+import { damageText } from "../../model/damage";
+import type { Service } from "../../model/declared";
 import type { Host } from "../../system/ports";
+import { Failure } from "../command";
 
 export const definitionFile = ({ paths }: Host, task: string): string => `${paths.tasks}/${task}.json`;
 export const wantedFile = ({ paths }: Host, replica: string): string => `${paths.tasks}/${replica}.wanted`;
@@ -14,4 +17,9 @@ export function wantedReplicas({ files, paths }: Host, name: string): string[] {
 
 export function isJob({ files, paths }: Host, name: string): boolean {
   return files.exists(`${paths.jobs}/${name}.job`);
+}
+
+/** For commands that end tasks, which might then not start again. */
+export function requireUndamaged({ damaged: [path] }: Service): void {
+  if (path !== undefined) throw new Failure(damageText(path));
 }

@@ -53,12 +53,19 @@ export async function installWanted(
   const others = before.installed.filter(({ id, replica }) => wanted.get(replica) !== id);
   const view = await context.launcher.view(others.length > 0 ? 0 : context.periods.VIEW_SEC, before.name);
   const stays = keptForNow(context, before, view);
-  const stopped = others.filter((one) => !wanted.has(one.replica) || !stays(one)).map(({ id }) => id);
+  const isBroken = ({ id }: Installed): boolean => before.damaged.includes(definitionFile(context, id));
+  const stopped = others
+    .filter((one) => !wanted.has(one.replica) || isBroken(one) || !stays(one))
+    .map(({ id }) => id);
+  // Its definition was damaged, and has a new id now.
+  const isWished = (task: Task): boolean =>
+    wishes.some(({ replica, hash }) => replica === task.replica && hash === task.hash);
   // Also without a definition: a command may have been killed before it ended the task, or the leader changed during a deploy.
   const isSurplus = (task: Task): boolean => !wanted.has(task.replica) && task.generation <= generation;
   // A task that has become healthy since that view stays until the update comes to it.
   const ends = (task: Task, isRun: boolean): boolean =>
-    isSurplus(task) || (isRun && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
+    isSurplus(task) ||
+    (isRun && !isWished(task) && (before.isPaused || !task.isHealthy || !wanted.has(task.replica)));
   if (stopped.length > 0 || view.tasks.some(isSurplus))
     await stopTasks(context, readService(context, before.name), stopped, ends);
   pruneArchives(context, before.name, () => [

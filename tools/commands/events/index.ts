@@ -37,7 +37,8 @@ asked. With a service or job, events of masters and agents are left out.
 --json prints a line for each event, with those of these fields that apply:
   time             in seconds since 1970
   kind             started, healthy, unhealthy, moving, ended, failed, waiting,
-                   refused (a connection), leader, agent-lost or agent-back
+                   refused (a connection), damaged (a file of a master), leader,
+                   agent-lost or agent-back
   service, task    the name of the service or job, and the id of the task
   framework        differs for each start of a task
   machine          address of the agent, or of the leading master

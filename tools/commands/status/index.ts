@@ -56,6 +56,7 @@ sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
   unit             active, inactive (stopped) or failed (Mesos refuses it)
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
+  damaged          the damaged files that its service needs on that master
   mesos            its tasks, each with framework, state, declared, healthy,
                    agent, reachable, address, and well (true if all is in order)
   last_state, why  if it runs nowhere: how it ended, and the reason

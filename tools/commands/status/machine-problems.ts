@@ -1,4 +1,5 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
 import { nodeNames } from "../../cluster-client/nodes";
 import type { ReplicaStatus } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
@@ -9,6 +10,12 @@ import { COMMAND } from "../../terminal/command-name";
 /** On a large cluster, a login to every agent would take too long. */
 const ASKED_AGENTS = 20;
 
+/** Prints `damaged PATH` for each such file of a master's launcher. It cannot report its own program, and earlier releases report nothing. */
+const ASK_DAMAGE =
+  `if cd ${LAUNCHER_DIRECTORY} 2>/dev/null; then { ` +
+  'sudo find "$PWD"/launcher.js "$PWD"/bin "$PWD"/lib "$PWD"/images/blobs "$PWD"/images/manifests -type f -empty; ' +
+  'if test -e bin/damaged-files; then sudo bin/damaged-files; fi; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
+
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
@@ -16,12 +23,16 @@ const ASK =
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   "done; df -P / /var/log /var/lib/mesos";
 
-/** Remarks of `status` on machines: masters that do not answer, units that do not run, and full disks. */
+/** Remarks of `status` on machines: masters that do not answer, units that do not run, damaged files, and full disks. */
 export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
   // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return [];
   const names = nodeNames(cluster);
-  const runs = await onEach(cluster, [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)], ASK);
+  const runs = await onEach(
+    cluster,
+    [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)],
+    ASK_DAMAGE + ASK,
+  );
   return runs.flatMap((run) => {
     const name = names.get(run.host) ?? run.host;
     if (run.status === SSH_COULD_NOT_CONNECT)
@@ -29,7 +40,11 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
       return cluster.masters.includes(run.host) ? [silentMaster(name, run, cluster.masters.length)] : [];
     // the remarks on volumes already cover a disk with folder volumes
     const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
-    return [...unitRemarks(name, run), ...(hasFolders === true ? [] : diskRemarks(name, run))];
+    return [
+      ...unitRemarks(name, run),
+      ...damageRemarks(name, run),
+      ...(hasFolders === true ? [] : diskRemarks(name, run)),
+    ];
   });
 }
 
@@ -56,6 +71,14 @@ function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
   if (units.length === 0) return [];
   const log = `npx ${COMMAND} ssh ${name} -- sudo journalctl -n 50 -u ${units.join(" -u ")}`;
   return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
+}
+
+function damageRemarks(name: string, { stdout }: RemoteRun): string[] {
+  const [first, ...others] = [...stdout.matchAll(/^damaged (\S+)$/gm)].map(([, path]) => path);
+  if (first === undefined) return [];
+  const files =
+    others.length === 0 ? `a damaged file, ${first}` : `${others.length + 1} damaged files, such as ${first}`;
+  return [`${name} has ${files}; deploy with a new value of 'repair'`];
 }
 
 function diskRemarks(name: string, { stdout }: RemoteRun): string[] {

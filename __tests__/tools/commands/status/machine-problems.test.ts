@@ -45,6 +45,15 @@ describe("the remarks of status on machines", () => {
     ]);
   });
 
+  it("name the damaged files of each master, with the fix", async () => {
+    expect(
+      await remarks({ m1: { stdout: "damaged /l/a\n" }, m3: { stdout: "damaged /l/b\ndamaged /l/c\n" } }),
+    ).toEqual([
+      "master-1 has a damaged file, /l/a; deploy with a new value of 'repair'",
+      "master-3 has 2 damaged files, such as /l/b; deploy with a new value of 'repair'",
+    ]);
+  });
+
   it("name each full disk once, also if df misses a folder", async () => {
     expect(await remarks({ m1: { stdout: df(900), status: 1 }, a1: { stdout: df(1000, "/var") } })).toEqual([
       "the disk of master-1 is 90% full; delete files in / there",

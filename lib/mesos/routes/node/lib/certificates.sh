@@ -72,6 +72,6 @@ certificates_merge() {
     LC_ALL=C sort --key=1,1 --key=4,4nr - "$CERTIFICATES" \
       | awk -v key="$certificates_key_id" -v now="$now" 'NF == 5 && $2 == key && $4 > now && !known[$1]++' \
       | certificates_without_repeats >"$CERTIFICATES.new" \
-      && mv "$CERTIFICATES.new" "$CERTIFICATES"
+      && sync "$CERTIFICATES.new" && mv "$CERTIFICATES.new" "$CERTIFICATES" && sync "$ROUTER_STATE"
   } 6>"$CERTIFICATES.lock"
 }

@@ -74,7 +74,8 @@ upload_everywhere() { # NAME
 }
 
 upload_to() { # MACHINE NAME
-  ask_patiently "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; exec cat >.cdktf-mesos/$2.json"
+  # A loss of power could leave only the first replicas of a service, and the installation would stop the others.
+  ask_patiently "$1" "umask 077; [ -d .cdktf-mesos ] || mkdir -p .cdktf-mesos; cat >.cdktf-mesos/$2.json && exec sync .cdktf-mesos/$2.json"
 }
 
 # Like Terraform's own uploads, it waits for a master that is rebooting.

@@ -1,6 +1,6 @@
 import { spawn } from "child_process";
 import * as fs from "fs";
-import type { Files } from "./ports";
+import type { Disk } from "./ports";
 
 /** The result of an action, or a fallback if its file does not exist. */
 function unlessMissing<T>(action: () => T, fallback: T): T {
@@ -13,17 +13,22 @@ function unlessMissing<T>(action: () => T, fallback: T): T {
   }
 }
 
-export const nodeFiles: Files = {
+export const nodeDisk: Disk = {
   read: (path) => unlessMissing<string | undefined>(() => fs.readFileSync(path, "utf8"), undefined),
   write(path, text, mode = 0o600) {
-    const draft = `${path}.${process.pid}.new`;
+    fs.writeFileSync(path, text, { mode });
+    fs.chmodSync(path, mode);
+  },
+  rename: (from, to) => fs.renameSync(from, to),
+  sync(path) {
+    const descriptor = fs.openSync(path, "r");
     try {
-      fs.writeFileSync(draft, text, { mode });
-      fs.chmodSync(draft, mode);
-      fs.renameSync(draft, path);
+      fs.fsyncSync(descriptor);
     } catch (error) {
-      nodeFiles.remove(draft);
-      throw error;
+      // Some file systems cannot flush a folder.
+      if ((error as NodeJS.ErrnoException).code !== "EINVAL") throw error;
+    } finally {
+      fs.closeSync(descriptor);
     }
   },
   append: (path, text) => fs.appendFileSync(path, text, { mode: 0o600 }),
@@ -33,7 +38,7 @@ export const nodeFiles: Files = {
   remove(path) {
     unlessMissing(() => {
       if (!fs.lstatSync(path).isDirectory()) return fs.unlinkSync(path);
-      for (const name of fs.readdirSync(path)) nodeFiles.remove(`${path}/${name}`);
+      for (const name of fs.readdirSync(path)) nodeDisk.remove(`${path}/${name}`);
       fs.rmdirSync(path);
     }, undefined);
   },
