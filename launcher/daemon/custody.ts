@@ -30,6 +30,10 @@ export function custodyOf(
 ): "take" | "end" | undefined {
   if (framework.hasLiveTask) return isToBeTaken(framework, facts, periods) ? "take" : undefined;
   const { isOwn, leads, heldSec } = facts;
+  // If Mesos has forgotten a teardown that an agent has missed, it takes the framework back without the task, which still runs.
+  const isLeftBehind =
+    framework.service === undefined && framework.hasOurLogin && facts.aloneSec >= periods.UNLISTED_SEC;
+  if (isLeftBehind && leads && facts.isSettled) return "end";
   // Without any task, it belongs to a mesos-execute that looks for an offer, or the agent of its task has not come back yet.
   if (framework.service === undefined && !(framework.isTakenOver && facts.isSettled)) return undefined;
   // Mesos keeps a framework until it is torn down. Wait for the last update, which has the reason why the task ended.

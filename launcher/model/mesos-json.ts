@@ -42,6 +42,7 @@ export interface FrameworkJson {
   readonly id: string;
   readonly name: string;
   readonly connected: boolean;
+  readonly principal?: string;
   readonly failover_timeout?: number;
   readonly labels?: readonly Partial<Label>[];
   readonly tasks?: readonly TaskJson[];

@@ -64,6 +64,8 @@ export interface Framework {
   readonly isConnected: boolean;
   /** Whether a launcher has taken it over. Until then, its task ends with its `mesos-execute`. */
   readonly isTakenOver: boolean;
+  /** Only present if it has logged in with the launcher's password. */
+  readonly hasOurLogin?: true;
   readonly isMoving: boolean;
   readonly hasLiveTask: boolean;
   /** The service or job of its task, even if that has ended. */
@@ -180,6 +182,7 @@ function frameworkOf(json: FrameworkJson, listed: readonly TaskJson[]): Framewor
     id: json.id,
     isConnected: json.connected,
     isTakenOver: json.failover_timeout === FAILOVER_SEC,
+    hasOurLogin: json.principal === "launcher" || undefined,
     isMoving: json.name === MOVING_NAME || (json.labels?.some(({ key }) => key === MOVING_LABEL) ?? false),
     hasLiveTask: listed.some(({ state }) => isLive(state)),
     service: isOurs ? parseTaskId(task.id)?.service : undefined,

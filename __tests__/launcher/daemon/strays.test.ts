@@ -6,6 +6,7 @@ import { noteRemoval, readRemovals } from "../../../launcher/model/removals";
 import { viewOf } from "../../../launcher/model/view";
 import { frameworkJson, masterState, taskJson, type TaskOptions } from "../support/mesos-state";
 import { TestHost } from "../support/test-host";
+import { RunningLauncher } from "./running-launcher";
 
 const REMOVED_AT = 20261224020000;
 
@@ -83,5 +84,21 @@ describe("a master remembers", () => {
       true,
       false,
     ]);
+  });
+});
+
+describe("a framework that an agent brings back without its task, and before its takeover", () => {
+  it.each([
+    ["is ended if it has our login", { principal: "launcher" }, ["F"]],
+    ["stays if it has another", { principal: "marathon" }, []],
+    ["stays while its mesos-execute is connected", { principal: "launcher", connected: true }, []],
+  ])("%s", async (_, more, tornDown) => {
+    const host = new RunningLauncher();
+    host.add(frameworkJson("F", undefined, { connected: false, failover_timeout: 0, ...more }));
+    await host.start(25);
+    expect(host.tornDown).toEqual([]);
+
+    await host.pass(15);
+    expect(host.tornDown).toEqual(tornDown);
   });
 });

@@ -78,6 +78,7 @@ function frameworkJson({ id, info, stream, listed }: Framework): FrameworkJson {
   return {
     id,
     name: info.name,
+    principal: "launcher",
     connected: stream !== undefined,
     failover_timeout: info.failover_timeout ?? 0,
     labels: info.labels?.labels,
