@@ -1,3 +1,8 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LAUNCHER_DIRECTORY } from "../../../../tools/cluster-client/launcher-directory";
 import { onEach, type RemoteRun } from "../../../../tools/cluster-client/ssh/run";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
@@ -52,6 +57,22 @@ describe("the remarks of status on machines", () => {
       "master-1 has a damaged file, /l/a; deploy with a new value of 'repair'",
       "master-3 has 2 damaged files, such as /l/b; deploy with a new value of 'repair'",
     ]);
+  });
+
+  it("find the empty programs of a launcher, and the files that it reports", async () => {
+    const root = mkdtempSync(join(tmpdir(), "launcher-"));
+    mkdirSync(join(root, "bin"));
+    writeFileSync(join(root, "launcher.js"), "");
+    writeFileSync(join(root, "bin/damaged-files"), "#!/bin/sh\necho /l/web-1.wanted\n", { mode: 0o755 });
+    await remarks({});
+    const ask = jest
+      .mocked(onEach)
+      .mock.calls[0]?.[2].replace(LAUNCHER_DIRECTORY, root)
+      .split("test -d /run")[0];
+    const stdout = execFileSync("sh", ["-c", `sudo() { "$@"; }; ${ask}`], { encoding: "utf8" });
+    rmSync(root, { recursive: true });
+
+    expect(stdout).toBe(`damaged ${root}/launcher.js\ndamaged /l/web-1.wanted\n`);
   });
 
   it("name each full disk once, also if df misses a folder", async () => {
