@@ -221,7 +221,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
 
     expect({ code, output }).toMatchObject({
       code: 0,
-      output: expect.stringContaining("15 added, 0 changed, 15 destroyed"),
+      output: expect.stringContaining("16 added, 0 changed, 16 destroyed"),
     });
     for (const service of UNITS) expect(output).toContain(`: ${service} runs as declared`);
     expect(before).toEqual(UNITS.map(() => expect.stringMatching(/^\d+$/)));
