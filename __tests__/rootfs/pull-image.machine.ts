@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 
 import { NodeSandbox } from "./node-sandbox";
 import { RegistryServer } from "./registry-server";
@@ -112,6 +112,50 @@ describe("the curl of an agent", () => {
     contents: ["files for amd64"],
   };
 
+  function withDigest(digest: string) {
+    const Env = [...EXPECTED.settings.Env, `CDKTF_MESOS_IMAGE_DIGEST=${digest}`];
+    return { ...EXPECTED, settings: { ...EXPECTED.settings, Env } };
+  }
+
+  describe("with the tag latest", () => {
+    const PARTS = "var/lib/mesos/store/parts";
+    let digest: string;
+
+    beforeEach(async () => {
+      await open();
+      const variant = image("amd64");
+      digest = variant.digest;
+      registry.store({ schemaVersion: 2, manifests: [variant] }, `${OCI}.index.v1+json`, "latest");
+    });
+
+    it("names the digest, and gives that image again while the registry answers 429", async () => {
+      expect(await pulled("latest")).toEqual(withDigest(digest));
+      const first = await pull("manifests", ...FOR_MANIFESTS, "latest");
+      registry.refusal = { status: 429, code: "too many requests" };
+
+      expect(await pull("manifests", ...FOR_MANIFESTS, digest)).toEqual(first);
+      const { config } = JSON.parse(first.stdout.split("\r\n\r\n")[1] ?? "");
+      await pull("blobs", "-o", sandbox.path("again"), config.digest);
+      expect(sandbox.read("again")).toBe(sandbox.read("blob-0"));
+      expect(await pull("manifests", "latest")).toMatchObject({ code: 22 });
+    });
+
+    it("asks the registry again for what a power cut has emptied", async () => {
+      await pulled("latest");
+      for (const name of readdirSync(sandbox.path(PARTS))) sandbox.write(`${PARTS}/${name}`, "");
+
+      expect(await pulled(digest)).toEqual(withDigest(digest));
+    });
+
+    it("keeps only the newest manifests", async () => {
+      for (let number = 0; number < 2000; number++) sandbox.write(`${PARTS}/old-${number}`, "");
+      await pull("manifests", "latest");
+
+      const kept = readdirSync(sandbox.path(PARTS));
+      expect([kept.length, kept.includes(digest)]).toEqual([2000, true]);
+    });
+  });
+
   it("gives Mesos images of all formats in Docker's, by tag or digest, with a login by token", async () => {
     await open("token");
     sandbox.write(
@@ -128,8 +172,9 @@ describe("the curl of an agent", () => {
     const alone = [attestation, { digest: unnamed }];
     registry.store({ schemaVersion: 2, manifests: alone }, `${OCI}.index.v1+json`, "no-platform");
 
-    for (const tag of ["docker", digest, "oci", "index", "list", "no-platform"])
+    for (const tag of ["docker", "oci", "index", "list", "no-platform"])
       expect(await pulled(tag)).toEqual(EXPECTED);
+    expect(await pulled(digest)).toEqual(withDigest(digest));
     registry.password = "changed";
     expect((await pull("manifests", "oci")).stderr).toBe(
       `${registry.host} refuses the login in 'registryAuth': wrong password`,

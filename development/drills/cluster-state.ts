@@ -16,6 +16,9 @@ export interface MesosTaskState {
   readonly state: string;
   readonly resources?: { readonly mem: number };
   readonly limits?: { readonly mem?: number };
+  readonly container?: {
+    readonly mesos?: { readonly image?: { readonly docker: { readonly name: string } } };
+  };
   readonly statuses: readonly {
     readonly state: string;
     readonly healthy?: boolean;

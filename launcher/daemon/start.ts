@@ -4,6 +4,7 @@ import { eventsPart } from "../events/recorder";
 import { jobsPart } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
+import { pinsPart } from "../pins/pinner";
 import { protectionPart } from "../protection/publisher";
 import { routesPart } from "../routes/publisher";
 import { ServiceRunner } from "../services/service-runner";
@@ -18,6 +19,7 @@ export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const services = new ServiceRunner(launcher);
   launcher.start([
+    pinsPart(launcher),
     services,
     jobsPart(launcher),
     routesPart(launcher),

@@ -6,6 +6,7 @@ import { fillId, type TaskId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { View } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
+import { pinned } from "../pins/pins";
 import { amendmentFile } from "../protection/policies";
 import { withStoredSecrets } from "../services/preparation";
 import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "../services/volume-mounts";
@@ -39,7 +40,7 @@ export async function startRun(launcher: Launcher, start: Start): Promise<Outcom
   );
   if (damaged !== undefined) return refused(damageText(damaged));
   if (isPaused(host, service)) return refused(PAUSED);
-  const definition = { ...installed, task_id: { value: id } };
+  const definition = { ...pinned(host, service, installed, launcher.view), task_id: { value: id } };
   if ((definition.container?.volumes ?? []).length === 0)
     return (await checkRoom(launcher, definition)) ?? launchRun(launcher, start, definition);
   const use = readVolumeUse(host, service, definition);

@@ -22,7 +22,7 @@ export function runsAs(definition: TaskInfo, user: string): TaskInfo {
   };
 }
 
-/** Makes agents check the registry at each start if the image has the tag `latest`, or none. They pull other tags only once. */
+/** Makes agents ask the registry for an image with the tag `latest`, or none, until it is pinned. They pull other tags only once. */
 export function asksForLatest(definition: TaskInfo): TaskInfo {
   const { container } = definition;
   const mesos = container?.mesos;

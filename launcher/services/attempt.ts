@@ -5,6 +5,7 @@ import { fillId } from "../model/ids";
 import { hasRoom } from "../model/room";
 import type { Leader } from "../model/view";
 import { readVolumeUse, type VolumeUse } from "../model/volume-use";
+import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
@@ -41,12 +42,13 @@ export class Attempt {
   public async run(): Promise<Outcome> {
     const { launcher, task } = this;
     const { host } = launcher;
-    const definition = readDefinition(host, task.id);
+    const installed = readDefinition(host, task.id);
     // It has been removed or damaged since the rules saw it.
-    if (definition === undefined) {
+    if (installed === undefined) {
       launcher.reload(task.service);
       return OVER;
     }
+    const definition = pinned(host, task.service, installed, launcher.view);
     if (!task.hasVolumes) return this.launchWithSecrets(definition);
     const use = readVolumeUse(host, task.service, definition);
     const rival = launcher.claims.rivalOf(task, use);

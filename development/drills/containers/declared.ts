@@ -56,5 +56,9 @@ export const IMAGES = {
     ...{ image: "redis:8", packages: PACKAGES, files: [] },
     settings: { Env, User: "redis", Cmd: ["bash"], WorkingDir: "/data" },
   },
-  postgres: { ...POSTGRES, settings: { ...POSTGRES.settings, StopSignal: "SIGINT" } },
+  postgres: {
+    ...POSTGRES,
+    image: "postgres:latest",
+    settings: { ...POSTGRES.settings, StopSignal: "SIGINT" },
+  },
 } satisfies Record<string, BuiltImage>;

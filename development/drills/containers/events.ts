@@ -4,7 +4,13 @@ import type { ContainerStack } from "./container-stack";
 import { checkFiles, checkSecret, checkSharedVolume, runJobs } from "./file-checks";
 import { checkNames, checkNameServers, checkPorts, killDatabases } from "./network-checks";
 import { checkLimits, checkLogs, checkProcesses } from "./process-checks";
-import { failUpdate, renameDatabase, stopDatabase, updateUnderDownloads } from "./updates";
+import {
+  failUpdate,
+  renameDatabase,
+  restartWithoutRegistry,
+  stopDatabase,
+  updateUnderDownloads,
+} from "./updates";
 
 /** A drill on the stack of `main.ts`. Afterwards, all tasks must serve. */
 export interface ContainerEvent extends Listed {
@@ -74,6 +80,11 @@ export const EVENTS: readonly ContainerEvent[] = [
     play: failUpdate,
   },
   { name: "container-stop", title: "PostgreSQL stops without waiting for its client", play: stopDatabase },
+  {
+    name: "container-latest",
+    title: "PostgreSQL has the tag `latest`, and restarts with the same image while its registry is away",
+    play: restartWithoutRegistry,
+  },
   {
     name: "container-rename",
     title: "a renamed PostgreSQL waits until its old self has stopped",

@@ -1,6 +1,6 @@
 import "../../../lib/app/plain-packages";
 import * as path from "node:path";
-import { App } from "cdktf";
+import { App, Aspects } from "cdktf";
 import {
   HealthCheck,
   type IVolume,
@@ -8,6 +8,8 @@ import {
   MesosJob,
   MesosTask,
   PortProtocol,
+  SecurityCheck,
+  SecurityGuard,
   TaskFile,
   TaskSecret,
 } from "../../../lib";
@@ -50,6 +52,9 @@ function main(): void {
   addShop(cluster, token, shared);
   new MesosTask(stack, "Db", redis(cluster, "db"));
   addPostgres(cluster, declared);
+  const guard = Aspects.of(stack).all.find((aspect) => aspect instanceof SecurityGuard);
+  const { path: database } = cluster.node.findChild(declared.database).node;
+  guard?.accept(database, SecurityCheck.UNPINNED_ARTIFACT, "A drill restarts it without its registry.");
   app.synth();
 }
 

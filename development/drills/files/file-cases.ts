@@ -435,6 +435,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         `${OPT}/images/bin/curl`,
         `${OPT}/lib/registry.sh`,
         `${OPT}/lib/layers.sh`,
+        `${OPT}/lib/kept-parts.sh`,
         `${OPT}/lib/image-settings.jq`,
         `${SECRETS}/docker.json`,
       ].map((file) => [file, "is only needed to pull an image, and those of this drill are simulated"]),

@@ -313,7 +313,10 @@ export const SERVICE: Shape = object({
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("init", "Mesos collects ended processes", flag),
   ...idle("develop", "it is for development"),
-  ...idle("pull_policy pull_refresh_after", "the tag latest is pulled at each start, and others once"),
+  ...idle(
+    "pull_policy pull_refresh_after",
+    "the tag latest is pulled when the service changes, and others once",
+  ),
   ...idle(
     "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset blkio_config storage_opt",
     "a task may use all that is idle",

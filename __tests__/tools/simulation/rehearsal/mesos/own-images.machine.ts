@@ -26,7 +26,9 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
   beforeAll(async () => {
     const registries = path.join(directory, "registries");
     fs.mkdirSync(registries);
-    await addImageArchive(await ownImage(directory), registries, "registry.example/me/web:1");
+    const layout = await ownImage(directory);
+    for (const tag of ["1", "latest"])
+      await addImageArchive(layout, registries, `registry.example/me/web:${tag}`);
     images = new OwnImages(registries);
     const options = { masters: 1, agents: 2, resources: "cpus:1;mem:1024", connected: true, images, mode };
     cluster = new NodeCluster(options);
@@ -113,6 +115,15 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
 
     expect(seen.join("")).toBe("paused\n");
     expect(said).not.toContain("TASK_KILL");
+  });
+
+  it("leaves the digest of the tag latest in its sandbox, by which it starts again", async () => {
+    const look = () => onAgents(`cat ${MESOS}/frameworks/*/executors/web/runs/latest/image-digest || true`);
+    const digest = (await run("registry.example/me/web", "healthy?: 1", look)).seen.join("").trim();
+
+    expect(digest).toMatch(/^sha256:[0-9a-f]{64}$/);
+    const { seen } = await run(`registry.example/me/web@${digest}`, "healthy?: 1", look);
+    expect(seen.join("")).toBe(`${digest}\n${digest}\n`);
   });
 
   it("has its own programs in PATH", async () => {
