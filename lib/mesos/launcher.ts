@@ -327,10 +327,7 @@ export class Launcher extends Construct implements ClusterLauncher {
   private createFiles(): NullResource[] {
     const asset = scriptDirectory(this, "Files", launcherFolder());
     const removal = this.teardown.addLauncher();
-    const upload = `${UPLOADS}/launcher`;
-    const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
-    const owner = `--owner=${this.teardown.owner}`;
-    const jobs = Lazy.stringValue({ produce: () => ["", ...this.teardown.jobs].join(" ") });
+    const steps = this.installation(asset.path);
     return this.hosts.map((machine, index) => {
       return new NullResource(this, `Master${index + 1}`, {
         triggers: {
@@ -343,40 +340,49 @@ export class Launcher extends Construct implements ClusterLauncher {
           amendments: Lazy.stringValue({ produce: () => this.amendments.hash() }),
         },
         dependsOn: [removal],
-        provisioners: onNode(this, this.ssh, machine, [
-          {
-            type: "remote-exec",
-            inline: [
-              "set -eu",
-              REMOVE_OLD_SCRIPTS,
-              `rm -rf ${upload}`,
-              `mkdir -p -m 700 ${UPLOADS} ${upload} ${upload}/etc`,
-              `echo ${owner}${jobs} >${upload}/etc/owner`,
-            ],
-          },
-          { type: "file", source: `${asset.path}/`, destination: upload },
-          {
-            type: "file",
-            content: terraformLiteral(this.props.masterUrl),
-            destination: `${upload}/etc/master`,
-          },
-          {
-            type: "file",
-            content: Lazy.stringValue({ produce: () => this.amendments.text() || "\n" }),
-            destination: `${upload}/etc/amendments`,
-          },
-          {
-            type: "remote-exec",
-            inline: [
-              // Terraform goes on if the master has lost power since the last step, and an empty program would succeed.
-              `for file in bin/install-launcher launcher.js etc/amendments; do test -s ${upload}/$file || ` +
-                "{ echo 'the upload is damaged; deploy again' >&2; exit 1; }; done",
-              `sudo bash ${upload}/bin/install-launcher ${args}`,
-            ],
-          },
-        ]),
+        provisioners: onNode(this, this.ssh, machine, steps),
       });
     });
+  }
+
+  /** The steps that upload a folder with the launcher to a master, and install it. */
+  private installation(folder: string): (FileProvisioner | RemoteExecProvisioner)[] {
+    const upload = `${UPLOADS}/launcher`;
+    const args = [this.root, this.hosts.length, ...nodeJsArguments(this.props.mirror)].join(" ");
+    const owner = `--owner=${this.teardown.owner}`;
+    const jobs = Lazy.stringValue({ produce: () => ["", ...this.teardown.jobs].join(" ") });
+    return [
+      {
+        type: "remote-exec",
+        inline: [
+          "set -eu",
+          REMOVE_OLD_SCRIPTS,
+          `rm -rf ${upload}`,
+          `mkdir -p -m 700 ${UPLOADS} ${upload} ${upload}/etc`,
+          `echo ${owner}${jobs} >${upload}/etc/owner`,
+        ],
+      },
+      { type: "file", source: `${folder}/`, destination: upload },
+      {
+        type: "file",
+        content: terraformLiteral(this.props.masterUrl),
+        destination: `${upload}/etc/master`,
+      },
+      {
+        type: "file",
+        content: Lazy.stringValue({ produce: () => this.amendments.text() || "\n" }),
+        destination: `${upload}/etc/amendments`,
+      },
+      {
+        type: "remote-exec",
+        inline: [
+          // Terraform goes on if the master has lost power since the last step, and an empty program would succeed.
+          `for file in bin/install-launcher launcher.js etc/amendments; do test -s ${upload}/$file || ` +
+            "{ echo 'the upload is damaged; deploy again' >&2; exit 1; }; done",
+          `sudo bash ${upload}/bin/install-launcher ${args}`,
+        ],
+      },
+    ];
   }
 }
 
