@@ -4,9 +4,13 @@ import * as path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { isOldBash, withChecks } from "./old-bash";
 import type { Step } from "./parse-guide";
 
 const STEP_SCRIPT = path.join(__dirname, "step.sh");
+
+/** Line by which `step.sh` confirms that a step was not cut short. It comes before the state. */
+const ENDED = /^(?:# ended\n)+/;
 
 /** Milliseconds that a step gets to end after its timeout, because Terraform finishes what it is doing. */
 const GRACE_MS = 60_000;
@@ -38,8 +42,11 @@ export class StepShell {
   private state: string | undefined;
   private running: ChildProcess | undefined;
   private readonly groups: number[] = [];
+  private readonly isOld: boolean;
 
-  constructor(private readonly options: StepShellOptions) {}
+  constructor(private readonly options: StepShellOptions) {
+    this.isOld = isOldBash(options.env.PATH);
+  }
 
   /** Runs a step to its end. */
   public async run({ commands }: Step): Promise<StepEnd> {
@@ -60,8 +67,10 @@ export class StepShell {
       this.running = undefined;
     });
     // a killed step passes nothing on
-    if (handedOn.text() !== "") this.state = handedOn.text();
-    return { code, timedOut };
+    const state = handedOn.text().replace(ENDED, "");
+    if (state !== "") this.state = state;
+    const isCutShort = this.isOld && code === 0 && !ENDED.test(handedOn.text());
+    return { code: isCutShort ? 1 : code, timedOut };
   }
 
   /** Passes Ctrl-C to the running step and all processes it started. */
@@ -79,10 +88,12 @@ export class StepShell {
     // the commands begin with an empty line for each line of the file before them, so bash reports the file's line numbers
     const script = [
       "-c",
-      'source "$1"; eval "$2"; __guide_hand_over',
+      'source "$1"; eval "$2"; __guide_confirm; __guide_hand_over',
       file,
       STEP_SCRIPT,
-      `shift 2;${commands}`,
+      // the old one counts lines from 0
+      `shift 3;${this.isOld ? `\n${withChecks(commands)}` : commands}`,
+      this.isOld ? "old" : "new",
     ];
     const child = spawn("bash", script, {
       cwd: directory,

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Sourced at the start of each step of a guide. It reads the state of earlier steps from descriptor 4, and writes its own
-# to descriptor 3, which only the runner reads. So the state is never in a file.
+# to descriptor 3, which only the runner reads. So the state is never in a file. $3 is "old" for a bash that old-bash.ts describes.
 set -Eeuo pipefail
-# a command substitution ends at its first failure too; bash before 4.4, as on macOS, cannot
-shopt -s inherit_errexit 2>/dev/null || true
+# a command substitution ends at its first failure too; before bash 4.4, as on macOS, the trap for ERR has to do that
+__guide_inherits=yes
+shopt -s inherit_errexit 2>/dev/null || __guide_inherits=''
 
 # Prints commands that restore the variables, functions and folder.
 __guide_hand_over() {
@@ -35,7 +36,27 @@ __guide_variables() {
 
 __guide_tell_failure() {
   printf '%s: line %s: exit code %s: %s\n' "$0" "$2" "$1" "$3" >&2
+  if [[ -z $__guide_inherits && $- != *e* ]] && ((BASH_SUBSHELL > 0)); then builtin exit "$1"; fi
 }
+
+__guide_return() {
+  return "$1"
+}
+
+# Tells the runner that the step has come to its end, or has called exit. With an old bash, exit code 0 does not prove that.
+__guide_confirm() {
+  local __guide_status=$?
+  if ((BASH_SUBSHELL == 0)); then { echo '# ended' >&3; } 2>/dev/null || true; fi
+  return "$__guide_status"
+}
+
+if [[ $3 == old ]]; then
+  exit() {
+    local __guide_code=${1:-$?}
+    __guide_confirm
+    builtin exit "$__guide_code"
+  }
+fi
 
 eval "$(cat <&4)"
 exec 4<&-

@@ -237,10 +237,10 @@ describe("a run of a guide, as time goes by", () => {
 
 describe("a run of a guide, interrupted", () => {
   /**
-   * Starts a guide that waits in one phase, and interrupts it there. No other program creates the file: bash goes on after one that has
-   * ended by itself meanwhile.
+   * Starts a guide that waits in one phase, and interrupts it there. The process that waits creates the file: a signal that comes before it
+   * has started would miss it.
    */
-  async function interruptIn(phase: string, wait = ": >waits; sleep 600") {
+  async function interruptIn(phase: string, wait = "sh -c ': >waits; exec sleep 600'") {
     const folder = writePhases(directory, { [phase]: `${wait}; echo done: ${phase}` });
     const { run, output } = play(folder);
     const ended = run.run();

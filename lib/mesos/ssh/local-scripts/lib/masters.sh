@@ -125,7 +125,8 @@ root='' masters=() scratch=''
 
 # Sets these, and loads the private key. That starts the script again, so it needs the script's arguments.
 masters_begin() {
-  trap 'rm -rf "$scratch"; private_key_release' EXIT
+  # shellcheck disable=SC2016 # expanded at the end
+  on_exit 'rm -rf "$scratch"; private_key_release'
   root=$(shell_word "$LAUNCHER_ROOT/bin")
   read -r -a masters <<<"$SSH_HOSTS"
   logins_hold_keys "$@"

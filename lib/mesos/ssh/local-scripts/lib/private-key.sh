@@ -8,6 +8,8 @@
 source "${BASH_SOURCE[0]%/*}/key-problems.sh"
 # shellcheck source=key-text.sh
 source "${BASH_SOURCE[0]%/*}/key-text.sh"
+# shellcheck source=on-exit.sh
+source "${BASH_SOURCE[0]%/*}/on-exit.sh"
 
 private_key_path() {
   printf '%s\n' "${1/#\~/$HOME}"

@@ -1,0 +1,109 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+
+import { withChecks } from "../../../tools/guide/old-bash";
+import type { Step } from "../../../tools/guide/parse-guide";
+import { StepShell } from "../../../tools/guide/step-shell";
+import { findProgram } from "../../../tools/terminal/find-program";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
+
+const ON_EXIT = join(__dirname, "../../../lib/mesos/ssh/local-scripts/lib/on-exit.sh");
+
+/** Like bash 3.2, it exits with 0 after an unset variable or a syntax error. To try a real one, put it first on `PATH`. */
+const OLD_BASH = `#!/bin/sh
+errors=$(mktemp)
+${findProgram("bash")} "$@" 2>"$errors"
+status=$?
+if grep -qE 'unbound variable|syntax error' "$errors"; then status=0; fi
+rm "$errors"
+exit $status
+`;
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+beforeAll(() => {
+  mkdirSync(join(directory, "bin"));
+  writeFileSync(join(directory, "bin/bash"), OLD_BASH, { mode: 0o755 });
+});
+
+async function codesOf(...steps: string[]): Promise<number[]> {
+  const env = { PATH: `${directory}/bin:${process.env.PATH}` };
+  const shell = new StepShell({ file: "guide.md", env, directory, limitSec: 600, write: () => undefined });
+  const codes: number[] = [];
+  for (const commands of steps) codes.push((await shell.run({ commands: `\n${commands}` } as Step)).code);
+  return codes;
+}
+
+describe("a step in an old bash", () => {
+  it.each([
+    "echo $unset",
+    "if then",
+    "trap 'echo bye' EXIT; echo $unset",
+    "(exit 0); echo $unset",
+    "[[ a == b ]]\ntrue",
+    "((1 > 2))\ntrue",
+    "(cd / && false)\ntrue",
+    "x=$(false; echo late)",
+  ])("fails with %j", async (commands) => {
+    expect(await codesOf(commands)).toEqual([1]);
+  });
+
+  it.each([
+    ["true", 0],
+    ["exit 0", 0],
+    ["exit 4", 4],
+    ["false || exit", 1],
+    ["trap 'echo bye' EXIT; exit", 0],
+    ["is() {\n  [[ a == b ]]\n}\nis || true", 0],
+    ["x=$(false || echo other)", 0],
+  ])("keeps the exit code of %j", async (commands, code) => {
+    expect(await codesOf(commands)).toEqual([code]);
+  });
+
+  it("hands on its variables, also if it fails", async () => {
+    expect(await codesOf("a=1; exit 0", "b=2; echo $unset", "test $a$b = 12")).toEqual([0, 1, 0]);
+  });
+});
+
+describe("withChecks", () => {
+  it.each(['[[ $a == "it\'s" ]]', "  ((a > 1))", "(cd a && make)"])("adds a check to %j", (line) => {
+    expect(withChecks(`# don't\n${line} # why\n${line}`)).toBe(
+      `# don't\n${line}; __guide_return $? # why\n${line}; __guide_return $?`,
+    );
+  });
+
+  it.each([
+    "[[ a ]] && [[ b ]]",
+    "a &&\n  [[ b ]]",
+    "a \\\n  (b c)",
+    "cat <<'END'\n[[ a ]]\nEND",
+    "jq '\n(.a | .b)\n'",
+    'echo "\n(a \\" b)\n"',
+    "case $a in\n(b)\n  c ;;\nesac",
+  ])("leaves %j alone", (commands) => {
+    expect(withChecks(commands)).toBe(commands);
+  });
+});
+
+describe("on_exit of the scripts that Terraform runs", () => {
+  it.each([
+    ["true", 0],
+    ["exit 0", 0],
+    ["return 3", 3],
+    ["echo $unset", 1],
+    // This ends a function with 0 and without a command named exit, as an unset variable does in bash 3.2.
+    ["builtin exit 0", 1],
+  ])("cleans up after %j, and exits with %d", (command, status) => {
+    const script = join(directory, "script");
+    writeFileSync(
+      script,
+      `set -eu\nsource '${ON_EXIT}'\nmain() { ${command}; }\non_exit 'echo cleaned'\nmain\n`,
+    );
+
+    expect(spawnSync("bash", [script], { encoding: "utf8", env: process.env })).toMatchObject({
+      status,
+      stdout: "cleaned\n",
+    });
+  });
+});
