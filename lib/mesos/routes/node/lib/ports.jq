@@ -23,6 +23,9 @@ def published($router; $copies):
 # The label of our connections. Unlike a mark, it is one bit, which other programs leave alone.
 def own: 97;
 
+# The same as WEAVE_INTERFACES in lib/mesos/node/ports.ts.
+def from_weave: "iifname { \"weave\", \"datapath\" }";
+
 def networks: "{ \(.cidrs | join(", ")) }";
 
 # Without a replica, packets are dropped: a client repeats them, and so gets through as soon as there is one.
@@ -37,7 +40,7 @@ def chain($name; $hook; rules): "chain \($name) { type \($hook);", rules, "}";
 def rules:
   "table ip cdktf_mesos", "flush table ip cdktf_mesos", "table ip cdktf_mesos {",
   # Tasks still reach the agent itself, which has Mesos-DNS on port 53.
-  chain("arriving"; "nat hook prerouting priority -110"; "iifname \"weave\" accept", "fib daddr type != local accept", (.[] | arriving)),
+  chain("arriving"; "nat hook prerouting priority -110"; "\(from_weave) accept", "fib daddr type != local accept", (.[] | arriving)),
   # The answer must come back through this agent.
   chain("leaving"; "nat hook postrouting priority 90"; "ct label \(own) masquerade"),
   # Ends the open connections of a port or a network that was removed.
@@ -46,5 +49,5 @@ def rules:
     "meta l4proto tcp reject with tcp reset", "drop"),
   # A packet that comes too late is not forwarded, and the agent would answer it with a reset: https://github.com/moby/libnetwork/issues/1090
   chain("late"; "filter hook input priority -10"; "ct state new,established,related,untracked accept",
-    (.[] | select(.protocol == "tcp") | "tcp dport \(.agentPort) drop", "iifname \"weave\" tcp sport \(.taskPort) drop")),
+    (.[] | select(.protocol == "tcp") | "tcp dport \(.agentPort) drop", "\(from_weave) tcp sport \(.taskPort) drop")),
   "}";
