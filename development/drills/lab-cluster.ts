@@ -209,10 +209,14 @@ export function runScript(machine: LabMachine, script: string, ...args: string[]
   return mustSucceed(machine, "bash", "-c", script, "bash", ...args);
 }
 
-/** The command that connects to a service by its name, and gives up after 10 s. */
+/** The command that connects to a name or an address, and gives up after 10 s. */
+export function connectToHost(host: string, port: number | undefined): string[] {
+  return ["timeout", "10", "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", host, String(port)];
+}
+
+/** The same for a service. */
 export function connectCommand(service: string, port: number | undefined): string[] {
-  const name = `${service}.${TASK_DOMAIN}`;
-  return ["timeout", "10", "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", name, String(port)];
+  return connectToHost(`${service}.${TASK_DOMAIN}`, port);
 }
 
 /** Runs a command in the container of a task. */

@@ -1,7 +1,7 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
 import { type Drill, recovery } from "./drill";
-import { bash, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
+import { bash, connectToHost, type LabCluster, mustSucceed, runScript } from "../lab-cluster";
 
 /**
  * How long a cluster may take to notice that its leader is gone, in seconds: until ZooKeeper's sessions expire, and Linux gives
@@ -207,8 +207,7 @@ async function restartWeave(cluster: LabCluster): Promise<void> {
 
 /** Machines on AWS reach each other without Weave, and so have no neighbour on it. */
 async function reachesByBridge(from: LabMachine, to: LabMachine, port: number): Promise<void> {
-  const connect = ["timeout", "5", "bash", "-c", `exec 3<>/dev/tcp/${to.address}/${port}`];
-  await within(30, `${to.address}:${port}`, () => mustSucceed(from, ...connect));
+  await within(30, `${to.address}:${port}`, () => mustSucceed(from, ...connectToHost(to.address, port)));
   const known = await mustSucceed(from, "ip", "neighbour", "show", to.address, "dev", "weave");
   const bridge = (await mustSucceed(to, "cat", "/sys/class/net/weave/address")).trim();
   if (known !== "" && !known.includes(bridge))

@@ -6,6 +6,7 @@ import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import type { SimulatedProject } from "../../../tools/simulation/project/simulated-project";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
 import { changeContext, useProgram } from "../edit-project";
+import { requireText } from "../require-text";
 import { LabCluster } from "../lab-cluster";
 import type { RunOptions } from "../part";
 import { request } from "../routes/request";
@@ -119,11 +120,4 @@ export class ContainerStack {
   public print(line: string): void {
     this.options.print(`        ${line}`);
   }
-}
-
-/** @throws Error unless a text equals the wanted one, or matches the pattern */
-export function requireText(what: string, text: string, wanted: string | RegExp): void {
-  if (typeof wanted === "string" ? text === wanted : wanted.test(text)) return;
-  const rule = typeof wanted === "string" ? `be ${JSON.stringify(wanted)}` : `match ${String(wanted)}`;
-  throw new Error(`${what} must ${rule}, got ${JSON.stringify(text.slice(-3000))}`);
 }

@@ -2,7 +2,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { spawnSync } from "node:child_process";
 import { pullName } from "../images/image-layout";
 import { bash } from "../lab-cluster";
-import { type ContainerStack, requireText } from "./container-stack";
+import { requireText } from "../require-text";
+import type { ContainerStack } from "./container-stack";
 import { IMAGES } from "./declared";
 
 /** Both nginx serve their files and can change none, and PostgreSQL has the row of `initdb.d`. */

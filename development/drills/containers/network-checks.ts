@@ -4,7 +4,8 @@ import { text } from "node:stream/consumers";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { mustSucceed } from "../lab-cluster";
-import { type ContainerStack, requireText } from "./container-stack";
+import { requireText } from "../require-text";
+import type { ContainerStack } from "./container-stack";
 import { ASK_DB, CLIENTS, PORTS } from "./declared";
 
 /** The tasks that have an application, and so a name server. */

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { within } from "../../../tools/simulation/lab/within";
-import { type ContainerStack, requireText } from "./container-stack";
+import { requireText } from "../require-text";
+import type { ContainerStack } from "./container-stack";
 import { CHECK_FILE, PID_FILE } from "./declared";
 
 /** The folder in /proc of a task's main process, for Bash. */

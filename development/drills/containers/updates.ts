@@ -2,7 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "../../../tools/simulation/lab/within";
 import { pullName } from "../images/image-layout";
 import { runScript } from "../lab-cluster";
-import { type ContainerStack, requireText } from "./container-stack";
+import { requireText } from "../require-text";
+import type { ContainerStack } from "./container-stack";
 import { DOWNLOAD_BYTES, IMAGES, OVERLAP_FILE } from "./declared";
 import { checkNotes } from "./file-checks";
 

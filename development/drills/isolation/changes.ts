@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { killMainProcess } from "../cluster/recoveries";
-import { requireText } from "../containers/container-stack";
+import { requireText } from "../require-text";
 import { mustSucceed } from "../lab-cluster";
 import { request } from "../routes/request";
 import { ROUTE } from "./declared";

@@ -1,5 +1,5 @@
 import { within } from "../../../tools/simulation/lab/within";
-import { requireText } from "../containers/container-stack";
+import { requireText } from "../require-text";
 import { bash, inContainer, inGroupOf, runScript } from "../lab-cluster";
 import { sockShop } from "../sock-shop-command";
 import { SMALL_MIB } from "./declared";

@@ -3,10 +3,8 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { App } from "cdktf";
 import { DefaultsVersion, HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
-import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
-import { pullName } from "../images/image-layout";
-import { POSTGRES } from "../volumes/declared";
+import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
 import { HOST_PORT, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 
 /** Each check starts a process, which takes an emulated processor seconds. */
@@ -23,39 +21,21 @@ function main(): void {
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new MesosTask(cluster, "Database", {
-    ...{
-      cluster,
-      taskName: "database",
-      image: pullName(POSTGRES),
-      ports: [5432],
-      ...PATIENT,
-      memoryMiB: 256,
-    },
-    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
-    healthCheck: HealthCheck.tcp(5432, CHECKS),
-    volumes: [
-      { volume: cluster.addVolume("database", { deleteOnRemoval: true }), path: "/var/lib/postgresql/data" },
-    ],
+    ...databaseTask(cluster, cluster.addVolume("database", { deleteOnRemoval: true })),
+    ...{ ...PATIENT, memoryMiB: 256, healthCheck: HealthCheck.tcp(5432, CHECKS) },
   });
-  // The image has Node.js.
-  const common = { cluster, image: "weaveworksdemos/front-end:0.3.12", ...PATIENT };
-  const server = (port: number) => ({
-    ...{ ...common, memoryMiB: 128 },
-    command: [
-      "/usr/bin/node",
-      "--eval",
-      fs.readFileSync(path.join(__dirname, "../routes/application.js"), "utf8"),
-    ],
-    environment: { VERSION: "1", PORT: String(port), DATABASE: `database.${TASK_DOMAIN}` },
+  const server = (taskName: string, port: number) => ({
+    ...notesTask(cluster, taskName, "1", port),
+    ...PATIENT,
   });
   new MesosTask(cluster, "Web", {
-    ...{ ...server(WEB_PORT), taskName: "web", links: [{ taskName: "database", port: 5432 }] },
+    ...{ ...server("web", WEB_PORT), links: [{ taskName: "database", port: 5432 }] },
     routes: [{ host: ROUTE, port: WEB_PORT, certificate: RouteCertificate.none() }],
     healthCheck: HealthCheck.http(WEB_PORT, "/health", CHECKS),
   });
-  new MesosTask(cluster, "Host", { ...server(HOST_PORT), taskName: "host", hostPorts: [HOST_PORT] });
+  new MesosTask(cluster, "Host", { ...server("host", HOST_PORT), hostPorts: [HOST_PORT] });
   new MesosTask(cluster, "Small", {
-    ...{ ...common, taskName: "small", memoryMiB: SMALL_MIB },
+    ...{ cluster, taskName: "small", image: NODE_IMAGE, ...PATIENT, memoryMiB: SMALL_MIB },
     command: ["/bin/bash", "-c", fs.readFileSync(path.join(__dirname, "grow.sh"), "utf8")],
     environment: { MEMORY_MIB: String(SMALL_MIB) },
   });

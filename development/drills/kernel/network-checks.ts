@@ -3,7 +3,7 @@ import { FAST_PATH_PORT } from "../../../lib/mesos/node/ports";
 import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { stretched, within } from "../../../tools/simulation/lab/within";
-import { requireText } from "../containers/container-stack";
+import { requireText } from "../require-text";
 import type { PlainHost } from "../hosts/boot-hosts";
 import { asTask, bash, mustSucceed, runScript } from "../lab-cluster";
 import { weaveReport } from "../weave-report";

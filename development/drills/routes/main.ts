@@ -1,6 +1,4 @@
 import "../../../lib/app/plain-packages";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { App, Fn } from "cdktf";
 import {
   HealthCheck,
@@ -11,11 +9,9 @@ import {
   UpdateStrategy,
 } from "../../../lib";
 import { addHostCluster } from "../hosts/host-stack";
-import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
-import { pullName } from "../images/image-layout";
 import { work } from "../jobs/work";
-import { POSTGRES } from "../volumes/declared";
 import { AUTHORITY, AUTHORITY_PORT, type Declared, NAMES, SHARED_ADDRESS } from "./declared";
+import { databaseTask, notesTask } from "./notes-tasks";
 
 /** One stack on hosts of your own: two applications with a name each, and their database. */
 function main(): void {
@@ -44,14 +40,14 @@ function main(): void {
     { host: NAMES.redirected, redirectTo: `https://${NAMES.notes}` },
   ];
   new MesosTask(cluster, "Notes", {
-    ...application(cluster, "notes", version, port),
+    ...notesTask(cluster, "notes", version, port),
     replicas,
     routes: [route, ...(moreRoutes ? more : [])],
     updateStrategy: stopsFirst ? UpdateStrategy.STOP_FIRST : undefined,
     startTimeoutSec: version === "bad" ? 30 : undefined,
   });
   new MesosTask(cluster, "Wiki", {
-    ...application(cluster, "wiki", "wiki", 8080),
+    ...notesTask(cluster, "wiki", "wiki", 8080),
     routes: [{ host: NAMES.wiki, port: 8080 }],
   });
   app.synth();
@@ -60,20 +56,9 @@ function main(): void {
 function addDatabase(cluster: HostCluster, declared: Declared): void {
   const volume = cluster.addVolume("database", { host: declared.agents.at(-1), deleteOnRemoval: true });
   new MesosTask(cluster, "Database", {
-    ...{ cluster, taskName: "database", image: pullName(POSTGRES), ports: [5432] },
-    environment: { ...POSTGRES.environment, POSTGRES_HOST_AUTH_METHOD: "trust" },
+    ...databaseTask(cluster, volume),
     healthCheck: HealthCheck.tcp(5432, { graceSec: 300 }),
-    volumes: [{ volume, path: "/var/lib/postgresql/data" }],
   });
-}
-
-/** The image has Node.js. */
-function application(cluster: HostCluster, taskName: string, version: string, port: number) {
-  return {
-    ...{ cluster, taskName, image: "weaveworksdemos/front-end:0.3.12", cpus: 0.1, memoryMiB: 128 },
-    command: ["/usr/bin/node", "--eval", fs.readFileSync(path.join(__dirname, "application.js"), "utf8")],
-    environment: { VERSION: version, PORT: String(port), DATABASE: `database.${TASK_DOMAIN}` },
-  };
 }
 
 main();

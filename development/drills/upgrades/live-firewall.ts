@@ -5,7 +5,7 @@ import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";
 import { FOURTH_RELEASE } from "../../package/extract-commit";
 import { updateApp } from "../../package/update-app";
 import { cdktf, MESOS_STACK } from "../cdktf-command";
-import { requireText } from "../containers/container-stack";
+import { requireText } from "../require-text";
 import { addressesByRole, bootHosts } from "../hosts/boot-hosts";
 import { changedSince, footprints, takeAddresses } from "../hosts/footprint";
 import { useProgram } from "../edit-project";

@@ -1,4 +1,3 @@
-import * as fs from "node:fs";
 import { textTable } from "../../terminal/text-table";
 import type { LabMachine } from "./machine";
 
@@ -38,10 +37,10 @@ const VERDICT = "/var/lib/cdktf-mesos/verdict.json";
 
 /** Reads how a machine's boot ended; undefined until it has. */
 export async function bootVerdict(machine: LabMachine): Promise<BootVerdict | undefined> {
-  const result = await readIfPresent(machine, RESULT);
+  const result = await machine.read(RESULT);
   if (result === undefined) return undefined;
   const { v1 } = JSON.parse(result) as { v1: { errors: string[] } };
-  const verdict = await readIfPresent(machine, VERDICT);
+  const verdict = await machine.read(VERDICT);
   return {
     errors: v1.errors,
     node: verdict === undefined ? undefined : (JSON.parse(verdict) as NodeVerdict),
@@ -82,14 +81,4 @@ function complaints({ errors, node }: BootVerdict): string[] {
     ...(node === undefined ? [`the node wrote no ${VERDICT}`] : []),
     ...checks.map(({ name, outcome, detail }) => `${name} ${outcome}: ${detail}`),
   ];
-}
-
-async function readIfPresent(machine: LabMachine, name: string): Promise<string | undefined> {
-  if (machine.bootId === undefined) return undefined;
-  if (!machine.isVirtual) {
-    // A command would start three processes at each look.
-    return fs.promises.readFile(machine.file(name) as string, "utf8").catch(() => undefined);
-  }
-  const { code, stdout } = await machine.run(["cat", name]);
-  return code === 0 ? stdout : undefined;
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import * as fs from "node:fs";
 import { findProgram } from "../../terminal/find-program";
 import { firstProcessBelow, followPauses, innerPidOf } from "../aws/account/process-family";
 import { COMMAND_ENV, type LabCommandResult, type MachineAccess } from "./machine-access";
@@ -26,6 +27,16 @@ export class ContainerAccess implements MachineAccess {
 
   public run(argv: readonly string[]): Promise<LabCommandResult> {
     return runOnHost([...this.enter(), ...argv]);
+  }
+
+  /** A command would start three processes at each look. */
+  public async read(name: string): Promise<string | undefined> {
+    try {
+      return await fs.promises.readFile(`/proc/${this.boot()}/root${name}`, "utf8");
+    } catch (error) {
+      if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return undefined;
+      throw error;
+    }
   }
 
   public async shutDown(): Promise<void> {

@@ -19,6 +19,8 @@ export interface MachineAccess {
   boot(): number | undefined;
   /** Runs a command as root. */
   run(argv: readonly string[]): Promise<LabCommandResult>;
+  /** The text of a file; undefined if it does not exist, or the machine has just shut down. */
+  read(name: string): Promise<string | undefined>;
   /** Begins an orderly shutdown. */
   shutDown(): Promise<void>;
 }

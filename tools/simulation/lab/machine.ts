@@ -165,6 +165,11 @@ export class LabMachine implements CloudMachine {
     return this.requireOn().run(argv);
   }
 
+  /** The text of one of its files; undefined if that does not exist, or the machine is off. */
+  public async read(name: string): Promise<string | undefined> {
+    return this.bootId === undefined ? undefined : this.access?.read(name);
+  }
+
   /** Command line for running a command in it from the host, as root: append that command. A virtual machine has none. */
   public enter(): string[] | undefined {
     const access = this.requireOn();

@@ -63,6 +63,11 @@ export class GuestAgent implements MachineAccess {
     }
   }
 
+  public async read(name: string): Promise<string | undefined> {
+    const { code, stdout } = await this.run(["cat", name]);
+    return code === 0 ? stdout : undefined;
+  }
+
   public async shutDown(): Promise<void> {
     await this.run(["systemctl", "poweroff"]);
   }
