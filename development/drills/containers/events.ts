@@ -4,13 +4,7 @@ import type { ContainerStack } from "./container-stack";
 import { checkFiles, checkSecret, checkSharedVolume, runJobs } from "./file-checks";
 import { checkNames, checkNameServers, checkPorts, killDatabases } from "./network-checks";
 import { checkLimits, checkLogs, checkProcesses } from "./process-checks";
-import {
-  failUpdate,
-  renameDatabase,
-  restartWithoutRegistry,
-  stopDatabase,
-  updateUnderDownloads,
-} from "./updates";
+import { failUpdate, renameDatabase, restartLatest, stopDatabase, updateUnderDownloads } from "./updates";
 
 /** A drill on the stack of `main.ts`. Afterwards, all tasks must serve. */
 export interface ContainerEvent extends Listed {
@@ -83,7 +77,7 @@ export const EVENTS: readonly ContainerEvent[] = [
   {
     name: "container-latest",
     title: "PostgreSQL has the tag `latest`, and restarts with the same image while its registry is away",
-    play: restartWithoutRegistry,
+    play: restartLatest,
   },
   {
     name: "container-rename",

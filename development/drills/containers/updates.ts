@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { within } from "../../../tools/simulation/lab/within";
-import { pullName } from "../images/image-layout";
-import { runScript } from "../lab-cluster";
+import { restartWithoutRegistry } from "../images/without-registry";
 import { requireText } from "../require-text";
 import type { ContainerStack } from "./container-stack";
-import { DOWNLOAD_BYTES, IMAGES, OVERLAP_FILE } from "./declared";
+import { DOWNLOAD_BYTES, OVERLAP_FILE } from "./declared";
 import { checkNotes } from "./file-checks";
 
 /** Time between the starts of two downloads, each of which takes 16 seconds. So some are open whenever nginx gets its signal. */
@@ -48,19 +47,8 @@ export async function stopDatabase(stack: ContainerStack): Promise<void> {
   );
 }
 
-/** The name of the registry points to the agent itself meanwhile, so no request reaches it. */
-export async function restartWithoutRegistry(stack: ContainerStack): Promise<void> {
-  const { database } = stack.declared;
-  const [registry = ""] = pullName(IMAGES.postgres).split("/");
-  await runScript(stack.agent, 'cp /etc/hosts /run/hosts && echo "127.0.0.1 $1" >>/etc/hosts', registry);
-  try {
-    await stack.sockShop("restart", database);
-    await stack.cluster.untilServing();
-  } finally {
-    await runScript(stack.agent, "cat /run/hosts >/etc/hosts");
-  }
-  const { container } = await stack.cluster.taskOf(database);
-  requireText("its image", container?.mesos?.image?.docker.name ?? "", /:latest@sha256:[0-9a-f]{64}$/);
+export async function restartLatest(stack: ContainerStack): Promise<void> {
+  await restartWithoutRegistry(stack.cluster, stack.declared.database, (...args) => stack.sockShop(...args));
   await checkNotes(stack);
 }
 

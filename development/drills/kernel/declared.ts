@@ -1,3 +1,8 @@
+import { POSTGRES } from "../volumes/declared";
+
+/** The image of the database. */
+export const LATEST_POSTGRES = { ...POSTGRES, image: "postgres:latest" };
+
 /** Host name of the route. */
 export const ROUTE = "notes.example.com";
 

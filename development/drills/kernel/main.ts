@@ -4,8 +4,9 @@ import * as path from "node:path";
 import { App } from "cdktf";
 import { DefaultsVersion, HealthCheck, MesosTask, RouteCertificate } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
+import { pullName } from "../images/image-layout";
 import { databaseTask, NODE_IMAGE, notesTask } from "../routes/notes-tasks";
-import { HOST_PORT, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
+import { HOST_PORT, LATEST_POSTGRES, ROUTE, SMALL_MIB, WEB_PORT } from "./declared";
 
 /** Each check starts a process, which takes an emulated processor seconds. */
 const CHECKS = { graceSec: 900, intervalSec: 30, timeoutSec: 25 };
@@ -22,6 +23,7 @@ function main(): void {
   });
   new MesosTask(cluster, "Database", {
     ...databaseTask(cluster, cluster.addVolume("database", { deleteOnRemoval: true })),
+    image: pullName(LATEST_POSTGRES),
     ...{ ...PATIENT, memoryMiB: 256, healthCheck: HealthCheck.tcp(5432, CHECKS) },
   });
   const server = (taskName: string, port: number) => ({
