@@ -30,10 +30,33 @@ export class SimulatedS3 {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
   }
 
+  /** A backend for a state in its bucket `states`, as Terraform writes it. */
+  backend(key: string): object {
+    const skips = {
+      skip_credentials_validation: true,
+      skip_requesting_account_id: true,
+      skip_metadata_api_check: true,
+    };
+    const place = {
+      bucket: "states",
+      key,
+      region: "eu-west-1",
+      endpoints: { s3: this.url },
+      use_path_style: true,
+    };
+    return { s3: { ...place, ...skips, access_key: "AKIAKEY", secret_key: "x" } };
+  }
+
   /** Stops listening. */
   close(): Promise<void> {
     this.server.closeAllConnections();
     return new Promise((done) => this.server.close(() => done()));
+  }
+
+  private listing(bucket: string, prefix: string): string {
+    const paths = [...this.objects.keys()].filter((path) => path.startsWith(bucket + prefix));
+    const keys = paths.map((path) => `<Contents><Key>${path.slice(bucket.length)}</Key></Contents>`);
+    return `<ListBucketResult><KeyCount>${keys.length}</KeyCount><IsTruncated>false</IsTruncated>${keys.join("")}</ListBucketResult>`;
   }
 
   private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -51,7 +74,7 @@ export class SimulatedS3 {
     if (this.expires !== undefined && this.isExpired) {
       xml(400, "<Error><Code>ExpiredToken</Code><Message>The provided token has expired.</Message></Error>");
     } else if (searchParams.has("list-type")) {
-      xml(200, "<ListBucketResult><KeyCount>0</KeyCount><IsTruncated>false</IsTruncated></ListBucketResult>");
+      xml(200, this.listing(path.replace(/\/?$/, "/"), searchParams.get("prefix") ?? ""));
     } else if (method === "PUT" && headers["if-none-match"] === "*" && object !== undefined) {
       // how Terraform notices that somebody else holds the lock
       xml(412, "<Error><Code>PreconditionFailed</Code><Message>The object exists.</Message></Error>");

@@ -5,6 +5,7 @@ import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { variableFiles } from "../stacks/variable-files";
 import { print } from "../terminal/print";
+import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../terraform/backend-errors";
 import { Narrator, printLastLines } from "../terraform/narrator";
 import { jsonIn, runTerraform, type TerraformRun } from "../terraform/run-terraform";
 import { SafeStop } from "../terraform/safe-stop";
@@ -70,6 +71,13 @@ export class StackFolder {
     const all: string[] = [];
     const { code, output } = await this.start(args, (line) => all.push(line));
     if (code === 0) return output.join("\n");
+    const says = (error: RegExp) => all.some((line) => error.test(line));
+    if (says(UNSAVED_PLAN)) throw new Error(`${this.stack}: ${REMOTE_RUNS}`);
+    if (says(CHANGED_BACKEND)) {
+      throw new Error(
+        `${this.stack}: the backend that keeps the state has changed; undo that change, or run npx cdktf-mesos deploy --migrate-state first`,
+      );
+    }
     const end = stripVTControlCharacters(all.slice(-30).join("\n"));
     throw new Error(`terraform ${args[0]} failed in ${this.stack}:\n${end}`);
   }

@@ -12,7 +12,12 @@ export function stackCommand(name: string): Command {
       .option("--var-file <file>", "read variables from a file; may be given several times", collect)
       .option("--verbose", "also show Terraform's own output")
       .option("--skip-synth", "use the stacks that were synthesized last")
-      .option("--migrate-state", "move the states to a changed backend first")
+      .option(
+        "--migrate-state",
+        name === "diff"
+          ? "check that the states can move to a changed backend"
+          : "copy the states to a changed backend first",
+      )
       .addOption(
         new Option("--parallelism <number>", "resources to work on at once (default: 40 to 128)").argParser(
           parallelism,

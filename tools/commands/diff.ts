@@ -12,7 +12,8 @@ const HELP = `${STACK_HELP}
 With --json, it prints { wouldChange, stacks }, without sensitive values. Lists are never cut. Each stack has:
   name           its name
   after          the stacks that it depends on and that would change; their deploy may change its plan
-  isPlanned      false if it can be planned only after that deploy; it then has none of the fields below
+  movesState     true if deploy --migrate-state would copy its state; otherwise missing
+  isPlanned      false if it can be planned only after that deploy or copy; it then has none of the fields below
   machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
   jobs           items with add, update, run, check or remove

@@ -2,6 +2,7 @@ import { TOOLS_COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
 import { checksBeforeRemovals } from "../terraform/agent-check";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { moveStates } from "./move-states";
 import { Results } from "./progress/results";
 import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
@@ -16,9 +17,12 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
   await inSession(names, options, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);
+    if (options.migrateState) await moveStates(runners, true, signal);
     // so that no machine is created if a later stack cannot get its providers or its state
     const known: StackRunner[] = [];
     for (const runner of runners) if (!(await runner.prepare(signal))) known.push(runner);
+    // the first stack fails early enough by itself
+    for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
     const results = new Results(session, runners);
     const early = planEarly(known, signal);
     const deployPlan = async (runner: StackRunner, planned: PlannedStack): Promise<void> => {

@@ -1,6 +1,7 @@
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { dependentsOf } from "./chosen-stacks";
+import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
 
@@ -13,9 +14,12 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
   const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} destroy again`;
   await inSession(names, options, afterStop, async (session) => {
     const { signal } = session.stop;
+    const { all, chosen, runnerOf } = session;
+    if (options.migrateState)
+      await moveStates([...chosen, ...dependentsOf(all, chosen)].map(runnerOf), true, signal);
     await refuseDeployedDependents(session);
     const changing = new Map<StackRunner, PlannedStack>();
-    for (const runner of session.chosen.map(session.runnerOf).reverse()) {
+    for (const runner of chosen.map(runnerOf).reverse()) {
       const planned = await runner.plan(true, signal);
       await showPlan(planned, options);
       if (planned.plan !== undefined) changing.set(runner, planned);

@@ -1,14 +1,19 @@
+import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
+import { TerraformFailure } from "../terraform/run-terraform";
 import { showPlan } from "./apply";
+import { moveStates } from "./move-states";
 import { inSession, type SessionOptions } from "./session";
-import { type PlannedStack, TerraformFailure } from "./stack-runner";
+import type { PlannedStack } from "./stack-runner";
 import { askMasters, summarize } from "./summary";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
 
+const UNMOVED = `can be planned once its state is copied to the new backend; to copy it, run npx ${TOOLS_COMMAND} deploy --migrate-state`;
+
 /**
- * Shows what a deploy would change.
+ * Shows what a deploy would change. It writes no state.
  *
  * @param names of the stacks; none means all
  */
@@ -17,21 +22,28 @@ export async function diff(
   options: SessionOptions & { readonly json?: boolean },
 ): Promise<void> {
   await inSession(names, options, "stopped; nothing was changed", async ({ chosen, runnerOf, stop }) => {
+    const unmoved = options.migrateState ? await moveStates(chosen.map(runnerOf), false, stop.signal) : [];
     const changing = new Set<string>();
     const stacks: object[] = [];
     for (const stack of chosen) {
       const after = stack.dependencies.filter((name) => changing.has(name));
-      const planned = await runnerOf(stack)
-        .plan(false, stop.signal)
-        .catch((error: unknown) => unlessWaiting(error, after));
+      const movesState = unmoved.includes(stack.name);
+      const planned = movesState
+        ? undefined
+        : await runnerOf(stack)
+            .plan(false, stop.signal)
+            .catch((error: unknown) => unlessWaiting(error, after));
       if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
       stacks.push({
         name: stack.name,
         isPlanned: planned !== undefined,
         after,
+        ...(movesState && { movesState }),
         ...(planned && options.json && summarize(planned, await askMasters(planned))),
       });
-      if (!options.json) await show(stack.name, planned, after, options);
+      if (options.json) continue;
+      if (movesState) print(`${stack.name}: ${UNMOVED}`);
+      else await show(stack.name, planned, after, options);
     }
     if (options.json) print(JSON.stringify({ wouldChange: changing.size > 0, stacks }, undefined, 2));
     if (changing.size > 0) process.exitCode = WOULD_CHANGE;

@@ -12,6 +12,8 @@ import { checkVariables } from "./variables";
 /** Options that `deploy`, `diff` and `destroy` share. */
 export interface SessionOptions extends TerraformOptions {
   readonly skipSynth?: boolean;
+  /** Whether the states move to a changed backend. */
+  readonly migrateState?: boolean;
   /** Whether Terraform's own plan and progress are printed. */
   readonly verbose?: boolean;
 }
@@ -23,7 +25,7 @@ export interface Session {
   readonly all: readonly ListedStack[];
   /** The stacks that the command line names, in that order. */
   readonly chosen: readonly ListedStack[];
-  /** Makes a runner for a stack. */
+  /** The runner of a stack. */
   readonly runnerOf: (stack: ListedStack) => StackRunner;
   readonly stop: SafeStop;
 }
@@ -45,7 +47,12 @@ export async function inSession(
   const chosen = chosenStacks(all, names);
   const stop = new SafeStop();
   const plans = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-plans-"));
-  const runnerOf = ({ name }: ListedStack) => new StackRunner(project, name, options, path.join(plans, name));
+  const runners = new Map<string, StackRunner>();
+  const runnerOf = ({ name }: ListedStack): StackRunner => {
+    const runner = runners.get(name) ?? new StackRunner(project, name, options, path.join(plans, name));
+    runners.set(name, runner);
+    return runner;
+  };
   try {
     const templates = options.var?.length ? chosen.map((stack) => runnerOf(stack).template) : [];
     checkVariables(options, templates);

@@ -1,10 +1,17 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
-import { dataFolder, readStack, stackFolder } from "../stacks/stack-files";
+import { isInitialized } from "../stacks/data-folder";
+import { readStack, stackFolder } from "../stacks/stack-files";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
+import { CHANGED_BACKEND, UNSAVED_PLAN } from "../terraform/backend-errors";
 import { hasChanges, type Plan } from "../terraform/plan";
-import { jsonIn, type RunOptions, runTerraform, type TerraformRun } from "../terraform/run-terraform";
+import {
+  jsonIn,
+  type RunOptions,
+  runTerraform,
+  TerraformFailure,
+  type TerraformRun,
+} from "../terraform/run-terraform";
 import { variableArguments, type VariableOptions } from "./variables";
 
 /** Options for Terraform from the command line. */
@@ -15,8 +22,6 @@ export interface TerraformOptions extends VariableOptions {
    * @default - 40, and one more for each script that a plan runs, up to 128
    */
   readonly parallelism?: number;
-  /** Whether `init` moves the state to a changed backend. */
-  readonly migrateState?: boolean;
 }
 
 /** The plan of a stack. */
@@ -29,17 +34,6 @@ export interface PlannedStack {
   readonly plan?: Plan;
   /** Terraform's own account of the plan, with its warnings. */
   readonly lines: readonly string[];
-}
-
-/** A command of Terraform has failed. */
-export class TerraformFailure extends Error {
-  constructor(
-    public readonly stackName: string,
-    public readonly command: string,
-    public readonly run: TerraformRun,
-  ) {
-    super(`terraform ${command} failed in the stack ${stackName}:\n${run.errors.join("\n").trim()}`);
-  }
 }
 
 /** Exit code of `plan -detailed-exitcode` if something would change. */
@@ -61,6 +55,7 @@ export class StackRunner {
   public readonly folder: string;
   public readonly template: Template;
   private isInitDone = false;
+  private isMoving = false;
 
   /** @param planFile where the plan is kept; it has the values of variables, so no other user may read it */
   constructor(
@@ -74,14 +69,46 @@ export class StackRunner {
   }
 
   /**
-   * Runs `init` if it has never run here, or if the state is to be moved.
+   * Runs `init` if it has never run here, or not since the states were moved.
    *
    * @returns whether it was needed
    * @throws TerraformFailure
    */
   public async prepare(signal: AbortSignal): Promise<boolean> {
-    if (!fs.existsSync(dataFolder(this.folder)) || this.options.migrateState) await this.init(signal);
+    if (!isInitialized(this.folder) || this.isMoving) await this.init(signal);
     return this.isInitDone;
+  }
+
+  /**
+   * Runs `init`, to find out whether the states are still in a former backend.
+   *
+   * @throws TerraformFailure if it fails for another reason
+   */
+  public async hasNewBackend(signal: AbortSignal): Promise<boolean> {
+    await this.init(signal).catch((error: unknown) => {
+      if (!(error instanceof TerraformFailure && CHANGED_BACKEND.test(error.message))) throw error;
+      this.isMoving = true;
+    });
+    return this.isMoving;
+  }
+
+  /**
+   * Tries whether a workspace in HCP Terraform can save a plan. One that cannot fails before it plans anything.
+   *
+   * @throws TerraformFailure if it cannot
+   */
+  public async requireSavedPlans(signal: AbortSignal): Promise<void> {
+    if (this.template.terraform?.backend?.remote === undefined) return;
+    const args = [
+      "plan",
+      ...PLAIN,
+      `-out=${this.planFile}`,
+      "-refresh=false",
+      "-lock=false",
+      "-target=terraform_data.none",
+    ];
+    const run = await this.runAfterInit(args, signal);
+    if (UNSAVED_PLAN.test(run.errors.join(" "))) throw new TerraformFailure(this.name, "plan", run);
   }
 
   /**
@@ -96,15 +123,9 @@ export class StackRunner {
     targets: readonly string[] = [],
   ): Promise<PlannedStack> {
     const { name, folder, template, planFile } = this;
-    await this.prepare(signal);
     const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
     args.push(...targets.map((address) => `-target=${address}`));
-    const plan = () => runTerraform([...args, ...(destroys ? ["-destroy"] : [])], { folder, signal });
-    let run = await plan();
-    if (run.code === 1 && !this.isInitDone && NEEDS_INIT.test(run.errors.join(" "))) {
-      await this.init(signal);
-      run = await plan();
-    }
+    const run = await this.runAfterInit([...args, ...(destroys ? ["-destroy"] : [])], signal);
     if (run.code !== 0 && run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
     const unchanged = { name, folder, template, lines: run.output };
     // A wrapper around Terraform may turn the exit code for changes into 0. Reading the plan takes seconds.
@@ -130,9 +151,18 @@ export class StackRunner {
     await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], options);
   }
 
+  private async runAfterInit(args: readonly string[], signal: AbortSignal): Promise<TerraformRun> {
+    const { folder } = this;
+    await this.prepare(signal);
+    const run = await runTerraform(args, { folder, signal });
+    if (run.code !== 1 || this.isInitDone || !NEEDS_INIT.test(run.errors.join(" "))) return run;
+    await this.init(signal);
+    return runTerraform(args, { folder, signal });
+  }
+
   private async init(signal: AbortSignal): Promise<void> {
     if (this.isInitDone) return;
-    const args = ["init", ...PLAIN, ...(this.options.migrateState ? ["-force-copy"] : [])];
+    const args = ["init", ...PLAIN];
     const turn = lastInit.then(async () => {
       progress(`${this.name}: running terraform init, which may download providers`);
       const run = await runTerraform(args, { folder: this.folder, signal });

@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { dataFolder, readStack } from "./stack-files";
+import { selectedWorkspace } from "./data-folder";
+import { readStack } from "./stack-files";
 
 /**
  * Reads the outputs of a stack from its state file, which is much faster than `terraform output`.
@@ -9,8 +10,7 @@ import { dataFolder, readStack } from "./stack-files";
  */
 export function outputsInLocalState(folder: string, env = process.env): object | undefined {
   const file = readStack(folder).terraform?.backend?.local?.path;
-  const selection = path.join(dataFolder(folder, env), "environment");
-  if (typeof file !== "string" || env.TF_WORKSPACE || fs.existsSync(selection)) return undefined;
+  if (typeof file !== "string" || selectedWorkspace(folder, env) !== undefined) return undefined;
   try {
     return (JSON.parse(fs.readFileSync(path.resolve(folder, file), "utf8")) as { outputs?: object }).outputs;
   } catch {

@@ -23,11 +23,6 @@ export function stackFolder(project: string, stack: string): string {
   return path.join(outputFolder(project), "stacks", stack);
 }
 
-/** Folder in which `terraform init` keeps its data for the stack in a folder. */
-export function dataFolder(folder: string, env = process.env): string {
-  return path.resolve(folder, env.TF_DATA_DIR || ".terraform");
-}
-
 /** Names of the stacks that were synthesized last, in alphabetical order. */
 export function stackNames(project: string): string[] {
   return namesIn(path.join(outputFolder(project), "stacks"));

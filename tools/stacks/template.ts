@@ -12,6 +12,8 @@ export interface Template {
   terraform?: {
     backend?: Readonly<Record<string, Block>>;
     cloud?: Block;
+    /** Only OpenTofu has it. */
+    encryption?: Block;
     required_providers?: Readonly<Record<string, { readonly version?: string }>>;
   };
   /** Blocks of each provider, which a rehearsal changes. */

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { totalmem } from "node:os";
 import { createInterface } from "node:readline";
+import { dataEnvironment } from "../stacks/data-folder";
 import { interruptOnAbort } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
 
@@ -14,6 +15,8 @@ export interface RunOptions {
   readonly folder: string;
   /** More environment variables. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** Text for its standard input. */
+  readonly input?: string;
   /** Makes Terraform end its running steps, write its state, and exit. */
   readonly signal: AbortSignal;
   /** Called with each line of both outputs. */
@@ -32,6 +35,17 @@ export interface TerraformRun {
   readonly errors: readonly string[];
 }
 
+/** A command of Terraform has failed. */
+export class TerraformFailure extends Error {
+  constructor(
+    public readonly stackName: string,
+    public readonly command: string,
+    public readonly run: TerraformRun,
+  ) {
+    super(`terraform ${command} failed in the stack ${stackName}:\n${run.errors.join("\n").trim()}`);
+  }
+}
+
 /**
  * Runs Terraform in a session of its own, where no signal of the terminal reaches it.
  *
@@ -39,12 +53,25 @@ export interface TerraformRun {
  */
 export async function runTerraform(
   args: readonly string[],
-  { folder, environment, signal, onLine, onStart }: RunOptions,
+  { folder, environment, input, signal, onLine, onStart }: RunOptions,
 ): Promise<TerraformRun> {
   if (signal.aborted) return { code: 1, output: [], errors: [] };
   const program = terraformToStart();
-  const env = { ...LESS_COLLECTING, ...process.env, ...environment };
-  const child = spawn(program, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+  const env: NodeJS.ProcessEnv = {
+    ...LESS_COLLECTING,
+    ...process.env,
+    ...dataEnvironment(folder),
+    ...environment,
+  };
+  // with this option in the environment, any init could overwrite a state
+  const isForced = args[0] === "init" && `${env.TF_CLI_ARGS} ${env.TF_CLI_ARGS_init}`.includes("-force-copy");
+  const child = spawn(program, isForced ? [...args, "-force-copy=false"] : args, {
+    cwd: folder,
+    env,
+    detached: true,
+  });
+  // Terraform may exit before it has read its input
+  child.stdin.on("error", () => undefined).end(input);
   if (child.pid !== undefined) onStart?.(child.pid);
   const [output, errors] = [child.stdout, child.stderr].map((stream) => {
     const lines: string[] = [];

@@ -227,9 +227,9 @@ describe("our own commands", () => {
     setContext({ s3: s3.url });
     try {
       expect(await run("deploy --auto-approve", keys)).toMatchObject(failure("-migrate-state"));
-      expect(await run("diff --skip-synth --migrate-state --var colour=black", keys)).toMatchObject({
-        code: 0,
-      });
+      expect(
+        await run("deploy --auto-approve --skip-synth --migrate-state --var colour=black", keys),
+      ).toMatchObject({ code: 0 });
       expect(s3.objects.get("/states/app")).toContain("tiny-black");
 
       expect(await run("destroy base --skip-synth --auto-approve", keys)).toMatchObject(

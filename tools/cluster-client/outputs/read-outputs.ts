@@ -1,7 +1,8 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { dataFolder, hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import { BACKEND_RECORD, dataEnvironment, dataFolder } from "../../stacks/data-folder";
+import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { progress } from "../../terminal/print";
 import { provideTerraform, terraformToStart } from "../../terraform/provide-terraform";
@@ -38,7 +39,7 @@ export function readOutputs(project: string, stack: string): StackOutputs {
  * @returns undefined if there is no state to read, or if Terraform was initialized in the folder and so knows better where the state is
  */
 function readWithoutProviders(folder: string): SpawnSyncReturns<string> | undefined {
-  const record = path.join(dataFolder(folder), "terraform.tfstate");
+  const record = path.join(dataFolder(folder), BACKEND_RECORD);
   const place = hasStack(folder) && !fs.existsSync(record) ? placeOfState(folder) : undefined;
   if (place === undefined) return undefined;
   const reader = path.join(folder, READER);
@@ -63,7 +64,7 @@ function placeOfState(folder: string): Template["terraform"] {
 function terraform(
   folder: string,
   args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
+  env: NodeJS.ProcessEnv = dataEnvironment(folder),
 ): SpawnSyncReturns<string> {
   return spawnSync(terraformToStart(), [`-chdir=${folder}`, ...args], {
     encoding: "utf8",

@@ -1,6 +1,7 @@
 import { shellWord } from "../../terminal/shell-word";
+import { CHANGED_BACKEND, REMOTE_RUNS, UNSAVED_PLAN } from "../../terraform/backend-errors";
+import { terraformIn } from "../../terraform/command-text";
 import type { Diagnostic } from "../../terraform/diagnostics";
-import { terraformProgram } from "../../terraform/provide-terraform";
 import type { Cause, FailedCommand } from "./cause";
 
 type Explanation = (error: Diagnostic, failed: FailedCommand) => Cause | undefined;
@@ -9,7 +10,9 @@ type Explanation = (error: Diagnostic, failed: FailedCommand) => Cause | undefin
 const KNOWN: readonly (readonly [RegExp, Explanation])[] = [
   [/^No value for required variable/, missingVariable],
   [/^Error acquiring the state lock/, heldLock],
-  [/^Backend configuration changed|^Can't ask approval for state migration/, changedBackend],
+  [CHANGED_BACKEND, changedBackend],
+  [UNSAVED_PLAN, remoteRuns],
+  [/^Run variables are currently not supported/, remoteRuns],
   [/^No valid credential sources found/, missingCredentials],
   [
     /^Saved plan is stale/,
@@ -65,6 +68,13 @@ function changedBackend(_: Diagnostic, { again }: FailedCommand): Cause {
   };
 }
 
+function remoteRuns(): Cause {
+  return {
+    text: REMOTE_RUNS,
+    details: ["To keep the remote runs, use npx cdktf diff, deploy and destroy instead."],
+  };
+}
+
 function missingCredentials(): Cause {
   return {
     text: "no AWS credentials were found; set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
@@ -79,8 +89,4 @@ function unsavedState(_: Diagnostic, { folder, again }: FailedCommand): Cause {
     details: ["Push it before you run anything else, or Terraform loses track of what it has just changed."],
     only: [`${terraformIn(folder)} state push errored.tfstate`, again],
   };
-}
-
-function terraformIn(folder: string): string {
-  return `${shellWord(terraformProgram())} -chdir=${shellWord(folder)}`;
 }

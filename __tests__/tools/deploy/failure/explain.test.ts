@@ -1,5 +1,5 @@
 import { explain } from "../../../../tools/deploy/failure";
-import { TerraformFailure } from "../../../../tools/deploy/stack-runner";
+import { TerraformFailure } from "../../../../tools/terraform/run-terraform";
 import type { Template } from "../../../../tools/stacks/template";
 import { addressIn, sampleStack } from "../progress/sample-stack";
 
