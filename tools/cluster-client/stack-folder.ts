@@ -1,7 +1,9 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
+import { useFolder } from "../stacks/folder-lock";
+import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
+import { StackSnapshot } from "../stacks/stack-snapshot";
 import type { Template } from "../stacks/template";
 import { variableFiles } from "../stacks/variable-files";
 import { print } from "../terminal/print";
@@ -10,16 +12,19 @@ import { Narrator, printLastLines } from "../terraform/narrator";
 import { jsonIn, runTerraform, type TerraformRun } from "../terraform/run-terraform";
 import { SafeStop } from "../terraform/safe-stop";
 
-/** Terraform in the folder of a synthesized stack. */
+/** Terraform in the folder of a synthesized stack. Once there is one, no other command can synthesize until this process exits. */
 export class StackFolder {
   private readonly folder: string;
+  private readonly snapshot: StackSnapshot;
 
   /** @throws Error if the stack was not synthesized, or if Terraform could not save its state during the last deploy */
   constructor(
     private readonly project: string,
     public readonly stack: string,
     private readonly environment: Readonly<Record<string, string>> = {},
+    snapshot?: StackSnapshot,
   ) {
+    useFolder(outputFolder(project));
     this.folder = stackFolder(project, stack);
     if (!hasStack(this.folder))
       throw new Error(
@@ -32,11 +37,12 @@ export class StackFolder {
           "run npx cdktf-mesos synth, which prints the commands that save it",
       );
     }
+    this.snapshot = snapshot ?? new StackSnapshot(this.folder);
   }
 
   /** The same folder, in which Terraform gets these environment variables too. */
   public withEnvironment(environment: Readonly<Record<string, string>>): StackFolder {
-    return new StackFolder(this.project, this.stack, environment);
+    return new StackFolder(this.project, this.stack, environment, this.snapshot);
   }
 
   /** What it declares. */
@@ -96,8 +102,10 @@ export class StackFolder {
     onLine: (line: string) => void,
   ): Promise<TerraformRun> {
     const { folder, environment } = this;
-    const files = ["plan", "apply"].includes(command) ? variableFiles(this.project) : [];
+    const changes = ["plan", "apply"].includes(command);
+    const files = changes ? variableFiles(this.project) : [];
     const args = [command, ...files.map((file) => `-var-file=${file}`), ...rest];
+    if (changes) this.snapshot.requireUnchanged();
     const stop = new SafeStop();
     const onStart = (pid: number) => void (command === "apply" && (stop.applying = pid));
     const run = await runTerraform(args, {

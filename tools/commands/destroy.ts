@@ -8,6 +8,8 @@ import { TOOLS_COMMAND } from "../terminal/command-name";
 const require = createRequire(__filename);
 
 const HELP = `${STACK_HELP}
+
+A stack that is no longer in the program is destroyed only if you give its full name.
 ${APPLY_HELP}
 
 Examples:

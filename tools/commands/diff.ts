@@ -9,7 +9,8 @@ const require = createRequire(__filename);
 
 const HELP = `${STACK_HELP}
 
-With --json, it prints { wouldChange, stacks }, without sensitive values. Lists are never cut. Each stack has:
+With --json, it prints { wouldChange, stacks, removedStacks }, without sensitive values. Lists are never cut. removedStacks
+names the stacks that have left the program, but are still deployed. Each of stacks has:
   name           its name
   after          the stacks that it depends on and that would change; their deploy may change its plan
   movesState     true if deploy --migrate-state would copy its state; otherwise missing

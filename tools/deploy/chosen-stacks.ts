@@ -1,18 +1,26 @@
-import type { ListedStack } from "../stacks/manifest";
+import { inOrder, type ListedStack } from "../stacks/manifest";
 
 /**
  * The stacks that a command line names, in their order; all if it names none. `*` in a name matches any text.
  *
+ * @param removed stacks that have left the program, and that it names in full
  * @throws Error that lists the stacks, if a name matches none
  */
-export function chosenStacks(all: readonly ListedStack[], names: readonly string[]): ListedStack[] {
-  if (all.length === 0) throw new Error("the program has no stacks; add a TerraformStack to its App");
-  const unknown = names.find((name) => !all.some((stack) => matches(stack.name, name)));
+export function chosenStacks(
+  all: readonly ListedStack[],
+  names: readonly string[],
+  removed: readonly ListedStack[] = [],
+): ListedStack[] {
+  if (all.length + removed.length === 0)
+    throw new Error("the program has no stacks; add a TerraformStack to its App");
+  const unknown = names.find((name) => ![...all, ...removed].some((stack) => matches(stack.name, name)));
   if (unknown !== undefined) {
     const known = all.map(({ name }) => name).join(", ");
     throw new Error(`there is no stack ${JSON.stringify(unknown)}; the project has these stacks: ${known}`);
   }
-  return all.filter((stack) => names.length === 0 || names.some((name) => matches(stack.name, name)));
+  return inOrder([...all, ...removed]).filter(
+    (stack) => names.length === 0 || names.some((name) => matches(stack.name, name)),
+  );
 }
 
 /** The other stacks that depend on these, directly or not. `all` must be in the order of dependencies. */

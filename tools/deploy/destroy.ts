@@ -1,3 +1,4 @@
+import { inOrder, type ListedStack } from "../stacks/manifest";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { dependentsOf } from "./chosen-stacks";
@@ -8,16 +9,19 @@ import type { PlannedStack, StackRunner } from "./stack-runner";
 /**
  * Destroys stacks, each before those that it depends on. It shows all plans first, and asks once.
  *
- * @param names of the stacks; none means all
+ * @param names of the stacks; none means all of the program. One that has left the program needs its full name.
  */
 export async function destroy(names: readonly string[], options: ApplyOptions): Promise<void> {
   const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} destroy again`;
-  await inSession(names, options, afterStop, async (session) => {
+  await inSession(names, { ...options, takesRemoved: true }, afterStop, async (session) => {
     const { signal } = session.stop;
-    const { all, chosen, runnerOf } = session;
-    if (options.migrateState)
-      await moveStates([...chosen, ...dependentsOf(all, chosen)].map(runnerOf), true, signal);
-    await refuseDeployedDependents(session);
+    const { all, chosen, removed, runnerOf } = session;
+    const dependents = dependentsOf(
+      inOrder([...all, ...removed.filter(({ canDestroy }) => canDestroy)]),
+      chosen,
+    );
+    if (options.migrateState) await moveStates([...chosen, ...dependents].map(runnerOf), true, signal);
+    await refuseDeployed(dependents, session);
     const changing = new Map<StackRunner, PlannedStack>();
     for (const runner of chosen.map(runnerOf).reverse()) {
       const planned = await runner.plan(true, signal);
@@ -31,8 +35,11 @@ export async function destroy(names: readonly string[], options: ApplyOptions): 
 }
 
 /** Services cannot be destroyed after their cluster. */
-async function refuseDeployedDependents({ all, chosen, runnerOf, stop }: Session): Promise<void> {
-  for (const stack of dependentsOf(all, chosen)) {
+async function refuseDeployed(
+  dependents: readonly ListedStack[],
+  { chosen, runnerOf, stop }: Session,
+): Promise<void> {
+  for (const stack of dependents) {
     const { plan } = await runnerOf(stack).plan(true, stop.signal);
     if (!plan?.resource_changes?.length) continue;
     const names = [...chosen, stack].map(({ name }) => name).join(" ");

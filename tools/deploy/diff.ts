@@ -21,7 +21,8 @@ export async function diff(
   names: readonly string[],
   options: SessionOptions & { readonly json?: boolean },
 ): Promise<void> {
-  await inSession(names, options, "stopped; nothing was changed", async ({ chosen, runnerOf, stop }) => {
+  await inSession(names, options, "stopped; nothing was changed", async (session) => {
+    const { chosen, removed, runnerOf, stop } = session;
     const unmoved = options.migrateState ? await moveStates(chosen.map(runnerOf), false, stop.signal) : [];
     const changing = new Set<string>();
     const stacks: object[] = [];
@@ -45,7 +46,9 @@ export async function diff(
       if (movesState) print(`${stack.name}: ${UNMOVED}`);
       else await show(stack.name, planned, after, options);
     }
-    if (options.json) print(JSON.stringify({ wouldChange: changing.size > 0, stacks }, undefined, 2));
+    const removedStacks = removed.map(({ name }) => name);
+    if (options.json)
+      print(JSON.stringify({ wouldChange: changing.size > 0, stacks, removedStacks }, undefined, 2));
     if (changing.size > 0) process.exitCode = WOULD_CHANGE;
   });
 }

@@ -1,11 +1,14 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { bringBack, setAside } from "../stacks/known-stacks";
 import { type ListedStack, readManifest } from "../stacks/manifest";
+import { stackFolder } from "../stacks/stack-files";
 import { progress } from "../terminal/print";
 import { SafeStop } from "../terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
 import { explained } from "./failure";
+import { type RemovedStack, removedStacks } from "./removed-stacks";
 import { StackRunner, type TerraformOptions } from "./stack-runner";
 import { checkVariables } from "./variables";
 
@@ -18,6 +21,12 @@ export interface SessionOptions extends TerraformOptions {
   readonly verbose?: boolean;
 }
 
+/** What a command adds to its options. */
+interface OwnOptions {
+  /** Whether it takes the names of stacks that have left the program. */
+  readonly takesRemoved?: boolean;
+}
+
 /** A synthesized project, for the time of one command. */
 export interface Session {
   readonly project: string;
@@ -25,6 +34,8 @@ export interface Session {
   readonly all: readonly ListedStack[];
   /** The stacks that the command line names, in that order. */
   readonly chosen: readonly ListedStack[];
+  /** Deployed stacks that have left the program. */
+  readonly removed: readonly RemovedStack[];
   /** The runner of a stack. */
   readonly runnerOf: (stack: ListedStack) => StackRunner;
   readonly stop: SafeStop;
@@ -38,25 +49,38 @@ export interface Session {
  */
 export async function inSession(
   names: readonly string[],
-  options: SessionOptions,
+  options: SessionOptions & OwnOptions,
   afterStop: string,
   work: (session: Session) => Promise<void>,
 ): Promise<void> {
   const project = process.cwd();
   const all = readManifest(project);
-  const chosen = chosenStacks(all, names);
   const stop = new SafeStop();
   const plans = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-plans-"));
   const runners = new Map<string, StackRunner>();
+  const broughtBack: string[] = [];
   const runnerOf = ({ name }: ListedStack): StackRunner => {
-    const runner = runners.get(name) ?? new StackRunner(project, name, options, path.join(plans, name));
+    const isRemoved = !all.some((stack) => stack.name === name);
+    if (isRemoved) {
+      broughtBack.push(stackFolder(project, name));
+      bringBack(stackFolder(project, name));
+    }
+    const runner =
+      runners.get(name) ?? new StackRunner(project, name, options, path.join(plans, name), isRemoved);
     runners.set(name, runner);
     return runner;
   };
   try {
-    const templates = options.var?.length ? chosen.map((stack) => runnerOf(stack).template) : [];
+    const removed = await removedStacks(project, all, stop.signal);
+    const named = removed.filter(
+      ({ name, canDestroy }) => options.takesRemoved && canDestroy && names.includes(name),
+    );
+    for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
+    const chosen = chosenStacks(all, names, named);
+    // now, so that they notice every later synth
+    const templates = chosen.map((stack) => runnerOf(stack).template);
     checkVariables(options, templates);
-    await work({ project, all, chosen, runnerOf, stop });
+    await work({ project, all, chosen, removed, runnerOf, stop });
   } catch (error) {
     // Terraform reports an interrupt as errors. Only a state that it could not save matters.
     if (!stop.signal.aborted || /errored\.tfstate|Failed to (?:save|persist) state/.test(String(error)))
@@ -65,6 +89,7 @@ export async function inSession(
     process.exitCode = stop.exitCode;
   } finally {
     fs.rmSync(plans, { recursive: true, force: true });
+    broughtBack.forEach(setAside);
     stop.end();
   }
 }

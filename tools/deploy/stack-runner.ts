@@ -1,6 +1,7 @@
 import * as path from "node:path";
 import { isInitialized } from "../stacks/data-folder";
 import { readStack, stackFolder } from "../stacks/stack-files";
+import { StackSnapshot } from "../stacks/stack-snapshot";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "../terraform/backend-errors";
@@ -54,18 +55,24 @@ let lastInit: Promise<unknown> = Promise.resolve();
 export class StackRunner {
   public readonly folder: string;
   public readonly template: Template;
+  private readonly snapshot: StackSnapshot;
   private isInitDone = false;
   private isMoving = false;
 
-  /** @param planFile where the plan is kept; it has the values of variables, so no other user may read it */
+  /**
+   * @param planFile where the plan is kept; it has the values of variables, so no other user may read it
+   * @param isRemoved whether the stack has left the program
+   */
   constructor(
     private readonly project: string,
     public readonly name: string,
     private readonly options: TerraformOptions,
     private readonly planFile: string,
+    private readonly isRemoved = false,
   ) {
     this.folder = path.resolve(stackFolder(project, name));
     this.template = readStack(this.folder);
+    this.snapshot = new StackSnapshot(this.folder);
   }
 
   /**
@@ -125,7 +132,12 @@ export class StackRunner {
     const { name, folder, template, planFile } = this;
     const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
     args.push(...targets.map((address) => `-target=${address}`));
-    const run = await this.runAfterInit([...args, ...(destroys ? ["-destroy"] : [])], signal);
+    if (destroys) args.push("-destroy");
+    let run = await this.runAfterInit(args, signal);
+    // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.
+    if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.isRemoved)
+      run = await this.runAfterInit([...args, "-refresh=false"], signal);
+    this.snapshot.requireUnchanged();
     if (run.code !== 0 && run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
     const unchanged = { name, folder, template, lines: run.output };
     // A wrapper around Terraform may turn the exit code for changes into 0. Reading the plan takes seconds.
@@ -138,12 +150,13 @@ export class StackRunner {
   /**
    * Applies the last plan. Terraform refuses it if the state has changed since.
    *
-   * @throws TerraformFailure, also after an interrupt
+   * @throws TerraformFailure, also after an interrupt; Error if another synth has changed the stack
    */
   public async apply(
     { resource_changes: changes = [] }: Plan,
     options: Omit<RunOptions, "folder">,
   ): Promise<void> {
+    this.snapshot.requireUnchanged();
     const scripts = changes.filter(
       ({ address, change }) => /\bnull_resource\./.test(address) && change.actions[0] !== "no-op",
     );

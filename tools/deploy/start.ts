@@ -1,5 +1,6 @@
 /** The first steps of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
-import { stackFolder, stackNames } from "../stacks/stack-files";
+import { useFolder } from "../stacks/folder-lock";
+import { outputFolder, stackFolder, stackNames } from "../stacks/stack-files";
 import { synthesizeInBackground } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
 import { requireSimulatedShell } from "../terraform/aws-environment";
@@ -24,7 +25,10 @@ export async function afterSynth<T>({ skipSynth }: SessionOptions, load: () => T
   requireSimulatedShell(project);
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
-  if (skipSynth) return load();
+  if (skipSynth) {
+    useFolder(outputFolder(project));
+    return load();
+  }
   progress("synthesizing the stacks");
   const [notes, loaded] = await Promise.all([synthesizeInBackground(project), Promise.resolve().then(load)]);
   notes.forEach(progress);

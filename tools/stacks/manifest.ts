@@ -24,15 +24,25 @@ export function manifestFile(project: string): string {
  */
 export function readManifest(project: string): ListedStack[] {
   const listed = Object.values(readSynthesized<Manifest>(manifestFile(project)).stacks);
-  const byPath = new Map(listed.map((stack) => [stack.constructPath, stack]));
-  const ordered = new Map<string, ListedStack>();
-  // cdktf refuses circles when a dependency is added
-  const add = ({ name, dependencies, annotations }: ListedStack): void => {
-    if (ordered.has(name)) return;
-    const needed = dependencies.flatMap((one) => byPath.get(one) ?? []);
-    needed.forEach(add);
-    ordered.set(name, { name, annotations, dependencies: needed.map((one) => one.name) });
+  const names = new Map(listed.map(({ constructPath, name }) => [constructPath, name]));
+  return inOrder(
+    listed.map(({ name, annotations, dependencies }) => ({
+      name,
+      annotations,
+      dependencies: dependencies.flatMap((one) => names.get(one) ?? []),
+    })),
+  );
+}
+
+/** Sorts stacks, each after those that it depends on. */
+export function inOrder(stacks: readonly ListedStack[]): ListedStack[] {
+  const [seen, ordered]: [Set<ListedStack>, ListedStack[]] = [new Set(), []];
+  const add = (stack: ListedStack): void => {
+    if (seen.has(stack)) return;
+    seen.add(stack);
+    stack.dependencies.flatMap((name) => stacks.find((one) => one.name === name) ?? []).forEach(add);
+    ordered.push(stack);
   };
-  listed.forEach(add);
-  return [...ordered.values()];
+  stacks.forEach(add);
+  return ordered;
 }

@@ -4,7 +4,7 @@ import { readCdktfJson } from "./cdktf-json";
 import type { Template } from "./template";
 
 /** The file with a synthesized stack, in the stack's folder. */
-const FILE = "cdk.tf.json";
+export const STACK_FILE = "cdk.tf.json";
 
 /**
  * Folder into which cdktf writes the stacks of a project: `output` in its `cdktf.json`, or `cdktf.out`.
@@ -35,7 +35,7 @@ function namesIn(folder: string): string[] {
 
 /** Whether a folder contains a synthesized stack. */
 export function hasStack(folder: string): boolean {
-  return fs.existsSync(path.join(folder, FILE));
+  return fs.existsSync(path.join(folder, STACK_FILE));
 }
 
 /**
@@ -44,7 +44,7 @@ export function hasStack(folder: string): boolean {
  * @throws Error with the fix, if there is none or it is incomplete
  */
 export function readStack(folder: string): Template {
-  return readSynthesized<Template>(path.join(folder, FILE));
+  return readSynthesized<Template>(path.join(folder, STACK_FILE));
 }
 
 /**
@@ -73,7 +73,7 @@ export function readStacksAround(folder: string): Map<string, Template> {
 /** Writes changed stacks back. Each file is replaced in one step, because another Terraform may be reading it. */
 export function writeStacksAround(folder: string, stacks: ReadonlyMap<string, Template>): void {
   for (const [name, template] of stacks) {
-    const file = path.join(path.dirname(folder), name, FILE);
+    const file = path.join(path.dirname(folder), name, STACK_FILE);
     const text = JSON.stringify(template, undefined, 2);
     if (text === fs.readFileSync(file, "utf8")) continue;
     fs.writeFileSync(`${file}.new`, text);

@@ -2,31 +2,46 @@ import { exec, spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { readCdktfJson } from "./cdktf-json";
+import { lockFolder, useFolder } from "./folder-lock";
+import { recordStacks, setOtherStacksAside } from "./known-stacks";
 import { manifestFile, readManifest } from "./manifest";
-import { outputFolder, stackFolder, stackNames } from "./stack-files";
+import { outputFolder } from "./stack-files";
 
 /**
  * Runs the program of a project as `cdktf synth` does.
  *
  * @returns what the program has printed, and its notes and warnings
- * @throws Error with the program's output, if it fails or reports errors
+ * @throws Error with the program's output, if it fails or reports errors; also if another command is using the stacks
  */
 export function synthesize(project: string, environment = process.env): string[] {
-  const { app, options, finish } = prepareSynth(project, environment);
-  const { status, stdout, stderr } = spawnSync(app, { ...options, shell: true });
-  return finish(status === 0, `${stdout}${stderr}`);
+  const { app, options, finish, unlock } = prepareSynth(project, environment);
+  try {
+    const { status, stdout, stderr } = spawnSync(app, { ...options, shell: true });
+    return finish(status === 0, `${stdout}${stderr}`);
+  } finally {
+    unlock();
+  }
 }
 
-/** The same, while this process goes on. The program has been started when this returns. */
+/**
+ * The same, while this process goes on. The program has been started when this returns. No other command can synthesize until this
+ * process exits.
+ */
 export async function synthesizeInBackground(project: string): Promise<string[]> {
-  const { app, options, finish } = prepareSynth(project, process.env);
-  const ended = await new Promise<[boolean, string]>((resolve) => {
-    exec(app, options, (error, stdout, stderr) => resolve([!error, `${stdout}${stderr}`])).stdin?.end();
-  });
-  return finish(...ended);
+  const { app, options, finish, unlock } = prepareSynth(project, process.env);
+  try {
+    const ended = await new Promise<[boolean, string]>((resolve) => {
+      exec(app, options, (error, stdout, stderr) => resolve([!error, `${stdout}${stderr}`])).stdin?.end();
+    });
+    const notes = finish(...ended);
+    useFolder(outputFolder(project));
+    return notes;
+  } finally {
+    unlock();
+  }
 }
 
-/** How to run the program, and the function that takes its result. */
+/** Locks the output folder. Returns how to run the program, and the function that takes its result. */
 function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
   const { app } = readCdktfJson(project);
   if (!app)
@@ -34,9 +49,11 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
       `cdktf.json must have "app", the command that runs your program; for example "npx tsx main.ts"`,
     );
   const written = () => fs.statSync(manifestFile(project), { throwIfNoEntry: false })?.mtimeMs;
-  const before = written();
   fs.mkdirSync(outputFolder(project), { recursive: true });
   const env = environmentOfApp(project, environment);
+  const unlock = lockFolder(outputFolder(project), "synth");
+  const before = written();
+  recordStacks(project);
   const finish = (hasSucceeded: boolean, output: string): string[] => {
     const printed = output.trim();
     if (!hasSucceeded)
@@ -46,7 +63,12 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
     if (written() === before) throw new Error(`the program has synthesized nothing; end it with app.synth()`);
     return [...(printed ? [printed] : []), ...acceptStacks(project)];
   };
-  return { app, options: { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const }, finish };
+  return {
+    app,
+    options: { cwd: project, env, maxBuffer: 2 ** 28, encoding: "utf8" as const },
+    finish,
+    unlock,
+  };
 }
 
 /**
@@ -57,7 +79,7 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
  */
 function acceptStacks(project: string): string[] {
   const stacks = readManifest(project);
-  removeOtherStacks(
+  setOtherStacksAside(
     project,
     stacks.map(({ name }) => name),
   );
@@ -107,13 +129,4 @@ export function environmentOfApp(project: string, environment: NodeJS.ProcessEnv
     }),
     SYNTH_HCL_OUTPUT: "false",
   };
-}
-
-/** Removes stacks that the program no longer has. A folder with the states of workspaces, or with an unsaved one, keeps these. */
-function removeOtherStacks(project: string, current: readonly string[]): void {
-  for (const name of stackNames(project).filter((one) => !current.includes(one))) {
-    const folder = stackFolder(project, name);
-    const hasState = fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
-    fs.rmSync(hasState ? path.join(folder, "cdk.tf.json") : folder, { recursive: true });
-  }
 }

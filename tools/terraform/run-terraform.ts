@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { totalmem } from "node:os";
+import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { dataEnvironment } from "../stacks/data-folder";
+import { useFolderFor } from "../stacks/folder-lock";
 import { interruptOnAbort } from "./interrupted-terraform";
 import { terraformToStart } from "./provide-terraform";
 
@@ -73,6 +75,8 @@ export async function runTerraform(
   // Terraform may exit before it has read its input
   child.stdin.on("error", () => undefined).end(input);
   if (child.pid !== undefined) onStart?.(child.pid);
+  if (child.pid !== undefined && args[0] === "apply")
+    child.once("close", useFolderFor(path.join(folder, "../.."), child.pid));
   const [output, errors] = [child.stdout, child.stderr].map((stream) => {
     const lines: string[] = [];
     createInterface(stream).on("line", (line) => void (lines.push(line), onLine?.(line)));

@@ -27,7 +27,7 @@ const APP = `
 const { App, TerraformAsset, TerraformResource, TerraformStack } = require("cdktf");
 const app = new App();
 const things = {};
-for (const [name, { version = "1", backend, reads, then = "true" }] of Object.entries(app.node.tryGetContext("stacks"))) {
+for (const [name, { version = "1", backend, reads, then = "true" }] of Object.entries(require("./stacks.json"))) {
   const stack = new TerraformStack(app, name);
   const file = __dirname + "/" + name + ".sh";
   require("fs").writeFileSync(file, "echo $1 " + name + " " + version + " >>../../../record");
@@ -61,17 +61,18 @@ export class StacksProject {
   constructor() {
     provideTerraform();
     writeSmallProject(this.folder, APP);
-  }
-
-  /** Sets the stacks of the program. */
-  public declare(stacks: Readonly<Record<string, DeclaredStack>>): void {
     const settings = {
       language: "typescript",
       app: "node main.js",
       projectId: "test",
       sendCrashReports: "false",
     };
-    writeFileSync(this.path("cdktf.json"), JSON.stringify({ ...settings, context: { stacks } }));
+    writeFileSync(this.path("cdktf.json"), JSON.stringify(settings));
+  }
+
+  /** Sets the stacks of the program. */
+  public declare(stacks: Readonly<Record<string, DeclaredStack>>): void {
+    writeFileSync(this.path("stacks.json"), JSON.stringify(stacks));
   }
 
   public path(...names: string[]): string {

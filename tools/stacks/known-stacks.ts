@@ -1,0 +1,100 @@
+/**
+ * What we keep of stacks that may leave the program: a record of each, which also outlives a `cdktf synth`, and the folder of one
+ * that has left, so that it can still be destroyed.
+ */
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { type Backend, backendOf, localStateFiles } from "./backend";
+import { manifestFile, readManifest } from "./manifest";
+import { outputFolder, readStack, readSynthesized, STACK_FILE, stackFolder, stackNames } from "./stack-files";
+import type { Block } from "./template";
+
+/** The record of a stack. */
+export interface KnownStack {
+  readonly name: string;
+  readonly dependencies: readonly string[];
+  readonly backend: Backend;
+  /** OpenTofu's settings that encrypt its states. */
+  readonly encryption?: Block;
+}
+
+/** Name of the template of a stack that has left the program. Terraform and our other commands do not see it. */
+const SET_ASIDE = `${STACK_FILE}.removed`;
+
+/** The file with the record of a stack. */
+export function recordFile(project: string, name: string): string {
+  return path.join(recordsFolder(project), `${name}.json`);
+}
+
+/** Records the stacks of the last synth. */
+export function recordStacks(project: string): void {
+  if (!fs.existsSync(manifestFile(project))) return;
+  try {
+    for (const { name, dependencies } of readManifest(project)) record(project, name, dependencies);
+  } catch {
+    // the last synth was interrupted, and the next one must be able to repair that
+  }
+}
+
+/** All recorded stacks. */
+export function knownStacks(project: string): KnownStack[] {
+  const folder = recordsFolder(project);
+  const files = fs.existsSync(folder) ? fs.readdirSync(folder).filter((file) => file.endsWith(".json")) : [];
+  return files.map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
+}
+
+/** Sets aside the stacks that the program no longer has, or removes those that surely have no state. */
+export function setOtherStacksAside(project: string, current: readonly string[]): void {
+  for (const name of stackNames(project)) {
+    const folder = stackFolder(project, name);
+    fs.rmSync(path.join(folder, SET_ASIDE), { force: true });
+    if (current.includes(name)) continue;
+    if (!fs.existsSync(recordFile(project, name))) record(project, name, []);
+    const { backend } = readSynthesized<KnownStack>(recordFile(project, name));
+    setAside(folder);
+    if (backend.type === "local" && localStateFiles(folder, backend).size === 0) forgetStack(project, name);
+  }
+}
+
+/** Whether the folder of a stack that has left the program still has its files. */
+export function hasFiles(folder: string): boolean {
+  return [STACK_FILE, SET_ASIDE].some((file) => fs.existsSync(path.join(folder, file)));
+}
+
+/** Makes such a stack visible to Terraform again. */
+export function bringBack(folder: string): void {
+  renameIn(folder, SET_ASIDE, STACK_FILE);
+}
+
+/** Undoes that. */
+export function setAside(folder: string): void {
+  renameIn(folder, STACK_FILE, SET_ASIDE);
+}
+
+/** Removes the record and the folder of a stack. A folder with the states of workspaces, or with an unsaved one, keeps these. */
+export function forgetStack(project: string, name: string): void {
+  const folder = stackFolder(project, name);
+  const hasState =
+    fs.existsSync(folder) && fs.readdirSync(folder).some((entry) => entry.includes(".tfstate"));
+  const removed = hasState ? [STACK_FILE, SET_ASIDE].map((file) => path.join(folder, file)) : [folder];
+  for (const one of [...removed, recordFile(project, name)]) fs.rmSync(one, { recursive: true, force: true });
+}
+
+function record(project: string, name: string, dependencies: readonly string[]): void {
+  const template = readStack(stackFolder(project, name));
+  const { encryption } = template.terraform ?? {};
+  const known: KnownStack = { name, dependencies, backend: backendOf(template), encryption };
+  const file = recordFile(project, name);
+  fs.mkdirSync(path.dirname(file), { recursive: true });
+  // in one step, because another command may be reading it
+  fs.writeFileSync(`${file}.${process.pid}`, JSON.stringify(known));
+  fs.renameSync(`${file}.${process.pid}`, file);
+}
+
+function recordsFolder(project: string): string {
+  return path.join(outputFolder(project), "known-stacks");
+}
+
+function renameIn(folder: string, from: string, to: string): void {
+  if (fs.existsSync(path.join(folder, from))) fs.renameSync(path.join(folder, from), path.join(folder, to));
+}
