@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { MOVING_LABEL, subscribeCall } from "../../../../../../../launcher/model/framework-info";
 import type { SchedulerEvent } from "../../../../../../../launcher/model/mesos-json";
 import { pathsOf } from "../../../../../../../launcher/model/paths";
-import { nodeFiles } from "../../../../../../../launcher/system/node-files";
+import { nodeDisk } from "../../../../../../../launcher/system/node-disk";
 import { nodeMesos } from "../../../../../../../launcher/system/node-mesos";
 import { Leader } from "../../../../../../../tools/simulation/lab/programs/mesos/master/leader";
 import { masterServer } from "../../../../../../../tools/simulation/lab/programs/mesos/master/master-server";
@@ -22,7 +22,7 @@ const AGENT = "earlier-S0";
 const { directory, remove } = temporaryDirectory();
 const pem = join(directory, "tls.pem");
 const mesos = nodeMesos({
-  files: nodeFiles,
+  files: nodeDisk,
   paths: { ...pathsOf(directory), secrets: directory },
   address: HOST,
 });
