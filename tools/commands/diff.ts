@@ -17,7 +17,7 @@ names the stacks that have left the program, but are still deployed. Each of sta
   isPlanned      false if it can be planned only after that deploy or copy; it then has none of the fields below
   machines       items with the action create, replace, resize, update, remove, set-up, clean or forget
   services       items with start, restart, may-restart, scale, check, stop or forget; restarts and renames also have hasDowntime
-  jobs           items with add, update, run, check or remove
+  jobs           items with add, update, run, check, remove or forget
   routes         items with add, change or remove, named by their service
   access         items with change: services and jobs with another protection, or other links, networks or clusterAccess
   images         items with build or check

@@ -6,6 +6,7 @@ import { readPolicy } from "../../protection/policies";
 import { routesFile } from "../../routes/service-routes";
 import type { Host } from "../../system/ports";
 import type { Command } from "../command";
+import { readClaims } from "../owners";
 
 /**
  * Prints the services and jobs that this master wants, without secrets, so that a plan can compare a program with them. It is a JSON array
@@ -17,7 +18,11 @@ export const listDeclarations: Command = {
   async run(context) {
     const services = [...readServices(context).values()].flatMap((one) => ofService(context, one) ?? []);
     const jobs = jobNames(context).map((name) => ofJob(context, name));
-    const all = [...services, ...jobs].map((one) => ({ ...one, policy: readPolicy(context, one.name) }));
+    const all = [...services, ...jobs].map((one) => ({
+      ...one,
+      policy: readPolicy(context, one.name),
+      owners: readClaims(context, one.name),
+    }));
     context.print(`${JSON.stringify(all)}\n`);
   },
 };

@@ -15,6 +15,13 @@ export interface Declaration {
   /** Whether it was stopped by hand. */
   readonly isPaused: boolean;
   readonly policy?: Policy;
+  /** The stacks that have a claim on it; see `launcher/commands/owners.ts`. */
+  readonly owners?: readonly {
+    readonly id: string;
+    readonly stack: string;
+    readonly kind: string;
+    readonly hasLeft?: boolean;
+  }[];
   /** Only a service has this and the rest. */
   readonly replicas?: number;
   /** Hash of the first replica's definition, as it was uploaded. */

@@ -1,5 +1,6 @@
 import { byName, isTainted } from "./changes";
 import { withMasters } from "./comparison";
+import { arrival } from "./moves";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChecked } from "./tasks";
 
@@ -19,9 +20,11 @@ export function jobItems(tasks: Tasks): JobItem[] {
   });
   const removed = tasks.leaving
     .filter(({ isJob }) => isJob)
-    .map(({ name, teardown: { cluster, address } }): JobItem => {
+    .map(({ name, teardown: { cluster, address }, nextStack }): JobItem => {
       const own = tasks.jobs.find((one) => one.name === name && one.resource.cluster === cluster);
-      return { name, cluster, action: "remove", detail: "", addresses: [...addressesOfJob(own), address] };
+      const item = { name, cluster, addresses: [...addressesOfJob(own), address] };
+      if (nextStack === undefined) return { ...item, action: "remove", detail: "" };
+      return { ...item, action: "forget", detail: `moves to the stack ${nextStack}` };
     });
   return [...staying, ...removed].sort(byName);
 }
@@ -32,6 +35,7 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
   const comparison = declaration && withMasters(job, declaration, tasks);
   const reasons = [
+    ...arrival(declaration, tasks.teardownOf(name, resource.cluster)),
     ...(comparison?.reasons ?? []),
     ...(declaration?.isPaused ? ["ends its stop by hand"] : []),
   ];

@@ -3,6 +3,7 @@ import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { plural } from "../../terminal/plural";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
 import { type Comparison, withMasters, withState } from "./comparison";
+import { arrival } from "./moves";
 import { imageOf, labelOf } from "./settings";
 import type { ServiceAction, ServiceItem } from "./summary";
 import {
@@ -77,7 +78,7 @@ function changeOf({ name, resource, definition }: Task, effect: Effect, tasks: T
 }
 
 function stopped(tasks: Tasks): ServiceChange[] {
-  return tasks.leaving.flatMap(({ name, teardown, isJob }): ServiceChange[] => {
+  return tasks.leaving.flatMap(({ name, teardown, isJob, nextStack }): ServiceChange[] => {
     if (isJob) return [];
     const { cluster } = teardown;
     const ofCluster = tasks.services.filter((one) => one.resource.cluster === cluster);
@@ -87,6 +88,10 @@ function stopped(tasks: Tasks): ServiceChange[] {
       const detail = "no master is contacted, so it runs as long as its machines do";
       return [{ item: { ...item, action: "forget", detail } }];
     }
+    if (nextStack !== undefined)
+      return [
+        { item: { ...item, action: "forget", detail: `moves to the stack ${nextStack}; keeps running` } },
+      ];
     const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerName(one, tasks) === name);
     const detail = successor === undefined ? "" : `renamed to ${successor.name}`;
     const ending = tasks.declaredOn(cluster)?.get(name)?.definition ?? (own ?? successor)?.definition.info;
@@ -96,7 +101,9 @@ function stopped(tasks: Tasks): ServiceChange[] {
 
 /** The state does not have the name that a construct had. It is one of those that go, so it is known if only one of them fits. */
 function formerName({ resource: { cluster }, definition }: Task, tasks: Tasks): string | undefined {
-  const all = tasks.leaving.filter(({ isJob, teardown }) => !isJob && teardown.cluster === cluster);
+  const all = tasks.leaving.filter(
+    (one) => !one.isJob && one.nextStack === undefined && one.teardown.cluster === cluster,
+  );
   const isAlike = ({ name }: (typeof all)[number]) =>
     imageOf(tasks.declaredOn(cluster)?.get(name)?.definition) === imageOf(definition.info);
   const fitting = all.length === 1 ? all : all.filter(isAlike);
@@ -108,8 +115,8 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const { name, resource, definition } = service;
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = declarations?.get(name);
-  const isInState = tasks.teardownOf(name, resource.cluster)?.before !== undefined;
-  if (declaration === undefined && !isInState) return start(service, tasks);
+  const teardown = tasks.teardownOf(name, resource.cluster);
+  if (declaration === undefined && teardown?.before === undefined) return start(service, tasks);
   if (declaration === undefined && declarations !== undefined)
     return {
       action: "start",
@@ -119,7 +126,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const comparison = declaration
     ? withMasters(service, declaration, tasks)
     : withState(service, tasks, images);
-  const effect = update(service, comparison);
+  const effect = update(service, comparison, arrival(declaration, teardown));
   if (!declaration?.isPaused) return effect;
   const reasons = effect.action === "check" ? [] : effect.reasons;
   return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
@@ -150,6 +157,7 @@ function start(service: Task, tasks: Tasks): Effect {
 function update(
   { resource, old, definition }: Task,
   { differs, reasons, replicas: before }: Comparison,
+  moves: readonly string[],
 ): Effect {
   const { replicas, info } = definition;
   const scaling =
@@ -157,7 +165,7 @@ function update(
   if (differs !== "no") {
     const common = {
       action: differs === "yes" ? "restart" : "may-restart",
-      reasons: [...reasons, ...scaling],
+      reasons: [...moves, ...reasons, ...scaling],
     } as const;
     if (labelOf(info, "update") !== "STOP_FIRST")
       return { ...common, outcome: "rolling", hasDowntime: false };
@@ -167,7 +175,7 @@ function update(
   if (scaling.length > 0)
     return {
       action: "scale",
-      reasons: scaling,
+      reasons: [...moves, ...scaling],
       outcome: "the others keep running",
       grows: replicas > (before ?? 0),
     };
@@ -175,7 +183,7 @@ function update(
   const why = changed.some((name) => name.startsWith("route")) ? "new routes" : whyChecked(changed);
   return {
     action: "check",
-    reasons: [isTainted(resource) ? "its last deploy did not finish" : why],
+    reasons: moves.length > 0 ? moves : [isTainted(resource) ? "its last deploy did not finish" : why],
     outcome: "running tasks continue",
   };
 }

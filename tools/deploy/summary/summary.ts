@@ -2,7 +2,7 @@
 export interface Summary {
   readonly machines: readonly Item<MachineAction>[];
   readonly services: readonly ServiceItem[];
-  readonly jobs: readonly Item<"add" | "update" | "run" | "check" | "remove">[];
+  readonly jobs: readonly Item<"add" | "update" | "run" | "check" | "remove" | "forget">[];
   /** By the names of their services. */
   readonly routes: readonly Item<"add" | "change" | "remove">[];
   /** Services and jobs whose protection, links, networks or `clusterAccess` change. */
@@ -35,7 +35,7 @@ export interface Item<Action extends string = string> {
 export type MachineAction =
   "create" | "replace" | "resize" | "update" | "remove" | "set-up" | "clean" | "forget";
 
-/** `scale` starts or stops only the last replicas, and `check` only starts those that do not run as declared. */
+/** `scale` starts or stops only the last replicas, and `check` only starts those that do not run as declared. `forget` leaves it running. */
 export type ServiceAction = "start" | "restart" | "may-restart" | "scale" | "check" | "stop" | "forget";
 
 /** A service that a plan changes. */

@@ -4,6 +4,7 @@ import { type Amendment, amendmentsOf } from "./amendments";
 import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
 import { type Definition, readDefinition, replicasByHash } from "./definitions";
 import type { Answers, Declarations } from "./declarations";
+import { declaredElsewhere, isDestroy, otherOwners } from "./moves";
 
 /** A service or a job that the code declares. */
 export interface Task {
@@ -22,6 +23,15 @@ export interface Job extends Task {
   readonly run?: Change;
 }
 
+/** A service or a job that leaves the stack. */
+export interface Leaving {
+  readonly name: string;
+  readonly teardown: Change;
+  readonly isJob: boolean;
+  /** The stack that has it afterwards. */
+  readonly nextStack?: string;
+}
+
 /** The services and jobs of a plan. */
 export interface Tasks {
   readonly services: readonly Task[];
@@ -29,7 +39,7 @@ export interface Tasks {
   /** The resource that stops a service or job when it is destroyed, from `lib/mesos/cluster/teardown.ts`. */
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
-  readonly leaving: readonly { readonly name: string; readonly teardown: Change; readonly isJob: boolean }[];
+  readonly leaving: readonly Leaving[];
   /** What the masters of a cluster have now; undefined if that is not known. */
   readonly declaredOn: (cluster: string | undefined) => Declarations | undefined;
   /** The sensitive values in definitions and routes, before and after the deploy. */
@@ -56,16 +66,17 @@ export function tasksOf(
   const losesService =
     changes.some((one) => one.block === undefined && isService(one)) ||
     services.some((one) => isRenamed(one, { teardownOf }));
-  const isJob = (name: string, { cluster }: Change) => {
-    const known = answers.get(cluster)?.get(name);
-    if (known !== undefined) return known.isJob === true;
-    return jobs.some((job) => job.name === name) || (!declared.has(name) && !losesService);
+  const leaving = ({ name, teardown }: (typeof teardowns)[number]): Leaving => {
+    const [known, elsewhere] = [answers.get(teardown.cluster)?.get(name), declaredElsewhere(name, teardown)];
+    const seemsJob = jobs.some((job) => job.name === name) || (!declared.has(name) && !losesService);
+    const isJob = known ? known.isJob === true : (elsewhere?.isJob ?? seemsJob);
+    const owner = otherOwners(known, teardown).find(({ hasLeft }) => !hasLeft);
+    const successor = elsewhere?.isJob === isJob && !isDestroy(changes) ? elsewhere : undefined;
+    return { name, teardown, isJob, nextStack: (owner ?? successor)?.stack };
   };
   return {
     ...{ services, jobs, teardownOf },
-    leaving: teardowns
-      .filter(({ teardown }) => teardown.action === "destroy")
-      .map((one) => ({ ...one, isJob: isJob(one.name, one.teardown) })),
+    leaving: teardowns.filter(({ teardown }) => teardown.action === "destroy").map(leaving),
     declaredOn: (cluster) => answers.get(cluster),
     sensitive: changes.flatMap(sensitiveValues),
   };

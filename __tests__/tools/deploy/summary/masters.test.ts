@@ -1,5 +1,6 @@
-import { type TerraformStack, TerraformVariable } from "cdktf";
+import { TerraformStack, TerraformVariable } from "cdktf";
 
+import { takeOver } from "../../../../launcher/commands/owners";
 import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
 import type { MesosJobProps } from "../../../../lib/mesos/jobs/mesos-job-props";
 import { Volume } from "../../../../lib/mesos/imported-volume";
@@ -218,6 +219,25 @@ test("a job's changes are named, and a removed job is no service", async () => {
   });
   const removal = await planned(both, EMPTY);
   expect([itemsOf(removal, "services"), itemsOf(removal, "jobs")]).toEqual([["stop web"], ["remove job"]]);
+});
+
+test("a task that another stack declares keeps running, unless its old stack is destroyed before that one is deployed", async () => {
+  const left = synthesized((stack) => {
+    const cluster = importedCluster(new TerraformStack(stack.node.root, "other"));
+    new MesosTask(cluster, "Web", { cluster, taskName: "web", image: "nginx:1.27" });
+    new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image: "job:1" });
+  });
+  const moves = "forget web: moves to the stack other; keeps running";
+  expect(itemsOf(planOf(WEB, left), "services")).toEqual([moves]);
+  const destroy = { ...planOf(WEB, undefined), template: left };
+  expect(itemsOf(destroy, "services")).toEqual(["stop web"]);
+
+  const master = await TestMaster.with(WEB);
+  takeOver(master, "web", "service", { id: "2", stack: "other" });
+  expect(itemsOf({ ...destroy, answers: await master.answers() }, "services")).toEqual([moves]);
+  expect(await services(EMPTY, WEB, {}, master)).toEqual([
+    "check web: moves here from the stack other; running tasks continue",
+  ]);
 });
 
 test("routes are named, old and new", async () => {
