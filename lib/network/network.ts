@@ -130,8 +130,7 @@ export class Network extends Construct implements INetwork {
     this.vpcCidr = formatCidr(cidr);
     this.availabilityZones = props.availabilityZones ?? availableZones(this, zones);
     this.#allocator = new CidrAllocator(this, parseCidr(cidrs.reserved) as Cidr);
-    const vpc = createVpc(this, owner, this.vpcCidr);
-    this.#vpc = vpc;
+    const vpc = (this.#vpc = createVpc(this, owner, this.vpcCidr));
     this.vpcId = vpc.id;
     props.flowLogs?._record(this, owner, vpc.id);
 

@@ -31,7 +31,9 @@ export function warnOfUnknownProperties(
   prefix = "",
 ): void {
   if (!isObject(props) || own.has(props)) return;
-  const known = new Map(PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string?]));
+  const known = new Map(
+    PROPERTY_NAMES[struct].split(" ").map((one) => one.split(":") as [string, string | undefined]),
+  );
   for (const [name, value] of Object.entries(props)) {
     if (value === undefined) continue;
     if (!known.has(name)) warn(scope, struct, prefix, name, [...known.keys()]);
