@@ -4,6 +4,7 @@
  */
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { isStray } from "../system/stray-files";
 import { type Backend, backendOf, localStateFiles } from "./backend";
 import { manifestFile, readManifest } from "./manifest";
 import { outputFolder, readStack, readSynthesized, STACK_FILE, stackFolder, stackNames } from "./stack-files";
@@ -39,8 +40,10 @@ export function recordStacks(project: string): void {
 /** All recorded stacks. */
 export function knownStacks(project: string): KnownStack[] {
   const folder = recordsFolder(project);
-  const files = fs.existsSync(folder) ? fs.readdirSync(folder).filter((file) => file.endsWith(".json")) : [];
-  return files.map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
+  const files = fs.existsSync(folder) ? fs.readdirSync(folder) : [];
+  return files
+    .filter((file) => file.endsWith(".json") && !isStray(file))
+    .map((file) => readSynthesized<KnownStack>(path.join(folder, file)));
 }
 
 /** Sets aside the stacks that the program no longer has, or removes those that surely have no state. */
