@@ -1,5 +1,12 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
-import { Aspects, type ITerraformDependable, Lazy, TerraformStack } from "cdktf";
+import {
+  Aspects,
+  type FileProvisioner,
+  type ITerraformDependable,
+  Lazy,
+  type RemoteExecProvisioner,
+  TerraformStack,
+} from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { scriptDirectory } from "../machine/script-directory";

@@ -9,7 +9,7 @@ export const STRAY_NAMES = [
 ];
 
 const STRAY = new RegExp(
-  `^(?:${STRAY_NAMES.join("|").replaceAll(".", "\\.").replaceAll("?", ".").replaceAll("*", ".*")})$`,
+  `^(?:${STRAY_NAMES.join("|").replace(/\./g, "\\.").replace(/\?/g, ".").replace(/\*/g, ".*")})$`,
 );
 
 /** Whether a file is one of those. They come and go without a change of the code, so they must not count. */
