@@ -19,15 +19,20 @@ function statementsOf(module: string): readonly ts.Statement[] {
   return ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true).statements;
 }
 
-/** The interfaces that the library exports, except those like `IVolume`, which classes implement. */
+/** The interfaces that the library exports, except those that add members to a class, and those like `IVolume`. */
 function publicStructs(): Map<string, ts.InterfaceDeclaration> {
   const declarations = statementsOf("index")
     .filter(ts.isExportDeclaration)
     .flatMap(({ moduleSpecifier, exportClause }) => {
       const names = (exportClause as ts.NamedExports).elements.map(({ name }) => name.text);
-      return statementsOf((moduleSpecifier as ts.StringLiteral).text)
+      const statements = statementsOf((moduleSpecifier as ts.StringLiteral).text);
+      const classes = statements.filter(ts.isClassDeclaration).map(({ name }) => name?.text);
+      return statements
         .filter(ts.isInterfaceDeclaration)
-        .filter(({ name }) => names.includes(name.text) && !/^I[A-Z]/.test(name.text));
+        .filter(
+          ({ name }) =>
+            names.includes(name.text) && !classes.includes(name.text) && !/^I[A-Z]/.test(name.text),
+        );
     });
   return new Map(declarations.map((one) => [one.name.text, one]));
 }
