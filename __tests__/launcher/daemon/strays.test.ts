@@ -73,6 +73,13 @@ describe("a master remembers", () => {
     expect(readRemovals(host).size).toBe(0);
   });
 
+  it("all other names when a removal is repeated", () => {
+    for (let age = 1; age < 1000; age++) host.files.put(`${folder}/old-${age}.${20000101009000 - age}`, "");
+    for (let tries = 0; tries < 2; tries++) noteRemoval(host, "web", []);
+
+    expect(readRemovals(host).size).toBe(1000);
+  });
+
   it("the last 1,000 names", () => {
     for (let age = 1; age <= 1000; age++) host.files.put(`${folder}/old-${age}.${20000101009000 - age}`, "");
     noteRemoval(host, "web", []);

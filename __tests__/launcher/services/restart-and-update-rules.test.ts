@@ -203,9 +203,9 @@ describe("a service with a damaged file", () => {
     ["keeps its previous version", [["mine", "serves"]], UPDATING, "web-2.wanted", "go"],
   ])("%s", (_, runs, setting, file, decision) => {
     const damaged = { ...setting, files: { ...setting.files, [file]: "" } };
-    const { decisions, ended, retired } = plan(runs, damaged);
+    const { endings, retired, isUpdated } = wholePlan(runs, damaged);
 
-    expect([decisions[MINE], ended, retired, wholePlan(runs, damaged).isUpdated]).toEqual([decision, [], [], false]);
+    expect([plan(runs, damaged).decisions[MINE], endings, retired, isUpdated]).toEqual([decision, [], [], false]);
   });
 });
 
