@@ -2,7 +2,6 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App, TerraformStack } from "cdktf";
 
-import { MesosTask, TaskImage } from "../lib";
 import { rootfsFiles } from "../lib/machine/rootfs";
 import { scriptDirectory } from "../lib/machine/script-directory";
 import { listSource } from "../lib/mesos/task-properties/file-source";
@@ -10,7 +9,6 @@ import { isStray, STRAY_NAMES } from "../lib/private/stray-files";
 import { hashSources } from "../tools/new-project/package-cache";
 import { variableFiles } from "../tools/stacks/variable-files";
 import { isStray as isStrayForTools } from "../tools/system/stray-files";
-import { importedCluster, testStack } from "./support/stacks";
 import { temporaryDirectory } from "./tools/simulation/rehearsal/support";
 
 const FILES = ["Dockerfile", "a.auto.tfvars", "bin/run"];
@@ -41,19 +39,10 @@ function uploaded(folder: string): unknown {
   return [assetHash, fs.readdirSync(join(app.outdir, "stacks/web", path), { recursive: true }).sort()];
 }
 
-function imageOf(folder: string): string {
-  const stack = testStack();
-  const cluster = importedCluster(stack, { agentCount: 1 });
-  return new MesosTask(stack, "Web", { cluster, taskName: "web", image: TaskImage.fromFolder(folder) })
-    ._image;
-}
-
 describe("the files that file managers and editors leave", () => {
   it.each<[string, (folder: string) => unknown]>([
     ["the files of machines", rootfsFiles],
     ["a directory of scripts", uploaded],
-    ["an image", imageOf],
-    ["the files of a task", listSource],
     ["the files of variables", (folder) => variableFiles(folder).map((file) => file.slice(folder.length))],
     ["the packages of a new project", (folder) => hashSources(folder, ["."])],
   ])("do not change %s", (_, read) => {
@@ -68,7 +57,9 @@ describe("the files that file managers and editors leave", () => {
       expect([...examples, ...others].filter(test)).toEqual(examples);
   });
 
-  it("can be the source of a task's file", () => {
-    expect(listSource(join(folderWith(STRAYS), "desktop.ini"))).toHaveLength(1);
+  it("stay among the files of a task, which would otherwise restart", () => {
+    const paths = listSource(folderWith([".DS_Store"])).map(({ path }) => path);
+
+    expect(paths).toContain("/.DS_Store");
   });
 });

@@ -12,7 +12,10 @@ const STRAY = new RegExp(
   `^(?:${STRAY_NAMES.join("|").replace(/\./g, "\\.").replace(/\?/g, ".").replace(/\*/g, ".*")})$`,
 );
 
-/** Whether a file is one of those. They come and go without a change of the code, so they must not count. */
+/**
+ * Whether a file is one of those. They come and go without a change of the code, so they must not count among our own
+ * files. A user's image or `TaskFile` keeps them: to leave them out would restart its task.
+ */
 export function isStray(name: string): boolean {
   return STRAY.test(name);
 }

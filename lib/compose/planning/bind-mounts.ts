@@ -2,7 +2,6 @@
 import * as fs from "node:fs";
 import { basename, join } from "node:path";
 import { statsOf } from "../../private/file-stats";
-import { isStray } from "../../private/stray-files";
 import { ComposeMount } from "./compose-service-options";
 import type { Level } from "../reading/findings";
 
@@ -148,7 +147,7 @@ function isData({ source, target }: Bind): boolean {
 /** Whether a folder has a SQLite database and no code, whose database would be for development. */
 function holdsDatabase(folder: string): boolean {
   try {
-    const names = namesIn(folder);
+    const names = fs.readdirSync(folder);
     return (
       !names.some((name) => CODE_FILE.test(name)) &&
       names.some((name) => DATABASE_FILE.test(name) && isSqlite(join(folder, name)))
@@ -170,14 +169,10 @@ function isSqlite(path: string): boolean {
   return header.toString() === SQLITE_HEADER;
 }
 
-function namesIn(folder: string): string[] {
-  return fs.readdirSync(folder).filter((name) => !isStray(name));
-}
-
 /** A folder that cannot be read was probably written by a container. */
 function hasFiles(folder: string): boolean {
   try {
-    return namesIn(folder).some((name) => !/^\.(?:gitkeep|keep|gitignore)$/.test(name));
+    return fs.readdirSync(folder).some((name) => !/^\.(?:gitkeep|keep|gitignore|DS_Store)$/.test(name));
   } catch {
     return true;
   }

@@ -6,7 +6,6 @@ import { ValidationError } from "../../errors";
 import { statsOf } from "../../private/file-stats";
 import { sha256 } from "../../private/hash";
 import { type PropertyKinds, refuseUnknown, validateKind, validateKinds } from "../../private/property-kinds";
-import { STRAY_NAMES } from "../../private/stray-files";
 import { decodeText } from "../../private/text-file";
 import { validateTaskName } from "../task-properties/text-checks";
 import {
@@ -45,7 +44,7 @@ const OPTIONS: PropertyKinds<FolderImageOptions> = {
 const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
 /** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
-const IGNORED = [".git", ...STRAY_NAMES.map((name) => `**/${name}`)];
+const IGNORED = [".git", "**/.DS_Store"];
 
 /**
  * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.

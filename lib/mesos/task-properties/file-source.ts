@@ -2,7 +2,6 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { type FileKind, kindOf } from "../../private/file-kind";
-import { isStray } from "../../private/stray-files";
 
 /** Limits for all `files` of a task together. */
 export const FILE_LIMITS = {
@@ -43,7 +42,7 @@ export function sizeOf(entries: readonly { readonly bytes: number }[]): FilesSiz
 
 /**
  * Lists a source up to the first entry beyond a limit, in the same order on every computer. It follows a link only if that is the source
- * itself, and leaves out stray files, sockets, pipes and devices.
+ * itself, and leaves out sockets, pipes and devices.
  *
  * @throws Error if the source is missing, cannot be listed, or is neither a file nor a folder
  */
@@ -60,7 +59,7 @@ export function listSource(source: string): SourceEntry[] {
     const folder = fs.opendirSync(join(source, path));
     try {
       for (let one = folder.readSync(); one !== null && !exceedsLimits(size); one = folder.readSync())
-        if (!isStray(one.name)) visit(`${path}/${one.name}`, fs.lstatSync(join(source, path, one.name)));
+        visit(`${path}/${one.name}`, fs.lstatSync(join(source, path, one.name)));
     } finally {
       folder.closeSync();
     }

@@ -32,7 +32,7 @@ export class TaskFile {
    * `cdktf.out` and on the masters, where only you and root can read it.
    *
    * Symbolic links in a folder stay links, which lead to paths in the container, so nothing outside the folder is uploaded. Sockets, pipes
-   * and devices are left out, and so are the files that file managers and editors leave, like `.DS_Store`, `Thumbs.db` and `*~`.
+   * and devices are left out.
    *
    * @param source its path, absolute or from the project's folder
    */
