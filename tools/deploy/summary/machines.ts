@@ -121,11 +121,23 @@ function whyReplaced(change: Change): string[] {
   } = change.planned;
   if (isTainted(change)) return ["it is tainted"];
   if (reason === "replace_by_request") return ["as requested"];
-  return paths.length === 0 ? [] : [`new ${[...new Set(paths.map(([name]) => name))].join(", ")}`];
+  const names = new Set(paths.map(([name]) => String(name)));
+  return names.size === 0 ? [] : [attributesText([...names], change.before ?? {}, change.after ?? {})];
 }
 
 function changedAttributes(before: Values, after: Values): string {
   const differs = (name: string) =>
     name !== "tags_all" && JSON.stringify(before[name]) !== JSON.stringify(after[name]);
-  return `new ${Object.keys(after).filter(differs).join(", ") || "settings"}`;
+  return attributesText(Object.keys(after).filter(differs), before, after) || "new settings";
+}
+
+/** Shows the old and the new value of each attribute, if both are single words. That leaves out sensitive ones, and all of the user-data. */
+function attributesText(names: readonly string[], before: Values, after: Values): string {
+  const isWord = (value: unknown) =>
+    typeof value !== "object" && value !== undefined && /^[\w.:/-]{1,39}$/.test(String(value));
+  const text = (name: string) =>
+    !name.startsWith("user_data") && isWord(before[name]) && isWord(after[name])
+      ? `${name} from ${before[name]} to ${after[name]}`
+      : `new ${name}`;
+  return names.map(text).join(", ");
 }

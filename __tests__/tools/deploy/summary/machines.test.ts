@@ -204,3 +204,29 @@ describe("on hosts of your own", () => {
     expect(JSON.stringify(summaryOf(plan))).not.toContain("secret.example.com");
   });
 });
+
+test("the attributes of a machine are named with their old and new values, unless these are sensitive or long", () => {
+  const tags = { Name: "demo-agent-1", "cdktf-mesos:cluster": "demo" };
+  const values = (word: string) => ({
+    tags,
+    instance_type: "t3.large",
+    ami: `ami-${word}`,
+    key_name: word,
+    user_data: word,
+  });
+  const machines = (actions: string[]) => {
+    const paths = [["ami"], ["key_name"], ["user_data"]];
+    const change = {
+      actions,
+      before: values("a"),
+      after: values("b"),
+      after_sensitive: { key_name: true },
+      replace_paths: paths,
+    };
+    const plan = { resource_changes: [{ address: "aws_instance.Agent1", type: "aws_instance", change }] };
+    return itemsOf({ plan, template: {} }, "machines");
+  };
+  const changes = "ami from ami-a to ami-b, new key_name, new user_data";
+  expect(machines(["update"])).toEqual([`update agent-1: ${changes}; keeps running`]);
+  expect(machines(["delete", "create"])).toEqual([`replace agent-1: t3.large; ${changes}`]);
+});
