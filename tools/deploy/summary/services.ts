@@ -88,10 +88,11 @@ function stopped(tasks: Tasks): ServiceChange[] {
       const detail = "no master is contacted, so it runs as long as its machines do";
       return [{ item: { ...item, action: "forget", detail } }];
     }
-    if (nextStack !== undefined)
-      return [
-        { item: { ...item, action: "forget", detail: `moves to the stack ${nextStack}; keeps running` } },
-      ];
+    if (nextStack !== undefined) {
+      const doubt = tasks.declaredOn(cluster) ? "" : ", unless the masters have an earlier release";
+      const detail = `moves to the stack ${nextStack}; keeps running${doubt}`;
+      return [{ item: { ...item, action: "forget", detail } }];
+    }
     const successor = ofCluster.find((one) => isRenamed(one, tasks) && formerName(one, tasks) === name);
     const detail = successor === undefined ? "" : `renamed to ${successor.name}`;
     const ending = tasks.declaredOn(cluster)?.get(name)?.definition ?? (own ?? successor)?.definition.info;

@@ -228,7 +228,9 @@ test("a task that another stack declares keeps running, unless its old stack is 
     new MesosJob(stack, "Job", { cluster: importedCluster(stack), jobName: "job", image: "job:1" });
   });
   const moves = "forget web: moves to the stack other; keeps running";
-  expect(itemsOf(planOf(WEB, left), "services")).toEqual([moves]);
+  expect(itemsOf(planOf(WEB, left), "services")).toEqual([
+    `${moves}, unless the masters have an earlier release`,
+  ]);
   const destroy = { ...planOf(WEB, undefined), template: left };
   expect(itemsOf(destroy, "services")).toEqual(["stop web"]);
 
