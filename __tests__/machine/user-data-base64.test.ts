@@ -1,11 +1,11 @@
 import { createHash, randomBytes } from "node:crypto";
-import { gunzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 
 import { TerraformVariable } from "cdktf";
 import { Construct } from "constructs";
 
-import { cloudConfig, deterministicGzip } from "../../lib/machine/cloud-config";
-import { userDataBase64 } from "../../lib/machine/user-data-base64";
+import { cloudConfig, quickGzip } from "../../lib/machine/cloud-config";
+import { contentEndings, userDataBase64 } from "../../lib/machine/user-data-base64";
 import { testStack } from "../support/stacks";
 
 function config(content: string) {
@@ -18,7 +18,7 @@ const DIGITS = Array.from({ length: 1024 }, (_, index) =>
 ).join("");
 
 function gzippedSize(of: ReturnType<typeof config>): number {
-  return deterministicGzip(cloudConfig(of)).length;
+  return quickGzip(cloudConfig(of)).length;
 }
 
 /** A configuration of that size after gzip. It grows by less than what it lacks: a digit is about half a byte. */
@@ -41,7 +41,7 @@ describe("userDataBase64", () => {
 
   it("fails when it is larger than EC2 takes, with its size", () => {
     const large = config(randomBytes(16384).toString("base64"));
-    const size = deterministicGzip(cloudConfig(large)).length;
+    const size = quickGzip(cloudConfig(large)).length;
 
     expect(size).toBeGreaterThan(16384);
     expect(() => userDataBase64(new Construct(testStack(), "Master1"), large)).toThrow(
@@ -71,4 +71,16 @@ describe("userDataBase64", () => {
       ),
     );
   });
+});
+
+it("has one of its contentEndings however it is compressed, and none with other content", () => {
+  const matches = (text: string, declared: string, level: number) =>
+    contentEndings(quickGzip(declared).toString("base64")).some((ending) =>
+      gzipSync(text, { level }).toString("base64").endsWith(ending),
+    );
+  // uncompressed, these have every remainder of 3 bytes
+  for (const text of ["a", "ab", "abc"].map((end) => "#cloud-config\n".repeat(9) + end)) {
+    expect([0, 1, 9].map((level) => matches(text, text, level))).toEqual([true, true, true]);
+    expect(matches(text, text.replace("#", "!"), 9)).toBe(false);
+  }
 });

@@ -30,7 +30,8 @@ jest.mock("../../lib/machine/tar", (): Tar => {
   const known = new Map<string, Buffer>();
   return {
     ...real,
-    tarGzip: (files) => Buffer.from(remembered(known, JSON.stringify(files), () => real.tarGzip(files))),
+    tarGzip: (files, gzip) =>
+      Buffer.from(remembered(known, JSON.stringify([files, gzip?.name]), () => real.tarGzip(files, gzip))),
   };
 });
 

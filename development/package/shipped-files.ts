@@ -14,10 +14,11 @@ export function checkScripts(source: string, installed: string): void {
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
 }
 
-/** Makes sure that the installed library has what only a build puts there: the launcher's bundle, and its own copy of `yaml`. */
+/** Makes sure that the installed library has what only a build puts there: the launcher's bundle, and its own `yaml` and `pako`. */
 export function checkBundled(installed: string): void {
   accessSync(join(installed, "lib/mesos/launcher/launcher.js"));
   accessSync(join(installed, "node_modules/yaml/dist/index.js"));
+  accessSync(join(installed, "node_modules/pako/dist/pako.cjs.js"));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
 
 /** A file on a machine. */
@@ -31,9 +32,26 @@ export function cloudConfig(config: CloudConfig): string {
   return `#cloud-config\n${JSON.stringify(document, undefined, 1)}\n`;
 }
 
-/** Gzips data to the same bytes on every system: without time and name, and with "unknown" as the operating system. */
+/** Compresses data with gzip. */
+export type Gzip = (data: string | Buffer) => Buffer;
+
+/** Gzips data with the zlib of Node. The bytes depend on how Node was built, so nothing may compare or hash them. */
+export function quickGzip(data: string | Buffer): Buffer {
+  return withoutSystem(gzipSync(data, { level: 9 }));
+}
+
+/**
+ * Gzips data to the same bytes on every computer, for arguments that Terraform compares. It is slower than `quickGzip`, and gives the
+ * bytes that this has with the builds of Node 20 from nodejs.org.
+ */
 export function deterministicGzip(data: string | Buffer): Buffer {
-  const bytes = gzipSync(data, { level: 9 });
-  bytes[9] = 255;
-  return bytes;
+  // Most programs do not need it, and do not wait for it to load.
+  const pako = createRequire(__filename)("pako") as { gzip(data: Buffer, options: object): Uint8Array };
+  return withoutSystem(Buffer.from(pako.gzip(Buffer.from(data), { level: 9, legacyHash: false })));
+}
+
+/** Sets the operating system in the header to "unknown". */
+function withoutSystem(gzipped: Buffer): Buffer {
+  gzipped[9] = 255;
+  return gzipped;
 }

@@ -29,8 +29,8 @@ export interface MachineProps {
   readonly volumeKeyArn?: string;
   readonly attachment: MachineAttachment;
   readonly userDataBase64: string;
-  /** SHA-256 of `userDataBase64`, as that may be a reference. */
-  readonly userDataHash: string;
+  /** `contentEndings` of `userDataBase64`, as that may be a reference. */
+  readonly userDataEndings: readonly string[];
   /** Whether it is a spot instance, which AWS may end. */
   readonly spot?: boolean;
   readonly dependsOn: ITerraformDependable[];

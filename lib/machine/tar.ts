@@ -1,5 +1,4 @@
-import type { MachineFile } from "./cloud-config";
-import { deterministicGzip } from "./cloud-config";
+import { type Gzip, type MachineFile, quickGzip } from "./cloud-config";
 
 const BLOCK_BYTES = 512;
 const NAME_BYTES = 100;
@@ -12,14 +11,14 @@ export interface TarEntry {
   readonly link?: string;
 }
 
-/** A gzipped tar archive of files, owned by root. The same files give the same bytes on every system. */
-export function tarGzip(files: readonly MachineFile[]): Buffer {
+/** A gzipped tar archive of files, owned by root. */
+export function tarGzip(files: readonly MachineFile[], gzip: Gzip = quickGzip): Buffer {
   const entries = files.map(({ path, mode, content }) => ({
     path: path.replace(/^\//, ""),
     mode: parseInt(mode, 8),
     content: Buffer.from(content),
   }));
-  return deterministicGzip(tar(entries));
+  return gzip(tar(entries));
 }
 
 /**

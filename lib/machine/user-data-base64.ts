@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { type CloudConfig, cloudConfig, deterministicGzip } from "./cloud-config";
+import { type CloudConfig, cloudConfig, type Gzip, quickGzip } from "./cloud-config";
 
 /** Maximum size of user-data on EC2, in bytes before base64. */
 export const USER_DATA_LIMIT_BYTES = 16384;
@@ -11,7 +11,7 @@ export const USER_DATA_LIMIT_BYTES = 16384;
  *
  * @throws ValidationError if it contains a token (its size would be unknown) or is too large
  */
-export function userDataBase64(scope: Construct, config: CloudConfig): string {
+export function userDataBase64(scope: Construct, config: CloudConfig, gzip: Gzip = quickGzip): string {
   const text = cloudConfig(config);
   if (Token.isUnresolved(text)) {
     throw new ValidationError(
@@ -19,7 +19,7 @@ export function userDataBase64(scope: Construct, config: CloudConfig): string {
       "user-data must not contain a token, got one; use a literal value, or let the machine fetch it",
     );
   }
-  const bytes = deterministicGzip(text);
+  const bytes = gzip(text);
   if (bytes.length > USER_DATA_LIMIT_BYTES) {
     throw new ValidationError(
       scope,
@@ -28,4 +28,19 @@ export function userDataBase64(scope: Construct, config: CloudConfig): string {
     );
   }
   return bytes.toString("base64");
+}
+
+/**
+ * The three texts, one of which ends any user-data with the same content, however it was compressed. Terraform cannot unpack user-data,
+ * but gzip ends with 8 bytes for the checksum and the length of the content. Their base64 depends on the number of bytes before them.
+ *
+ * @see https://www.rfc-editor.org/rfc/rfc1952#section-2.3
+ */
+export function contentEndings(userData: string): string[] {
+  const trailer = Buffer.from(userData, "base64").subarray(-8);
+  return [0, 1, 2].map((before) =>
+    Buffer.concat([Buffer.alloc(before), trailer])
+      .toString("base64")
+      .slice(Math.ceil((before * 8) / 6)),
+  );
 }

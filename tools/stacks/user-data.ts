@@ -15,10 +15,14 @@ export interface UserDataFile {
  */
 export function userDataFiles(userDataBase64: unknown): readonly UserDataFile[] {
   if (typeof userDataBase64 !== "string") return [];
-  const bytes = Buffer.from(userDataBase64, "base64");
-  const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const text = (isGzip ? gunzipSync(bytes) : bytes).toString();
+  const text = userDataContent(userDataBase64).toString();
   if (!text.startsWith("#cloud-config\n{")) return [];
   const config = JSON.parse(text.slice(text.indexOf("\n"))) as { write_files?: UserDataFile[] };
   return config.write_files ?? [];
+}
+
+/** The content of user-data, unpacked if it is gzipped. The packed bytes depend on the Node that has made them. */
+export function userDataContent(userDataBase64: string): Buffer {
+  const bytes = Buffer.from(userDataBase64, "base64");
+  return bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes;
 }

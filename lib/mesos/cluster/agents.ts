@@ -2,8 +2,7 @@ import { TerraformLocal } from "cdktf";
 import { Construct } from "constructs";
 import type { CloudConfig } from "../../machine/cloud-config";
 import { Machine } from "../../machine/machine";
-import { userDataBase64 } from "../../machine/user-data-base64";
-import { sha256 } from "../../private/hash";
+import { contentEndings, userDataBase64 } from "../../machine/user-data-base64";
 import type { AgentMember } from "../placement/agent-pool";
 import { keepSubnets } from "../live-cluster-rules/kept-subnets";
 import type { MesosHost } from "../ssh/mesos-host";
@@ -45,13 +44,13 @@ export class Agents extends Construct {
     // All agents share one copy: a thousand copies would be nine tenths of the synthesized configuration.
     const text = userDataBase64(this, props.userData);
     const userData = new TerraformLocal(this, "UserData", text);
-    const userDataHash = sha256(text);
+    const userDataEndings = contentEndings(text);
     const subnetIds = props.subnetIds ?? agentSubnets(props);
     this.machines = Array.from({ length: props.count }, (_, index) => {
       const machine = new Machine(this, `Agent${index + 1}`, {
         ...props,
         userDataBase64: userData.asString,
-        userDataHash,
+        userDataEndings,
         part: `${name}-${index + 1}`,
         attachment: {
           subnetId: subnetIds[index % subnetIds.length],

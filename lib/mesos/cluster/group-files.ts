@@ -1,5 +1,6 @@
 /** How the files of an agent get into secrets, for a group that AWS scales. Machines read them with `node/bin/fetch-files`. */
 import { join } from "node:path";
+import { deterministicGzip } from "../../machine/cloud-config";
 import { machineText } from "../../machine/machine-text";
 import { archiveOf, lean } from "../node/node-files";
 
@@ -19,5 +20,8 @@ export function archiveParts(archive: string): string[] {
  */
 export function fetcherArchive(): string {
   const content = machineText(join(__dirname, "node/bin/fetch-files"));
-  return archiveOf([lean({ path: "/opt/cdktf-mesos/bin/join-node", mode: "0755", content })]);
+  return archiveOf(
+    [lean({ path: "/opt/cdktf-mesos/bin/join-node", mode: "0755", content })],
+    deterministicGzip,
+  );
 }

@@ -6,6 +6,7 @@ import {
 } from "@cdktf/provider-aws/lib/launch-template";
 import { Fn, Lazy, Token } from "cdktf";
 import type { Construct } from "constructs";
+import { deterministicGzip } from "../../machine/cloud-config";
 import { isEbsOptimized } from "../../machine/instance-type";
 import { userDataBase64 } from "../../machine/user-data-base64";
 import { sha256 } from "../../private/hash";
@@ -22,7 +23,7 @@ export function createTemplate(
   instanceProfile: string,
 ): AwsLaunchTemplate {
   const own = tags(config.owner, config.part);
-  const userData = () => Fn.sensitive(userDataBase64(scope, config.userData())) as string;
+  const userData = () => Fn.sensitive(templateUserData(scope, config)) as string;
   userData(); // refuses one that is too large
   const image = new DataAwsAmi(scope, "Image", {
     filter: [{ name: "image-id", values: [config.imageId] }],
@@ -55,6 +56,11 @@ export function createTemplate(
   });
 }
 
+/** Other bytes would give the template a new version, and its machines another tag. */
+function templateUserData(scope: Construct, config: ScalingGroupConfig): string {
+  return userDataBase64(scope, config.userData(), deterministicGzip);
+}
+
 function rootVolume({ volumeGiB, volumeKeyArn }: ScalingGroupConfig): LaunchTemplateBlockDeviceMappingsEbs {
   return {
     volumeType: "gp3",
@@ -83,10 +89,10 @@ export function outdatedInGroup(scope: Construct, config: ScalingGroupConfig): s
 
 /** Hash of the type, image and user-data, which `outdatedMachines` compares for other machines. Later tasks may still change it. */
 function declaration(scope: Construct, config: ScalingGroupConfig): string {
-  const { instanceType, spot, imageId, userData } = config;
+  const { instanceType, spot, imageId } = config;
   const image = Token.isUnresolved(imageId) ? "looked up" : imageId;
   const produce = () => {
-    const parts = [instanceType, spot, image, userDataBase64(scope, userData())];
+    const parts = [instanceType, spot, image, templateUserData(scope, config)];
     return sha256(JSON.stringify(parts)).slice(0, 12);
   };
   return Lazy.stringValue({ produce });

@@ -4,11 +4,10 @@ import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
 import type { CloudConfig } from "../../machine/cloud-config";
 import { Machine } from "../../machine/machine";
-import { userDataBase64 } from "../../machine/user-data-base64";
+import { contentEndings, userDataBase64 } from "../../machine/user-data-base64";
 import { Network } from "../../network/network";
 import { ZoneSubnet } from "../../network/zone-subnet";
 import { KEEP_PLACE } from "../../private/added-members";
-import { sha256 } from "../../private/hash";
 import { ownDependencies } from "../../private/own-dependencies";
 import { tags } from "../../private/tags";
 import { agentSubnets, type NodeGroupProps } from "./node-group";
@@ -105,7 +104,7 @@ export class Masters extends Construct {
       instanceProfile: this.instanceProfile,
       attachment: { networkInterfaceId: networkInterface.id },
       userDataBase64: userData,
-      userDataHash: sha256(userData),
+      userDataEndings: contentEndings(userData),
       dependsOn: [...props.dependsOn, ...(address === undefined ? [] : [address])],
     });
     if (props.typeRefusal !== undefined) {

@@ -20,11 +20,12 @@ export function outdatedMachines(machines: readonly Machine[], others: readonly 
 
 /** The name of a machine, and texts with its present and its declared properties. */
 function comparison({ name, address, declared }: Machine): string {
-  const { imageId, instanceType, userDataHash, attachment } = declared;
+  const { imageId, instanceType, userDataEndings, attachment } = declared;
+  const endings = `[for ending in ${JSON.stringify(userDataEndings)} : endswith(${address}.user_data_base64, ending)]`;
   const pairs = [
     [`${address}.instance_type`, instanceType],
     // The state marks user-data as sensitive.
-    [`nonsensitive(sensitive(sha256(${address}.user_data_base64)))`, userDataHash],
+    [`nonsensitive(sensitive(anytrue(${endings})))`, "true"],
     // An image that is looked up has a new version every few weeks, which is no reason to replace machines.
     ...(Token.isUnresolved(imageId) ? [] : [[`${address}.ami`, imageId]]),
     // a master stays where its network interface is

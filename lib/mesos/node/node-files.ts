@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { MachineFile } from "../../machine/cloud-config";
+import { deterministicGzip, type Gzip, type MachineFile } from "../../machine/cloud-config";
 import { machineText } from "../../machine/machine-text";
 import { rootfsFiles } from "../../machine/rootfs";
 import { tarGzip } from "../../machine/tar";
@@ -104,7 +104,7 @@ export function nodeArchive(role: NodeRole): string {
 
 /** The files of an agent as in `nodeArchive`, but without comments: a group gets them in secrets, and pays for each 64 KiB. */
 export function leanAgentArchive(): string {
-  return archiveOf(nodeFiles("agent").map(lean));
+  return archiveOf(nodeFiles("agent").map(lean), deterministicGzip);
 }
 
 /** A file without its comments, which take over a quarter of its space. */
@@ -113,8 +113,8 @@ export function lean(file: MachineFile): MachineFile {
 }
 
 /** Files as a gzipped tar archive in base64. */
-export function archiveOf(files: readonly MachineFile[]): string {
-  return tarGzip(files).toString("base64");
+export function archiveOf(files: readonly MachineFile[], gzip?: Gzip): string {
+  return tarGzip(files, gzip).toString("base64");
 }
 
 /** Archives made so far. They are the same for every cluster on AWS. */

@@ -1,3 +1,4 @@
+import { userDataContent } from "../../stacks/user-data";
 import { CLUSTER_TAG, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
 
 /** A machine of a stack. */
@@ -31,7 +32,10 @@ const PARTS: readonly Part[] = [
     read: (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id")),
     describe: (before, after) => `subnet ${before}, now ${after || "a new one"}`,
   },
-  argument("user_data_base64", () => "older scripts or settings for the boot"),
+  {
+    read: (machine) => userDataContent(argumentOf(machine, "user_data_base64")).toString("latin1"),
+    describe: () => "older scripts or settings for the boot",
+  },
 ];
 
 function argument(name: string, describe: Part["describe"]): Part {

@@ -1,8 +1,15 @@
+import { gzipSync } from "node:zlib";
+
 import type { Plan, Values } from "../../../../tools/terraform/plan";
 import { nextMachines, outdatedMachines } from "../../../../tools/cluster-client/machines/outdated";
 import { refreshAdvice } from "../../../../tools/cluster-client/machines/scaling-groups";
 
-const DECLARED = { instance_type: "m7i.large", ami: "ami-2", user_data_base64: "new" };
+const SCRIPT = "echo new\n".repeat(9);
+const DECLARED = {
+  instance_type: "m7i.large",
+  ami: "ami-2",
+  user_data_base64: gzipSync(SCRIPT).toString("base64"),
+};
 
 /** A plan that replaces machines, each with the given old values. */
 function plan(machines: Readonly<Record<string, Values>>): Plan {
@@ -24,6 +31,18 @@ function plan(machines: Readonly<Record<string, Values>>): Plan {
 const names = (machines: readonly { readonly name: string }[]) => machines.map(({ name }) => name);
 
 describe("machines that are out of date", () => {
+  it("are not those whose user-data is only compressed in another way", () => {
+    const gzipped = (text: string, level: number) => ({
+      user_data_base64: gzipSync(text, { level }).toString("base64"),
+    });
+
+    const found = outdatedMachines(
+      plan({ "agent-1": gzipped(SCRIPT, 0), "agent-2": gzipped(`${SCRIPT}!`, 9) }),
+    );
+
+    expect(names(found)).toEqual(["shop-agent-2"]);
+  });
+
   it("differ in type, image or what they boot with, and are listed in the order in which they are replaced", () => {
     const found = outdatedMachines(
       plan({
