@@ -453,6 +453,7 @@ describe("the stack sock-shop", () => {
           files: expect.any(String),
           root: "/opt/cdktf-mesos/launcher",
           launchers: "3",
+          repair: "${var.repair}",
           amendments: expect.any(String),
           instance_id: `\${${cluster}.masters.${index}.instance_id}`,
           master_url: `\${${cluster}.master_url}`,

@@ -51,6 +51,9 @@ const TOLD: Readonly<Record<string, readonly string[]>> = {
 
 const AFTER_ITS_LOSS = ["a master has missed an update, or is replaced"];
 
+/** `damage.test.ts` and the seeds play these, on a disk that loses what was not flushed. */
+const IN_SIMULATED_TIME = ["a master loses power", "a file of a master is damaged"];
+
 function rows(): string[] {
   const section = DOC.slice(DOC.indexOf("| event |"), DOC.indexOf("While a single master is down"));
   return [...section.matchAll(/^\| (.+?) \| /gm)].map(([, event]) => event as string).slice(1);
@@ -58,7 +61,11 @@ function rows(): string[] {
 
 describe("docs/services.md", () => {
   it("tells what comes of each event that is played, in the same order", () => {
-    expect(rows()).toEqual([...Object.keys(TOLD), ...AFTER_ITS_LOSS]);
+    expect(rows()).toEqual(expect.arrayContaining(IN_SIMULATED_TIME));
+    expect(rows().filter((row) => !IN_SIMULATED_TIME.includes(row))).toEqual([
+      ...Object.keys(TOLD),
+      ...AFTER_ITS_LOSS,
+    ]);
     expect(SERVICE_EVENTS.map(({ event }) => event)).toEqual(Object.values(TOLD).flat());
   });
 

@@ -102,7 +102,8 @@ describe("the renewal of a host", () => {
   function replacing(...addresses: string[]) {
     const changes = addresses.map((address) => ({ address, change: { actions: ["delete", "create"] } }));
     return {
-      read: jest.fn().mockResolvedValue(JSON.stringify({ resource_changes: changes })),
+      read: jest.fn(),
+      show: jest.fn().mockResolvedValue({ resource_changes: changes }),
       run: jest.fn(),
     };
   }
