@@ -6,6 +6,7 @@ import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 import { boxImage } from "./containers/box-image";
 import { describeContainers } from "./containers/describe-containers";
+import { describePlans } from "./describe-plans";
 
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";
 
@@ -131,6 +132,7 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
     expect(await kept.shell("npx cdktf-mesos deploy --auto-approve")).toMatchObject({ code: 0 });
   });
 
+  describePlans(() => kept, edit);
   describeContainers(() => kept, edit);
 
   it("destroys everything, and leaves nothing", async () => {
