@@ -2,6 +2,7 @@ import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-versio
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { watchedOwnTasks } from "../../lib/monitoring/own-tasks";
 import { type WatchedTask, watchedTasks } from "../../lib/monitoring/watched-tasks";
+import { importedCluster, testStack } from "../support/stacks";
 
 export const AGENTS = ["10.0.16.4", "10.0.16.5", "10.0.32.4"] as const;
 export const MASTERS = ["10.0.0.4", "10.0.0.20", "10.0.0.36"] as const;
@@ -51,8 +52,12 @@ export class ClusterModel {
     this.masters = new Map(
       MASTERS.slice(0, masterCount).map((one, index) => [one, index ? "follows" : "leads"]),
     );
-    const cluster = { clusterName: "notes", agentCount: AGENTS.length, defaultsVersion: NEWEST_DEFAULTS };
-    this.props = { cluster, alerts: {} } as unknown as MonitoringProps;
+    const cluster = importedCluster(testStack(), {
+      clusterName: "notes",
+      agentCount: AGENTS.length,
+      defaultsVersion: NEWEST_DEFAULTS,
+    });
+    this.props = { cluster, alerts: {} } as MonitoringProps;
     const specs = APPLICATION.map((task) => ({
       ...task,
       links: task.needs.map((taskName) => ({ taskName, port: 1 })),
