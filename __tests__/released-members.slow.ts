@@ -8,8 +8,8 @@ import ts from "typescript";
 import {
   extractCommit,
   FIRST_RELEASE,
-  FOURTH_RELEASE,
   LAST_RELEASE,
+  THIRD_RELEASE,
   SECOND_RELEASE,
 } from "../development/package/extract-commit";
 import * as library from "../lib";
@@ -18,7 +18,7 @@ import { importedCluster, testStack } from "./support/stacks";
 import { configurationOf } from "./support/template";
 
 const REPOSITORY = join(__dirname, "..");
-const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE, FOURTH_RELEASE];
+const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, LAST_RELEASE];
 const EXPORTED = Object.keys({ ...library, ...app });
 
 /** A member of instances that has a plain name. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import {
   extractCommit,
   FIRST_RELEASE,
-  LAST_RELEASE,
+  THIRD_RELEASE,
   SECOND_RELEASE,
 } from "../../development/package/extract-commit";
 import { MesosStack, SockShopStack, StateLocation } from "../../lib/app";
@@ -83,7 +83,7 @@ describe("the main.ts of a release", () => {
     copyFileSync(join(REPOSITORY, "main.ts"), join(today, "main.ts"));
     const stacks = stacksOf(today);
 
-    for (const commit of [FIRST_RELEASE, SECOND_RELEASE, LAST_RELEASE]) {
+    for (const commit of [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE]) {
       const released = newProject();
       extractCommit(REPOSITORY, commit, ["main.ts"], released);
       expect(stacksOf(released)).toEqual(stacks);

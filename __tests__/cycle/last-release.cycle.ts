@@ -1,4 +1,4 @@
-import { LAST_RELEASE } from "../../development/package/extract-commit";
+import { LAST_RELEASE, THIRD_RELEASE } from "../../development/package/extract-commit";
 import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
@@ -7,55 +7,58 @@ import { ReleasedCluster } from "./released-cluster";
 const SHAPE = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 const LARGER = { ...SHAPE, CDKTF_MESOS_AGENT_COUNT: "3" };
 
-describe(`a cluster with volumes and routes, made by release ${LAST_RELEASE}`, () => {
-  let cluster: ReleasedCluster;
-  let shop: Shop;
-  let customer: Shopper;
+describe.each([THIRD_RELEASE, LAST_RELEASE])(
+  "a cluster with volumes and routes, made by release %s",
+  (release) => {
+    let cluster: ReleasedCluster;
+    let shop: Shop;
+    let customer: Shopper;
 
-  beforeAll(async () => {
-    cluster = await ReleasedCluster.start(LAST_RELEASE, true);
-    shop = await openShop(cluster.project.account);
-    await cluster.deploy(SHAPE);
-    customer = new Shopper(shop.url, "early");
-    await customer.visit();
-  });
+    beforeAll(async () => {
+      cluster = await ReleasedCluster.start(release, true);
+      shop = await openShop(cluster.project.account);
+      await cluster.deploy(SHAPE);
+      customer = new Shopper(shop.url, "early");
+      await customer.visit();
+    });
 
-  afterAll(async () => {
-    shop.close();
-    await cluster.close();
-  });
+    afterAll(async () => {
+      shop.close();
+      await cluster.close();
+    });
 
-  it("is taken over: every machine, task, password and order stays", async () => {
-    const before = await cluster.identities();
-    expect(before.machines).toHaveLength(5);
-    expect(before.tasks).toHaveProperty("own-1");
+    it("is taken over: every machine, task, password and order stays", async () => {
+      const before = await cluster.identities();
+      expect(before.machines).toHaveLength(5);
+      expect(before.tasks).toHaveProperty("own-1");
 
-    await cluster.upgrade(SHAPE);
+      await cluster.upgrade(SHAPE);
 
-    await cluster.expectOldLauncherGone();
-    expect(await cluster.identities()).toEqual(before);
-    expect(await customer.orders()).toBe(1);
-  });
+      await cluster.expectOldLauncherGone();
+      expect(await cluster.identities()).toEqual(before);
+      expect(await customer.orders()).toBe(1);
+    });
 
-  it("has nothing left to change then", async () => {
-    const output = await cluster.deploy(SHAPE);
+    it("has nothing left to change then", async () => {
+      const output = await cluster.deploy(SHAPE);
 
-    expect(plans(output)).toEqual([]);
-    expect(output.match(/Resources: 0 added, 0 changed, 0 destroyed/g)).toHaveLength(2);
-  });
+      expect(plans(output)).toEqual([]);
+      expect(output.match(/Resources: 0 added, 0 changed, 0 destroyed/g)).toHaveLength(2);
+    });
 
-  it("gives a new agent the passwords of the others and a router, and restarts no task for it", async () => {
-    const before = await cluster.identities();
+    it("gives a new agent the passwords of the others and a router, and restarts no task for it", async () => {
+      const before = await cluster.identities();
 
-    await cluster.deploy(LARGER);
+      await cluster.deploy(LARGER);
 
-    const { machines, tasks, secrets } = await cluster.identities();
-    expect(machines).toEqual(expect.arrayContaining(before.machines));
-    expect(tasks).toMatchObject(before.tasks);
-    expect(secrets["sock-shop-agent-3"]).toMatch(/^[0-9a-f]{64}$/);
-    expect(secrets["sock-shop-agent-3"]).toBe(secrets["sock-shop-agent-1"]);
-    expect(cluster.project.account.routers()).toHaveLength(3);
-  });
+      const { machines, tasks, secrets } = await cluster.identities();
+      expect(machines).toEqual(expect.arrayContaining(before.machines));
+      expect(tasks).toMatchObject(before.tasks);
+      expect(secrets["sock-shop-agent-3"]).toMatch(/^[0-9a-f]{64}$/);
+      expect(secrets["sock-shop-agent-3"]).toBe(secrets["sock-shop-agent-1"]);
+      expect(cluster.project.account.routers()).toHaveLength(3);
+    });
 
-  it("is destroyed, and nothing is left", () => cluster.expectDestroyed(LARGER));
-});
+    it("is destroyed, and nothing is left", () => cluster.expectDestroyed(LARGER));
+  },
+);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { extractCommit, LAST_RELEASE } from "../../development/package/extract-commit";
+import { extractCommit, THIRD_RELEASE } from "../../development/package/extract-commit";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { taskFromFlags } from "../../tools/simulation/mesos/task-info";
 import { LAUNCHER } from "../tools/simulation/rehearsal/shipped-launcher";
@@ -35,7 +35,7 @@ const released = temporaryDirectory();
 let cluster: StayUpCluster;
 
 beforeAll(async () => {
-  extractCommit(join(__dirname, "../.."), LAST_RELEASE, [SCRIPTS], released.directory);
+  extractCommit(join(__dirname, "../.."), THIRD_RELEASE, [SCRIPTS], released.directory);
   cluster = await StayUpCluster.boot(3, { launcher: join(released.directory, SCRIPTS) });
 });
 
@@ -44,7 +44,7 @@ afterAll(async () => {
   released.remove();
 });
 
-it(`takes over from ${LAST_RELEASE} after an interruption: a task and a run go on, and a stopped service stays so`, async () => {
+it(`takes over from ${THIRD_RELEASE} after an interruption: a task and a run go on, and a stopped service stays so`, async () => {
   const { nodes } = cluster;
   const leader = nodes.leader as string;
   await Promise.all(["web", "resting"].map((name) => cluster.mustDeploy(service(name))));

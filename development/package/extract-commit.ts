@@ -10,11 +10,11 @@ export const FIRST_RELEASE = "561a810";
 /** The release with format version 2 of these. */
 export const SECOND_RELEASE = "5f41f44";
 
-/** The last release, with format version 3. */
-export const LAST_RELEASE = "c8bdaba4";
+/** The release with format version 3, the last whose launcher was scripts. */
+export const THIRD_RELEASE = "c8bdaba4";
 
-/** The release with format version 4. */
-export const FOURTH_RELEASE = "77708a9c";
+/** The last release, with format version 4. */
+export const LAST_RELEASE = "77708a9c";
 
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;

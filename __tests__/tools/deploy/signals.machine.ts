@@ -1,6 +1,6 @@
 /** Interrupts `cdktf-mesos` and `cdktf` while the real Terraform runs a script. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { isRunning } from "../../../tools/simulation/aws/account/process-family";
@@ -38,8 +38,15 @@ const DEPLOY = "cdktf-mesos deploy --auto-approve --verbose";
 describeTerraform("Terraform writes its state, releases the lock and ends its scripts", () => {
   let project: string;
   let remove: () => void;
-  const read = (name: string) =>
-    existsSync(join(project, name)) ? readFileSync(join(project, name), "utf8") : "";
+  /** Empty for a missing file. Terraform may delete its lock at any moment, so this does not look first. */
+  function read(name: string): string {
+    try {
+      return readFileSync(join(project, name), "utf8");
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+      throw error;
+    }
+  }
 
   beforeEach(() => {
     const temporary = temporaryDirectory();
