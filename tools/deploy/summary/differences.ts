@@ -1,5 +1,6 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { UNKNOWN } from "./definitions";
+import { isPlainText } from "./plain-text";
 import type { Settings } from "./settings";
 
 /** What is known about the values that must not be shown. */
@@ -18,10 +19,6 @@ export interface Differences {
 }
 
 type Setting = NonNullable<ReturnType<Settings["get"]>>;
-
-/** Names and texts that may be, or have, a password. It is wider than the test for Compose files, because a wrong guess only hides a value. */
-const SUSPECT =
-  /pass|secret|token|credential|key|auth|salt|private|cookie|webhook|(?:^|[^a-z])(?:pwd?|psk|dsn|pin)(?:$|[^a-z])|:[^\s/]*@|\/\/[^\s/]*@|\s-[apu]|(?=\w*\d)(?=\w*[a-z])\w{20}/i;
 
 /** Number of characters of a text that are shown. */
 const WIDTH = 60;
@@ -58,7 +55,7 @@ function worded(
   const mayShow = ({ kind, value }: Setting) => {
     if (kind === "number") return true;
     if (kind === "hidden" || kind === "member" || isSensitive(value) || value.includes(UNKNOWN)) return false;
-    return kind === "name" || !SUSPECT.test(`${key} ${value}`);
+    return kind === "name" || isPlainText(key, value);
   };
   const isShown = [old, now].every((one) => one === undefined || mayShow(one));
   const [from, to] = excerpts(old, now);

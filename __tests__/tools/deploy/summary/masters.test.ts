@@ -133,7 +133,7 @@ describe("no plan shows", () => {
     ],
     [{}, { args: ["--requirepass", "a"] }, "adds args"],
     [
-      { environment: { A: "hunter2" } },
+      { environment: { A: "sesame" } },
       (stack) => ({ environment: { A: "/run/a" }, secrets: { B: TaskSecret.fromVariable(stack, "b") } }),
       'changes environment.A to "/run/a", adds secrets.B',
     ],
