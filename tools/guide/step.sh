@@ -35,12 +35,18 @@ __guide_variables() {
 }
 
 __guide_tell_failure() {
+  # A check that old-bash.ts has added. It must not end a subshell here, because it may be in a condition or follow set +e.
+  if [[ $3 == *__guide_checked* ]]; then
+    printf '%s: line %s: exit code %s\n' "$0" "$2" "$1" >&2
+    return 0
+  fi
   printf '%s: line %s: exit code %s: %s\n' "$0" "$2" "$1" "$3" >&2
   if [[ -z $__guide_inherits && $- != *e* ]] && ((BASH_SUBSHELL > 0)); then builtin exit "$1"; fi
 }
 
 __guide_return() {
-  return "$1"
+  local __guide_checked=$1
+  return "$__guide_checked"
 }
 
 # Tells the runner that the step has come to its end, or has called exit. With an old bash, exit code 0 does not prove that.
@@ -51,6 +57,8 @@ __guide_confirm() {
 }
 
 if [[ $3 == old ]]; then
+  # a function that a step exports may call it
+  export -f __guide_return
   exit() {
     local __guide_code=${1:-$?}
     __guide_confirm

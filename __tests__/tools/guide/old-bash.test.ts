@@ -42,6 +42,13 @@ describe("a step in an old bash", () => {
     "trap 'echo bye' EXIT; echo $unset",
     "(exit 0); echo $unset",
     "[[ a == b ]]\ntrue",
+    "[[ 1 = 1 ]] && [[ 1 = 2 ]]\necho after",
+    "[[ 1 = 2 ]]; echo after",
+    "for i in 1; do [[ 1 = 2 ]]; done\necho after",
+    "is() { [[ 1 = 2 ]]; true; }; is",
+    "case a in a) [[ 1 = 2 ]] ;; esac; true",
+    "false ||\n  ((1 > (2))); true",
+    "(\n  [[ 1 = 2 ]] # why\n  true\n)\ntrue",
     "((1 > 2))\ntrue",
     "(cd / && false)\ntrue",
     "x=$(false; echo late)",
@@ -57,6 +64,14 @@ describe("a step in an old bash", () => {
     ["trap 'echo bye' EXIT; exit", 0],
     ["is() {\n  [[ a == b ]]\n}\nis || true", 0],
     ["x=$(false || echo other)", 0],
+    ["[[ 1 = 2 ]] && [[ 1 = 2 ]]; true", 0],
+    ["if true && [[ 1 = 2 ]]; then false; fi; while true && ((0)); do false; done", 0],
+    ["! { [[ 1 = 2 ]]; }; { [[ 1 = 2 ]]; } || true", 0],
+    ["true && [[ ab =~ a(.) ]]; test ${BASH_REMATCH[1]} = b", 0],
+    ["if x=$(true; [[ 1 = 2 ]]; echo late); then true; fi; test $x = late", 0],
+    ["(set +e; [[ 1 = 2 ]]; true); true", 0],
+    ["is() { [[ 1 = 2 ]]; true; }; x=$(is && echo yes); test $x = yes", 0],
+    ["is() { [[ 1 = 1 ]]; }; export -f is; $BASH -c is", 0],
   ])("keeps the exit code of %j", async (commands, code) => {
     expect(await codesOf(commands)).toEqual([code]);
   });
@@ -67,15 +82,35 @@ describe("a step in an old bash", () => {
 });
 
 describe("withChecks", () => {
-  it.each(['[[ $a == "it\'s" ]]', "  ((a > 1))", "(cd a && make)"])("adds a check to %j", (line) => {
+  it.each(['[[ $a == "it\'s" ]]', "((a > 1))", "(cd a && make)"])("adds a check to %j", (line) => {
     expect(withChecks(`# don't\n${line} # why\n${line}`)).toBe(
-      `# don't\n${line}; __guide_return $? # why\n${line}; __guide_return $?`,
+      `# don't\n{ ${line}; __guide_return $?; } # why\n{ ${line}; __guide_return $?; }`,
     );
   });
 
   it.each([
-    "[[ a ]] && [[ b ]]",
-    "a &&\n  [[ b ]]",
+    "[[ a ]] && @\nb",
+    "@; b",
+    "for i in 1; do @; done",
+    "a ||\n  @",
+    "f() { @; }",
+    "case a in a) @ ;; esac",
+  ])("finds the test in %j", (commands) => {
+    expect(withChecks(commands.replace("@", "[[ c ]]"))).toBe(
+      commands.replace("@", "{ [[ c ]]; __guide_return $?; }"),
+    );
+  });
+
+  it.each([
+    "[[ a ]] && b",
+    "echo do [[ a ]]; echo \\; b",
+    "[[ a &&\n  (b = c)\n]] || d",
+    "for ((i = 0; (i < 2); i++)); do a; done",
+    "a=(\n[[ b ]]\n)",
+    'echo "$(echo "a; [[ b ]]; c")"',
+    "echo $'it\\'s; [[ a ]]; b' ${c:-; [[ d ]]; }",
+    "cat <<A <<'THE END'\nA\n[[ a ]]\nTHE END",
+    "case $a in\n(b | c)\n  d ;;\n# why\n(e | f) ;;\nesac",
     "a \\\n  (b c)",
     "cat <<'END'\n[[ a ]]\nEND",
     "jq '\n(.a | .b)\n'",
