@@ -1,9 +1,18 @@
 /** `--migrate-state`. Terraform's own `init -force-copy` would overwrite whatever is at the new place, in all workspaces. */
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { backendOf, DEFAULT_WORKSPACE, IMPLICIT_BACKEND, resourceIds, type State } from "../stacks/backend";
+import { isDeepStrictEqual } from "node:util";
+import {
+  type Backend,
+  backendOf,
+  DEFAULT_WORKSPACE,
+  IMPLICIT_BACKEND,
+  resourceIds,
+  type State,
+  statePlace,
+} from "../stacks/backend";
 import { dataFolder, recordedBackend } from "../stacks/data-folder";
-import { readStack } from "../stacks/stack-files";
+import { readStack, readStacksAround } from "../stacks/stack-files";
 import { plural } from "../terminal/plural";
 import { progress } from "../terminal/print";
 import { terraformIn } from "../terraform/command-text";
@@ -23,7 +32,7 @@ interface Copy {
  *
  * @param mayWrite if false, a stack whose states would be copied keeps its former backend
  * @returns the names of the stacks that have kept it
- * @throws Error with the fix, if another state is at a new place
+ * @throws Error with the fix, if another state is at a new place, or another stack has the same place
  */
 export async function moveStates(
   runners: readonly StackRunner[],
@@ -48,6 +57,8 @@ export async function moveStates(
       const store = new StateStore({ folder, backend, encryption, signal });
       stores.push(store);
       const old = await readStates({ folder, backend: former, encryption, isFormer: true, signal });
+      for (const workspace of old.size > 0 ? old.keys() : [DEFAULT_WORKSPACE])
+        refuseSharedPlace(folder, backend, workspace);
       moves.push({ name, folder, store, copies: await copiesFor(folder, old, store) });
     }
     const kept = moves.filter(({ copies }) => !mayWrite && copies.length > 0);
@@ -55,6 +66,19 @@ export async function moveStates(
     return kept.map(({ name }) => name);
   } finally {
     for (const store of stores) store.close();
+  }
+}
+
+/** The other stack counts even if it has no state yet, or is not chosen: its next deploy would destroy this one's resources. */
+function refuseSharedPlace(folder: string, backend: Backend, workspace: string): void {
+  const place = statePlace(folder, backend, workspace);
+  for (const [other, template] of readStacksAround(folder)) {
+    const itsPlace = statePlace(path.join(folder, "..", other), backendOf(template), workspace);
+    if (other === path.basename(folder) || !isDeepStrictEqual(place, itsPlace)) continue;
+    throw new Error(
+      `${nameOf(folder, workspace)} and ${other} would keep their states in the same place, so no state was moved; ` +
+        "give each stack its own place in its backend, such as another path or key",
+    );
   }
 }
 

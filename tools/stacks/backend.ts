@@ -45,6 +45,16 @@ export function localPaths(folder: string, { config }: Backend): Record<"path" |
   };
 }
 
+/** A value that is deeply equal for two stacks if they keep the state of a workspace in the same place. */
+export function statePlace(folder: string, backend: Backend, workspace: string): unknown {
+  const { type, config } = backend;
+  const isDefault = workspace === DEFAULT_WORKSPACE;
+  if (type === "local") return localPaths(folder, backend)[isDefault ? "path" : "workspace_dir"];
+  if (type !== "s3") return backend;
+  const prefix = isDefault ? "" : (config.workspace_key_prefix ?? "env:");
+  return [(config.endpoints as Block | undefined)?.s3 ?? config.endpoint, config.bucket, prefix, config.key];
+}
+
 /** The state files of a local backend that have any content, by workspace. */
 export function localStateFiles(folder: string, backend: Backend): Map<string, string> {
   const { path: file, workspace_dir: others } = localPaths(folder, backend);

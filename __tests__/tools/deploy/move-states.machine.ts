@@ -69,6 +69,20 @@ it("no command overwrites another lineage, or moves any stack beside it", async 
   expect([writes(), project.events()]).toEqual([[], []]);
 });
 
+it("two stacks cannot move to the same place", async () => {
+  await deployLocally("base", "app");
+  const refusal = failure("app and base would keep their states in the same place");
+  const inPath = (path: string) => ({ backend: { local: { path } } });
+
+  project.declare({ app: inPath("../../../shared"), base: inPath(project.path("shared")) });
+  expect(await project.run("diff --migrate-state")).toMatchObject(refusal);
+  expect(await project.run(`${MOVE} --skip-synth`)).toMatchObject(refusal);
+  project.declare({ app: { backend: s3.backend("shared") }, base: { backend: s3.backend("shared") } });
+  expect(await project.run(`${MOVE} app`)).toMatchObject(refusal);
+
+  expect([project.read("shared"), writes(), project.events()]).toEqual(["", [], []]);
+});
+
 it("a newer version at the new place stays, and is used", async () => {
   await deployLocally("app");
   const newer = { ...inFile("app"), serial: 50, resources: [] };
