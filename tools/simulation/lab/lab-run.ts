@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { printFailure, runNarrated } from "../project/narrated-run";
+import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { SimulatedProject } from "../project/simulated-project";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 import type { Interrupt } from "../../terminal/interrupt";
@@ -82,8 +83,9 @@ export class LabRun {
   }
 
   private async change(verb: "deploy" | "destroy"): Promise<boolean> {
-    const { stacks, print } = this.options;
+    const { stacks: first, print } = this.options;
     if (this.interrupt.happened) return false;
+    const stacks = verb === "destroy" ? stacksToDestroy(this.project.project, first) : first;
     const options = { verb, stacks, print, interrupt: this.interrupt, env: this.settings };
     const run = await runNarrated(this.project, options);
     if (run.code !== 0) printFailure(run, print);

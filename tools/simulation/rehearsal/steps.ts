@@ -1,6 +1,7 @@
 import { printLastLines } from "../../terraform/narrator";
 import { namespaceHoldersOf } from "../aws/account/leftovers";
 import { type NarratedRun, printFailure, runNarrated, SKIP_SYNTH } from "../project/narrated-run";
+import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { Interrupt } from "../../terminal/interrupt";
 import { textTable } from "../../terminal/text-table";
 import { howToReach } from "./keep-instructions";
@@ -66,7 +67,7 @@ export class Play {
 
   /** Prints and returns the running machines that are in no Terraform state. */
   public printOrphans(): readonly MachineSummary[] {
-    const orphans = this.project.orphans(this.options.stacks);
+    const orphans = this.project.orphans(this.allStacks());
     for (const { id, name } of orphans) {
       this.options.print(
         `${name} (${id}) runs, but is in no Terraform state: on a real account, find it by the tag cdktf-mesos:cluster and terminate it`,
@@ -184,10 +185,10 @@ export class Play {
   }
 
   private async destroy(): Promise<boolean> {
-    const { print, stacks } = this.options;
+    const { print } = this.options;
     const run = await this.change("destroy");
     if (run.code !== 0) printFailure(run, print);
-    this.stillInState = stacks.flatMap((stack) =>
+    this.stillInState = this.allStacks().flatMap((stack) =>
       this.project.state(stack).resources.map(({ type, name }) => `${type}.${name}`),
     );
     const isEmpty = this.stillInState.length === 0;
@@ -195,8 +196,15 @@ export class Play {
     return run.code === 0 && isEmpty;
   }
 
+  /** The stacks of the first deploy, and those that the user has deployed since. */
+  private allStacks(): string[] {
+    const { stacks } = this.options;
+    return [...new Set([...stacks, ...stacksToDestroy(this.project.project, stacks)])];
+  }
+
   private async change(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
-    const { print, stacks, directory } = this.options;
+    const { print, stacks: first, directory } = this.options;
+    const stacks = verb === "destroy" ? stacksToDestroy(this.project.project, first) : first;
     // what was deployed is what must go; in Python, another synth takes half a minute
     const args = verb === "destroy" ? [SKIP_SYNTH] : [];
     const run = await runNarrated(this.project, {
