@@ -89,6 +89,12 @@ describe("MesosJob", () => {
         { ...NIGHTLY, schedule },
       ],
     ),
+    ["2027-01-01 is a Friday, so correct or remove the day", { ...NIGHTLY, schedule: "Mon 2027-01-01" }],
+    ['got "Mon 02-30"; choose a day that the month has', { ...NIGHTLY, schedule: "Mon 02-30" }],
+    ['got "*-02~30"; "~" counts from the end of the month', { ...NIGHTLY, schedule: "*-02~30" }],
+    ['got "*-31-12"; write a date as year-month-day', { ...NIGHTLY, schedule: "*-31-12" }],
+    ['got "*-*-32"; write a date as year-month-day', { ...NIGHTLY, schedule: "*-*-32" }],
+    ['got "24:00"; write a step like', { ...NIGHTLY, schedule: "24:00" }],
     ["days of the week, as cron runs on either", { ...NIGHTLY, schedule: "0 3 30 2 Mon" }],
     ["as cron runs on either", { ...NIGHTLY, schedule: "0 3 1 * Mon" }],
     [

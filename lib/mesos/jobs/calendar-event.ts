@@ -26,6 +26,19 @@ const FORM: ScheduleFault = {
   fix: 'write "03:00" for every night, "Mon..Fri 03:00", or "*:0/15" for every 15 minutes',
 };
 
+/** Advice for a number that is out of range, in a time and in the parts of a date. */
+const TIME_FIX = 'write a step like "*:0/15", and midnight as "00:00"';
+const DATE_FIX = 'write a date as year-month-day, like "*-12-31", or "*-*~1" for the last day of each month';
+const RANGE_FIXES = new Map<Field, string>([
+  [FIELDS.year, DATE_FIX],
+  [FIELDS.month, DATE_FIX],
+  [FIELDS.day, DATE_FIX],
+  [
+    FIELDS.dayFromEnd,
+    '"~" counts from the end of the month, so write "~1" for its last day, or "-" instead of "~" to count from its start',
+  ],
+]);
+
 const WORDS = ["minutely", "hourly", "daily", "weekly", "monthly", "quarterly", "semiannually", "yearly"];
 const PARTS =
   /^(?:([a-z,.]+) )?(?:([\d*,./]+(?:[-~][\d*,./]+){1,2}) )?(?:([\d*,./]+(?::[\d*,./]+){1,2}) )?$/i;
@@ -143,10 +156,7 @@ function itemFault(item: string, field: Field): ScheduleFault | undefined {
   // systemd ends a range at its last step
   const last = end === undefined || !step || end < first ? (end ?? first) : end - ((end - first) % step);
   if (![first, last].every((one) => one >= least && one < most + 1)) {
-    return {
-      rule: `have ${name} from ${least} to ${most}`,
-      fix: 'write a step like "*:0/15", and midnight as "00:00"',
-    };
+    return { rule: `have ${name} from ${least} to ${most}`, fix: RANGE_FIXES.get(field) ?? TIME_FIX };
   }
   if (last < first) {
     return {

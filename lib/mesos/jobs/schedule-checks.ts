@@ -48,7 +48,7 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
   if (typeof event !== "string") throw refuse("schedule", event.rule, schedule, event.fix);
   const lastDay = lastDayOf(event);
   if (lastDay === undefined) {
-    const fix = `write "*-*~1 03:00" for the last day of each month; for a job that runs only by hand, remove 'schedule' and 'timeZone', and set 'runOnDeploy' to false`;
+    const fix = `${dayFix(event)}; for a job that runs only by hand, remove 'schedule' and 'timeZone', and set 'runOnDeploy' to false`;
     throw refuse("schedule", "match a day that exists", schedule, fix);
   }
   // No error: a program must not stop working because time has passed.
@@ -63,6 +63,15 @@ export function validateSchedule(scope: Construct, schedule?: string, timeZone?:
     throw refuse("timeZone", "be the time zone of the schedule", timeZone, fix);
   }
   return event;
+}
+
+/** Advice for a calendar event that matches no day: either its date does not exist, or it falls on other weekdays. */
+function dayFix(event: string): string {
+  const day = lastDayOf(event.replace(/^[a-z,.]+ /i, ""));
+  if (day === undefined)
+    return 'choose a day that the month has, or write "*-*~1 03:00" for the last day of each month';
+  const weekday = day.toLocaleDateString("en-US", { weekday: "long", timeZone: "UTC" });
+  return `${day.toISOString().slice(0, 10)} is a ${weekday}, so correct or remove the day of the week`;
 }
 
 /** The name with the capitals that it has in the time zone database; undefined if that does not have it. */
