@@ -24,7 +24,7 @@ export function warnOfNoProtection(cluster: IConstruct, own: ProtectionChoice, o
   Annotations.of(cluster).addWarning(
     `${NOT_ISOLATED} To allow only their 'links', add this line to its properties, which restarts no task:\n\n` +
       "  protection: Protection.ENFORCE,\n\n" +
-      "On a live cluster, find missing links with Protection.REPORT first. Protection.OFF keeps it as it is, without this warning, " +
+      "On a live cluster, find missing links with Protection.REPORT first. Protection.OFF leaves the tasks open, without this warning, " +
       "and is the only choice for agents that this library has not set up.",
   );
 }

@@ -46,7 +46,7 @@ export function lockFolder(output: string, purpose: Purpose): () => void {
     if (performance.now() > end) {
       if (user !== undefined) {
         throw new Error(
-          `${user.command} (process ${user.pid}) is using the stacks in ${path.relative(".", output)}, and a synth would change its files; ` +
+          `${user.command} (process ${user.pid}) is using the stacks in ${path.relative(".", output)}, and a synth would change their files; ` +
             "wait until it has ended, or stop it. It may be waiting for your answer in another terminal",
         );
       }

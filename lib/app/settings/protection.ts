@@ -35,6 +35,6 @@ export function warnOfOldDefaults(
   Annotations.of(cluster).addWarning(
     `${NOT_ISOLATED} To allow only their links, add this line to "context" in cdktf.json, which restarts no task:\n\n` +
       '  "protection": "enforce"\n\n' +
-      'On a live cluster, renew its agents, and find missing links with "report" first. "off" keeps it as it is, without this warning.',
+      'On a live cluster, renew its agents, and find missing links with "report" first. "off" leaves the tasks open, without this warning.',
   );
 }
