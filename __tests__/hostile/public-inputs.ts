@@ -32,9 +32,9 @@ function isPublic({ name }: { readonly name?: ts.Identifier }): boolean {
   return name !== undefined && new RegExp(`\\b${name.text}\\b`).test(INDEX);
 }
 
-/** What an `I…` has is what a construct tells, not what it is told. */
-function propertiesOf({ name, members }: ts.InterfaceDeclaration): string[] {
-  if (/^I[A-Z]/.test(name.text)) return [];
+/** An `I…`, and an interface with the name of a class, list the outputs of a construct. */
+function propertiesOf({ name, members, parent }: ts.InterfaceDeclaration): string[] {
+  if (/^I[A-Z]/.test(name.text) || new RegExp(`\\bclass ${name.text}\\b`).test(parent.getText())) return [];
   return members
     .filter(ts.isPropertySignature)
     .filter(({ type }) => OPEN.test(type?.getText() ?? ""))
@@ -56,5 +56,5 @@ function parametersOf({ name, members }: ts.ClassDeclaration): string[] {
 function isCallable(method: ts.MethodDeclaration): boolean {
   const hidden =
     ts.getCombinedModifierFlags(method) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected);
-  return !hidden && !/^(?:_|fromAttributes$)/.test(method.name.getText());
+  return !hidden && !/^(?:[_#[]|fromAttributes$)/.test(method.name.getText());
 }

@@ -8,7 +8,7 @@ import { type Case, stackWith } from "./cases";
 import type { Taken } from "./check-inputs";
 
 /** Finds no program, so that each command only tells its words. */
-const TELL = 'command_not_found_handle() { printf "<%s>" "$@"; echo; }\n';
+const TELL = 'enable -n test; command_not_found_handle() { printf "<%s>" "$@"; echo; }\n';
 
 /** Has bash itself read what it is given of each text, and compares with what it makes of a good one. */
 export function runByBash(place: Case<string>, taken: readonly Taken[]): void {
@@ -39,7 +39,12 @@ function apart(script: string): string {
 
 function inlineScripts({ provisioner = [] }: Block): string[] {
   const scripts = (provisioner as Block[]).flatMap((each) => each["remote-exec"]?.inline?.join("\n") ?? []);
-  return scripts.map((script: string) => script.replace(/\$\{self\.[\w.]+\}/g, "SELF"));
+  return scripts.map((script: string) =>
+    script
+      .replace(/\$\{(?:self\.[\w.]+|terraform_data\.\w+\.id)\}/g, "COMPUTED")
+      // Nothing has created the folder of an upload.
+      .replace(/ >(?=\S+\/etc\/owner)/, " "),
+  );
 }
 
 /** A machine's settings, and what became of each; without what is computed from the rest. */
