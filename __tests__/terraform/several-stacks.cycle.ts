@@ -90,8 +90,8 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
     declare({ shop: "blog", blog: "shop" });
 
     for (const [name, says] of [
-      ["shop", "shop stays until you deploy the stack blog"],
-      ["blog", "blog stays, because the stack shop has it now"],
+      ["shop", "shop keeps running; it will belong to the stack blog"],
+      ["blog", "blog keeps running; it now belongs to the stack shop"],
     ] as const) {
       expect(await terraform.project.stack(name).apply()).toMatchObject({
         code: 0,

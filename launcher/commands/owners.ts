@@ -74,3 +74,9 @@ export function withClaim(claims: readonly Claim[], claim: Claim): Claim[] {
 export function otherOwner(claims: readonly Claim[], owner: Owner, kind: Kind): Owner | undefined {
   return claims.find((claim) => claim.kind === kind && !claim.hasLeft && !isOwn(owner, claim));
 }
+
+/** The stack that a service or job has left, if no other has taken it over. */
+export function leftBy(host: Host, name: string): string | undefined {
+  const claims = readClaims(host, name);
+  return claims.every(({ hasLeft }) => hasLeft) ? claims[0]?.stack : undefined;
+}

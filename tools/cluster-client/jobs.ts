@@ -21,6 +21,8 @@ export interface JobState {
   /** End of its last success. */
   readonly succeeded: number | null;
   readonly last: JobRun | null;
+  /** The stack that it has left, if no other has taken it over. */
+  readonly left_by?: string;
   /** Absent if it is not protected. */
   readonly protection?: "report" | "enforce";
   /** The undeclared connections that it has tried within the last hour, each with its fix. */

@@ -28,6 +28,8 @@ export interface ReplicaStatus {
   readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
   /** Whether it has routes. Absent if it has none. */
   readonly routed?: boolean;
+  /** The stack that it has left, if no other has taken it over. */
+  readonly left_by?: string;
   /** Absent if it is not protected. */
   readonly protection?: "report" | "enforce";
   /** The undeclared connections that its service has tried within the last hour, each with its fix. Only the first replica has them. */

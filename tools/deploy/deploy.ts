@@ -6,6 +6,7 @@ import { moveStates } from "./move-states";
 import { Results } from "./progress/results";
 import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
+import { UnfinishedMoves } from "./unfinished-moves";
 
 /**
  * Deploys stacks, one after another. The plan of a stack may depend on the outputs of those before it, so each is confirmed by itself.
@@ -25,6 +26,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
     for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
     const results = new Results(session, runners);
     const early = planEarly(known, signal);
+    const moves = new UnfinishedMoves(session);
     const deployPlan = async (runner: StackRunner, planned: PlannedStack): Promise<void> => {
       await showPlan(planned, options);
       if (planned.plan === undefined) return;
@@ -32,6 +34,7 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
       await confirm(`Deploy ${runner.name}?`, options, signal);
       await applyPlan(session, runner, planned, options, results.hear);
       results.changed(runner.name);
+      moves.changed();
     };
     try {
       for (const runner of runners) {
@@ -42,12 +45,13 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
           await deployPlan(runner, await runner.plan(false, signal, checks));
           planned = await runner.plan(false, signal);
         }
-        await deployPlan(runner, planned);
+        await deployPlan(runner, await moves.completed(runner, planned));
       }
     } finally {
       await early.drop();
     }
     await results.print();
+    moves.warn();
   });
 }
 

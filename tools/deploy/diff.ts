@@ -6,6 +6,7 @@ import { moveStates } from "./move-states";
 import { inSession, type SessionOptions } from "./session";
 import type { PlannedStack } from "./stack-runner";
 import { askMasters, summarize } from "./summary";
+import { UnfinishedMoves } from "./unfinished-moves";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
@@ -26,6 +27,7 @@ export async function diff(
     const unmoved = options.migrateState ? await moveStates(chosen.map(runnerOf), false, stop.signal) : [];
     const changing = new Set<string>();
     const stacks: object[] = [];
+    const moves = new UnfinishedMoves(session);
     for (const stack of chosen) {
       const after = stack.dependencies.filter((name) => changing.has(name));
       const movesState = unmoved.includes(stack.name);
@@ -33,6 +35,7 @@ export async function diff(
         ? undefined
         : await runnerOf(stack)
             .plan(false, stop.signal)
+            .then((first) => moves.completed(runnerOf(stack), first))
             .catch((error: unknown) => unlessWaiting(error, after));
       if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
       stacks.push({
@@ -46,6 +49,7 @@ export async function diff(
       if (movesState) print(`${stack.name}: ${UNMOVED}`);
       else await show(stack.name, planned, after, options);
     }
+    moves.warn();
     const removedStacks = removed.map(({ name }) => name);
     if (options.json)
       print(JSON.stringify({ wouldChange: changing.size > 0, stacks, removedStacks }, undefined, 2));

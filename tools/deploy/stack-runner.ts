@@ -122,16 +122,19 @@ export class StackRunner {
    * Makes a plan. It runs `init` only if Terraform asks for it.
    *
    * @param targets the only resources to plan, with those that they need
+   * @param replaced resources to replace, even if they have not changed
    * @throws TerraformFailure
    */
   public async plan(
     destroys: boolean,
     signal: AbortSignal,
     targets: readonly string[] = [],
+    replaced: readonly string[] = [],
   ): Promise<PlannedStack> {
     const { name, folder, template, planFile } = this;
     const args = ["plan", ...PLAIN, "-detailed-exitcode", `-out=${planFile}`, ...this.settings(0)];
     args.push(...targets.map((address) => `-target=${address}`));
+    args.push(...replaced.map((address) => `-replace=${address}`));
     if (destroys) args.push("-destroy");
     let run = await this.runAfterInit(args, signal);
     // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.

@@ -90,7 +90,9 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
       master.put("web.routes", "{}\n");
       const before = new Map(master.files.texts);
 
-      expect(await release(releaser)).toBe("release-service: web stays, because the stack shop has it now\n");
+      expect(await release(releaser)).toBe(
+        "release-service: web keeps running; it now belongs to the stack shop\n",
+      );
       expectRunning();
       expect(master.files.texts).toEqual(before);
 
@@ -103,12 +105,31 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
   it("moves to a later stack of the same program", async () => {
     await install(SHOP);
 
-    expect(await release(SHOP, `${kind}:blog`)).toContain("web stays until you deploy the stack blog");
+    expect(await release(SHOP, `${kind}:blog`)).toContain(
+      "web keeps running; it will belong to the stack blog",
+    );
     await install(BLOG);
     await run("uninstall-launcher", SHOP);
     expectRunning();
 
     await release(BLOG);
+    expectGone();
+  });
+
+  it("is reported while it belongs to no stack, and only then removed by hand", async () => {
+    const report = kind === "job" ? "job-status" : "status";
+    const leftBy = async () => {
+      const { stdout } = await master.run(report, COMMANDS[report] as Command, []);
+      return (JSON.parse(stdout) as { left_by?: string }[]).map((one) => one.left_by);
+    };
+    await install(SHOP);
+    await release("nobody/nobody");
+    expect(await leftBy()).toEqual([undefined]);
+
+    await release(SHOP, `${kind}:blog`);
+    expect(await leftBy()).toEqual(["shop"]);
+
+    await release("nobody/nobody");
     expectGone();
   });
 

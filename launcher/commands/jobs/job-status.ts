@@ -9,6 +9,7 @@ import { readPolicy } from "../../protection/policies";
 import { readRefusals } from "../../protection/refusals";
 import type { Host } from "../../system/ports";
 import type { Command } from "../command";
+import { leftBy } from "../owners";
 import { hindranceOf } from "./planned";
 
 /**
@@ -45,6 +46,7 @@ function stateOf(host: Host, job: Job, plan: Plan, now: number): object {
     waits: seconds === undefined ? why : `${why}, for ${seconds} s more`,
     succeeded: succeededAt(job.runs) || null,
     last: last === undefined ? null : runState(last, now),
+    left_by: leftBy(host, job.name),
     protection: readPolicy(host, job.name)?.mode,
     volumes: listedMounts(parseJson(host.files.read(jobFile(host, job.name, "json")))),
   };

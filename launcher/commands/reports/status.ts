@@ -17,6 +17,7 @@ import { readRefusals } from "../../protection/refusals";
 import { restOf } from "../../services/backoff";
 import type { Host } from "../../system/ports";
 import { type Command, Failure } from "../command";
+import { leftBy } from "../owners";
 import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
 
 /** A definition on this host, and what Mesos runs of the same replica. Commands of all releases read these keys. */
@@ -35,6 +36,8 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly out_of_memory?: string;
   /** The damaged files that its service needs on this master, if there are any. */
   readonly damaged?: readonly string[];
+  /** The stack that it has left, if no other has taken it over. */
+  readonly left_by?: string;
   readonly routed?: true;
   /** Absent if its service is not protected. */
   readonly protection?: Policy["mode"];
@@ -143,6 +146,7 @@ function knownHere(
     state: record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
     decision: record.decision,
     damaged: service.damaged.length > 0 ? service.damaged : undefined,
+    left_by: leftBy(host, service.name),
     routed: labelOf(definition, "routes") !== undefined || undefined,
     volumes: listedMounts(definition),
   };

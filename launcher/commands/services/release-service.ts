@@ -38,11 +38,11 @@ export function release(context: Context, name: string, owner: Owner, successor 
     const other = otherOwner(claims, owner, kind);
     if (other !== undefined) {
       writeClaims(context, name, others);
-      context.log(`${name} stays, because the stack ${other.stack} has it now`);
+      context.log(`${name} keeps running; it now belongs to the stack ${other.stack}`);
     } else if (successor.startsWith(`${kind}:`)) {
       writeClaims(context, name, [...others, { ...owner, kind, hasLeft: true }]);
       context.log(
-        `${name} stays until you deploy the stack ${successor.slice(kind.length + 1)}, which declares it now`,
+        `${name} keeps running; it will belong to the stack ${successor.slice(kind.length + 1)} once that is deployed`,
       );
     } else await (kind === "job" ? removeLockedJob(context, name) : stopServices(context, [name]));
   });

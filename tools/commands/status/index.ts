@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
+import { leftRemarks } from "../../cluster-client/left-tasks";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
 import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import { type PortState, portStates, portTable } from "../../cluster-client/published-ports";
@@ -57,6 +58,7 @@ sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
   damaged          the damaged files that its service needs on that master
+  left_by          the stack that it has left, if no other has taken it over
   mesos            its tasks, each with framework, state, declared, healthy,
                    agent, reachable, address, and well (true if all is in order)
   last_state, why  if it runs nowhere: how it ended, and the reason
@@ -71,7 +73,7 @@ sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
                    ok or failed) and backup_time
 
 With --jobs, it has these for each job:
-  job, schedule, timeZone, next, failed, late, protection, refused
+  job, schedule, timeZone, next, failed, late, protection, refused, left_by
   waits            why a run does not start
   succeeded        end of its last success
   last             its last run: task, state, began, ended, seconds, exitCode
@@ -125,6 +127,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
   const remarks = [
     ...machines,
     ...launcherRemarks(replicas, machines),
+    ...leftRemarks([...replicas, ...jobs]),
     ...protectionRemarks(replicas),
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),
@@ -152,7 +155,10 @@ async function jobReport(cluster: DeployedCluster, json: boolean): Promise<Repor
   const { jobs } = await askJobs(cluster);
   // fails with the reason if no master answers
   if (jobs.length === 0) onMaster(cluster, "true");
-  const lines = jobs.length === 0 ? ["the cluster has no jobs"] : [...jobTable(jobs), ...jobRemarks(jobs)];
+  const lines =
+    jobs.length === 0
+      ? ["the cluster has no jobs"]
+      : [...jobTable(jobs), ...jobRemarks(jobs), ...leftRemarks(jobs)];
   return { lines: json ? [JSON.stringify(jobs)] : lines, ok: jobs.every(isJobHealthy) };
 }
 

@@ -8,6 +8,8 @@ export interface Reading {
   /** A message that the user must see. */
   readonly message?: string;
   readonly hasFailed?: boolean;
+  /** The step once all is done, if it is not the planned one. */
+  readonly result?: string;
 }
 
 /** Reports of success, which the steps show too. */
@@ -59,6 +61,8 @@ export class ScriptReader {
     const step = STEPS.find(([pattern]) => pattern.test(line));
     if (step !== undefined) return { step: line.replace(...step) };
     if (ROUTINE.test(line)) return {};
+    const kept = /^release-service: (\S+ keeps running; .*)$/.exec(line)?.[1];
+    if (kept !== undefined) return { message: kept, result: "handed over" };
     if (this.role?.kind === "service") return this.ofService(line, this.role.name);
     if (this.role?.kind === "job") return ofJob(line, this.role.name);
     const [, image, builder] = /^(\S+): building with (\S+)$/.exec(line) ?? [];

@@ -2,6 +2,9 @@ import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
 import type { PlannedStack } from "../stack-runner";
+import { changesOf } from "../summary/changes";
+import { declaredElsewhere, isDestroy } from "../summary/moves";
+import { stoppedBy } from "../summary/tasks";
 import type { Action, ApplyLine } from "./apply-line";
 import { KINDS, type Role, Roles } from "./roles";
 import { ScriptReader } from "./script-reader";
@@ -78,8 +81,10 @@ export class Tracker {
     this.roles = new Roles(template);
     const tasks = clusterSummaries(template).flatMap(([, summary]) => summary.tasks ?? []);
     this.tasks = new Map(tasks.map((task) => [task.name, task]));
+    const moving = movingAway({ template, plan });
     for (const { address, change } of plan?.resource_changes ?? []) {
-      const role = this.roles.of(address, change.before);
+      const found = this.roles.of(address, change.before);
+      const role = found && moving.has(address) ? { ...found, delete: "leaving this stack" } : found;
       for (const action of change.actions) if (action in VERBS) this.add(address, action as Action, role);
     }
     const rank = ({ role }: Subject) => (role === undefined ? KINDS.length : KINDS.indexOf(role.kind));
@@ -148,7 +153,8 @@ export class Tracker {
 
   private read(address: string, text: string): void {
     const { subject, reader = new ScriptReader(undefined) } = this.running.get(address) ?? {};
-    const { step, message, hasFailed } = reader.read(text);
+    const { step, message, hasFailed, result } = reader.read(text);
+    if (subject !== undefined && result !== undefined) subject.result = result;
     if (message !== undefined)
       this.tell(address, subject?.role === undefined ? undefined : subject.row.name, message);
     if (subject?.role === undefined || step === undefined) return;
@@ -194,6 +200,13 @@ export class Tracker {
       row.ended = outcome === "failed" ? heardAt : this.now();
     }
   }
+}
+
+/** The addresses of the resources that would stop a task, if another stack of the program did not declare it. */
+function movingAway({ template, plan = {} }: Pick<PlannedStack, "template" | "plan">): Set<string> {
+  const changes = changesOf(plan, template);
+  const moving = changes.filter((one) => declaredElsewhere(stoppedBy(one) ?? "", one) !== undefined);
+  return new Set(isDestroy(changes) ? [] : moving.map(({ address }) => address));
 }
 
 /** The time that a row has taken so far, like `8 s` or `2 min 5 s`; empty if it has not begun. */

@@ -5,6 +5,7 @@ import { type Change, isTainted, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 import { readDefinition, replicasByHash, UNKNOWN } from "./definitions";
 import { differences } from "./differences";
+import { otherOwners } from "./moves";
 import { imageOf, labelOf, settingsOf } from "./settings";
 import type { Task, Tasks } from "./tasks";
 
@@ -35,7 +36,10 @@ export function withMasters(task: Task, declaration: Declaration, tasks: Tasks):
   const [declared] = labelOf(declaration.definition, "declared")?.split(" ") ?? [];
   // After a rollback, the hash is that of no program.
   const hash = declared === undefined ? declaration.hash : undefined;
-  const comparison = compare(task, { ...declaration, hash, isInState: isInState(task, declaration) }, tasks);
+  // This state does not know which values of another stack are sensitive.
+  const isOwn = otherOwners(declaration, tasks.teardownOf(task.name, task.resource.cluster)).length === 0;
+  const version = { ...declaration, hash, isInState: isOwn && isInState(task, declaration) };
+  const comparison = compare(task, version, tasks);
   if (declared !== undefined) {
     const verb = declared === imageOf(task.definition.info) ? "undoes" : "ends";
     return { ...comparison, differs: "yes", reasons: [`${verb} a rollback`, ...comparison.reasons] };

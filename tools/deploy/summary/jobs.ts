@@ -20,9 +20,9 @@ export function jobItems(tasks: Tasks): JobItem[] {
   });
   const removed = tasks.leaving
     .filter(({ isJob }) => isJob)
-    .map(({ name, teardown: { cluster, address }, nextStack }): JobItem => {
+    .map(({ name, teardown: { cluster, address }, nextStack, former = [] }): JobItem => {
       const own = tasks.jobs.find((one) => one.name === name && one.resource.cluster === cluster);
-      const item = { name, cluster, addresses: [...addressesOfJob(own), address] };
+      const item = { name, cluster, addresses: [...addressesOfJob(own), ...addressesOf(...former), address] };
       if (nextStack === undefined) return { ...item, action: "remove", detail: "" };
       return { ...item, action: "forget", detail: `moves to the stack ${nextStack}` };
     });
@@ -34,8 +34,9 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = isInstalled(job) ? declarations?.get(name) : undefined;
   const comparison = declaration && withMasters(job, declaration, tasks);
+  const moves = arrival(declaration, tasks.teardownOf(name, resource.cluster));
   const reasons = [
-    ...arrival(declaration, tasks.teardownOf(name, resource.cluster)),
+    ...moves,
     ...(comparison?.reasons ?? []),
     ...(declaration?.isPaused ? ["ends its stop by hand"] : []),
   ];
@@ -50,5 +51,6 @@ function effectOf(job: Job, tasks: Tasks): Pick<JobItem, "action" | "detail"> {
     ? comparison.differs !== "no"
     : version?.action !== undefined || isTainted(resource);
   if (differs) return { action: "update", detail: detail("applies to its next run") };
-  return { action: "check", detail: detail(whyChecked(changedTriggers(resource))) };
+  const changed = resource.before === undefined ? [] : changedTriggers(resource);
+  return { action: "check", detail: detail(moves.length > 0 ? "" : whyChecked(changed)) };
 }

@@ -1,4 +1,4 @@
-import { clusterOf } from "../../cluster-client/deployed-cluster";
+import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
 import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
@@ -7,24 +7,32 @@ import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../stack-runner";
 import { uploadsAmendments } from "./amendments";
 import { type Change, changesOf, scriptCall, triggersOf } from "./changes";
-import { agreed, type Answers } from "./declarations";
+import { agreed, type Answers, type Declarations } from "./declarations";
 import { changedTriggers, stoppedBy } from "./tasks";
 
 const COMMAND = `if [ -d ${LAUNCHER_DIRECTORY} ]; then ${launcherScript("list-declarations")}; else echo '[]'; fi`;
 
 /** Asks the masters of each cluster on which a plan changes services or jobs. It changes nothing there, and never fails. */
 export async function askMasters(planned: PlannedStack): Promise<Answers> {
-  const answers = clustersToAsk(planned).map(async (output) => {
-    const texts = await askAll(output, planned.folder).catch(() => []);
-    return [output.name, agreed(texts)] as const;
-  });
+  const answers = clustersToAsk(planned).map(
+    async (output) => [output.name, await askCluster(output, planned.folder)] as const,
+  );
   return new Map(await Promise.all(answers));
 }
 
-async function askAll(output: ClusterOutput, folder: string): Promise<(string | undefined)[]> {
-  const cluster = await withKeyAgents(clusterOf(output, folder));
+/** The services and jobs of the cluster in an output; undefined if its masters cannot be asked. */
+export async function askCluster(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
+  try {
+    return await declarationsOn(await withKeyAgents(clusterOf(output, folder)));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The services and jobs of a cluster; undefined unless at least half of its masters answer. */
+export async function declarationsOn(cluster: DeployedCluster): Promise<Declarations | undefined> {
   const runs = await onEach(cluster, cluster.masters, COMMAND);
-  return runs.map(({ status, stdout }) => (status === 0 ? stdout : undefined));
+  return agreed(runs.map(({ status, stdout }) => (status === 0 ? stdout : undefined)));
 }
 
 /** The clusters as the last deploy has left them. One that a stack imports for the first time may have tasks of other stacks. */

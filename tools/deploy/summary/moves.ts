@@ -1,5 +1,5 @@
 /** Finds the services and jobs that move between stacks. The masters keep them running: see `release-service` of the launcher. */
-import { type Change, inputOf, scriptCall } from "./changes";
+import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 
 /** Another stack of the program that declares a task, from `lib/mesos/cluster/moved-tasks.ts`. */
@@ -33,4 +33,30 @@ export function isDestroy(changes: readonly Change[]): boolean {
   return changes.some(
     (one) => one.action === "destroy" && scriptCall(one, "on-masters")?.args[0] === "uninstall-launcher",
   );
+}
+
+/** The stack that a task has left, if no other has taken it over. */
+export function leftBy({ owners = [] }: Declaration): string | undefined {
+  return owners.every(({ hasLeft }) => hasLeft) ? owners[0]?.stack : undefined;
+}
+
+/**
+ * The resources of a task whose construct has left the stack. The state does not have their task's name, so this goes by their ids.
+ *
+ * @param isOnly whether no other task of its kind leaves
+ */
+export function formerResources(
+  changes: readonly Change[],
+  { name, isJob, isOnly }: { readonly name: string; readonly isJob: boolean; readonly isOnly: boolean },
+): Change[] {
+  const plain = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, "");
+  const gone = changes.filter((one) => one.block === undefined && one.action === "destroy");
+  const installers = gone.filter((one) => {
+    const [before] = triggersOf(one);
+    const isNamed = plain(one.name.replace(/_[0-9A-F]{8}$/, "")).endsWith(plain(name));
+    return "repair" in before && (isJob ? "version" : "definition") in before && (isOnly || isNamed);
+  });
+  if (!isJob) return installers;
+  const versions = new Set<unknown>(installers.map((one) => triggersOf(one)[0].version));
+  return gone.filter((one) => versions.has(triggersOf(one)[0].version ?? one.before?.id));
 }

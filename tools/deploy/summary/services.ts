@@ -78,12 +78,12 @@ function changeOf({ name, resource, definition }: Task, effect: Effect, tasks: T
 }
 
 function stopped(tasks: Tasks): ServiceChange[] {
-  return tasks.leaving.flatMap(({ name, teardown, isJob, nextStack }): ServiceChange[] => {
+  return tasks.leaving.flatMap(({ name, teardown, isJob, nextStack, former = [] }): ServiceChange[] => {
     if (isJob) return [];
     const { cluster } = teardown;
     const ofCluster = tasks.services.filter((one) => one.resource.cluster === cluster);
     const own = ofCluster.find((one) => one.name === name);
-    const item = { name, cluster, addresses: addressesOf(own?.resource, teardown) };
+    const item = { name, cluster, addresses: addressesOf(own?.resource, ...former, teardown) };
     if (scriptCall(teardown, "on-masters") === undefined) {
       const detail = "no master is contacted, so it runs as long as its machines do";
       return [{ item: { ...item, action: "forget", detail } }];

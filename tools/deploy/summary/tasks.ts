@@ -4,7 +4,7 @@ import { type Amendment, amendmentsOf } from "./amendments";
 import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } from "./changes";
 import { type Definition, readDefinition, replicasByHash } from "./definitions";
 import type { Answers, Declarations } from "./declarations";
-import { declaredElsewhere, isDestroy, otherOwners } from "./moves";
+import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
 
 /** A service or a job that the code declares. */
 export interface Task {
@@ -30,6 +30,8 @@ export interface Leaving {
   readonly isJob: boolean;
   /** The stack that has it afterwards. */
   readonly nextStack?: string;
+  /** Of one that moves: its resources that are no longer in the code. */
+  readonly former?: readonly Change[];
 }
 
 /** The services and jobs of a plan. */
@@ -74,9 +76,17 @@ export function tasksOf(
     const successor = elsewhere?.isJob === isJob && !isDestroy(changes) ? elsewhere : undefined;
     return { name, teardown, isJob, nextStack: (owner ?? successor)?.stack };
   };
+  const withFormer = (one: Leaving, _: number, all: readonly Leaving[]): Leaving => {
+    if (one.nextStack === undefined) return one;
+    const isOnly = all.filter(({ isJob }) => isJob === one.isJob).length === 1;
+    return { ...one, former: formerResources(changes, { ...one, isOnly }) };
+  };
   return {
     ...{ services, jobs, teardownOf },
-    leaving: teardowns.filter(({ teardown }) => teardown.action === "destroy").map(leaving),
+    leaving: teardowns
+      .filter(({ teardown }) => teardown.action === "destroy")
+      .map(leaving)
+      .map(withFormer),
     declaredOn: (cluster) => answers.get(cluster),
     sensitive: changes.flatMap(sensitiveValues),
   };

@@ -1,0 +1,164 @@
+/**
+ * Finds the services and jobs whose move between stacks was undone or abandoned halfway. No Terraform state shows that, so it asks the
+ * masters, even for a stack without changes.
+ */
+import { leftRemark } from "../cluster-client/left-tasks";
+import { type ClusterOutput, ownOutputs, type StackOutputs } from "../cluster-client/outputs/cluster-outputs";
+import { outputsInLocalState } from "../stacks/local-state";
+import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
+import { allResourcesOf, type Template } from "../stacks/template";
+import { progress } from "../terminal/print";
+import { shellWord } from "../terminal/shell-word";
+import { jsonIn, runTerraform } from "../terraform/run-terraform";
+import type { Session } from "./session";
+import type { PlannedStack, StackRunner } from "./stack-runner";
+import { uploadsAmendments } from "./summary/amendments";
+import { type Change, changesOf, scriptCall } from "./summary/changes";
+import type { Answers, Declarations } from "./summary/declarations";
+import { askCluster } from "./summary/masters";
+import { leftBy } from "./summary/moves";
+import { isInstalled, stoppedBy } from "./summary/tasks";
+
+/** The resources of each stack of a program. */
+export type Program = ReadonlyMap<string, readonly Change[]>;
+
+/** The unfinished moves of one `deploy` or `diff`. */
+export class UnfinishedMoves {
+  private readonly program: Program;
+  /** By cluster and task. */
+  private readonly warnings = new Map<string, string>();
+  private readonly stopped = new Set<string>();
+  /** By the masters that were asked. */
+  private readonly asked = new Map<string, Promise<Declarations | undefined>>();
+
+  constructor(private readonly session: Pick<Session, "project" | "all" | "stop">) {
+    // Nothing moves in a program with one stack.
+    const folders = session.all.length > 1 ? session.all : [];
+    this.program = new Map(
+      folders.flatMap(({ name }) => {
+        const folder = stackFolder(session.project, name);
+        return hasStack(folder) ? [[name, resourcesOf(readStack(folder))] as const] : [];
+      }),
+    );
+  }
+
+  /** Plans a stack again if it must take back tasks that its state already lists. */
+  public async completed(runner: StackRunner, planned: PlannedStack): Promise<PlannedStack> {
+    const answers = await this.ask(planned);
+    if (answers.size === 0) return planned;
+    const changes = changesOf(planned.plan ?? {}, planned.template);
+    for (const change of changes)
+      if (change.action === "destroy") this.stopped.add(`${change.cluster}/${stoppedBy(change)}`);
+    for (const { cluster = "", name, stack } of abandoned(this.program, answers)) {
+      const options = ` --stack ${shellWord(planned.name)} --cluster ${shellWord(cluster)}`;
+      this.warnings.set(`${cluster}/${name}`, leftRemark(name, stack, options));
+    }
+    const replaced = toTakeBack(planned.name, this.program, answers, changes);
+    return replaced.length === 0 ? planned : runner.plan(false, this.session.stop.signal, [], replaced);
+  }
+
+  /** Forgets the answers of the masters, after an apply. */
+  public changed(): void {
+    this.asked.clear();
+  }
+
+  /** Names the tasks that no stack owns or declares. It does not stop them: another program may be about to take them over. */
+  public warn(): void {
+    for (const [key, text] of this.warnings) if (!this.stopped.has(key)) progress(`warning: ${text}`);
+  }
+
+  private async ask({ name, folder, plan }: PlannedStack): Promise<Answers> {
+    // With `forget`, no resource contacts the masters at its end.
+    const used = (this.program.get(name) ?? []).filter((one) => scriptCall(one, "on-masters") !== undefined);
+    if (used.length === 0) return new Map();
+    const before = Object.entries(plan?.output_changes ?? {}).flatMap(([key, { before: value }]) =>
+      value ? [[key, { value }] as const] : [],
+    );
+    const clusters = ownOutputs(
+      plan === undefined ? await this.outputsIn(folder) : Object.fromEntries(before),
+    );
+    const answers = clusters
+      .filter((output) => used.some(({ cluster }) => cluster === output.name))
+      .map(async (output) => [output.name, await this.askOnce(output, folder)] as const);
+    return new Map(await Promise.all(answers));
+  }
+
+  private askOnce(output: ClusterOutput, folder: string): Promise<Declarations | undefined> {
+    const key = JSON.stringify([output.name, output.masters.map(({ host }) => host), output.bastion]);
+    const answer = this.asked.get(key) ?? askCluster(output, folder);
+    this.asked.set(key, answer);
+    return answer;
+  }
+
+  private async outputsIn(folder: string): Promise<StackOutputs> {
+    const local = outputsInLocalState(folder) as StackOutputs | undefined;
+    if (local !== undefined) return local;
+    const { signal } = this.session.stop;
+    const { code, output } = await runTerraform(["output", "-no-color", "-json"], { folder, signal });
+    return code === 0 ? jsonIn<StackOutputs>(output) : {};
+  }
+}
+
+/** All resources of a stack, as in a plan without changes. */
+export function resourcesOf(template: Template): Change[] {
+  const all = allResourcesOf(template).map(({ address }) => ({ address, change: { actions: ["no-op"] } }));
+  return changesOf({ resource_changes: all }, template);
+}
+
+/**
+ * The addresses to replace, so that a stack installs those of its tasks again that another stack has installed and no longer declares.
+ *
+ * @param changes the stack's plan so far
+ */
+export function toTakeBack(
+  stack: string,
+  program: Program,
+  answers: Answers,
+  changes: readonly Change[],
+): string[] {
+  const planned = new Set(changes.flatMap((resource) => (isInstalled({ resource }) ? resource.address : [])));
+  const resources = (program.get(stack) ?? []).filter(({ address }) => !planned.has(address));
+  const tasks = resources.filter((resource) => {
+    const [name, { cluster }] = [installedBy(resource), resource];
+    if (name === undefined) return false;
+    const others = (answers.get(cluster)?.get(name)?.owners ?? []).filter((one) => one.stack !== stack);
+    const hasGivenUp = (claim: (typeof others)[number]) =>
+      program.has(claim.stack) ? !declares(program.get(claim.stack), cluster, name) : claim.hasLeft;
+    return others.length > 0 && others.every(hasGivenUp);
+  });
+  // The other stack has also replaced their amendments, which hold their protection.
+  const amendments = resources.filter(
+    (one) =>
+      tasks.some(({ cluster }) => cluster === one.cluster) &&
+      (uploadsAmendments(one) || scriptCall(one, "drop-former-links") !== undefined),
+  );
+  return [...tasks, ...amendments].map(({ address }) => address);
+}
+
+/** The tasks that have left a stack, and that no stack of the program declares. */
+export function abandoned(
+  program: Program,
+  answers: Answers,
+): { cluster?: string; name: string; stack: string }[] {
+  return [...answers].flatMap(([cluster, declarations]) =>
+    [...(declarations?.values() ?? [])].flatMap((declaration) => {
+      const [{ name }, stack] = [declaration, leftBy(declaration)];
+      if (stack === undefined || [...program.values()].some((one) => declares(one, cluster, name))) return [];
+      return { cluster, name, stack };
+    }),
+  );
+}
+
+function declares(
+  resources: readonly Change[] | undefined,
+  cluster: string | undefined,
+  name: string,
+): boolean {
+  return (resources ?? []).some((one) => one.cluster === cluster && installedBy(one) === name);
+}
+
+/** Name of the service or job that a resource installs. */
+function installedBy(resource: Change): string | undefined {
+  const [verb, job] = scriptCall(resource, "deploy-job")?.args ?? [];
+  return verb === "install" ? job : scriptCall(resource, "start-service")?.args[0];
+}
