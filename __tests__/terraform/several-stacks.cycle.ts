@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
@@ -6,7 +7,7 @@ import { type App, LocalBackend, type TerraformResource, TerraformStack } from "
 
 import { LoadBalancer, MesosCluster, MesosTask, NatGateways, Network } from "../../lib";
 import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
-import { describeTerraform } from "../support/terraform";
+import { describeTerraform, runProgram } from "../support/terraform";
 import { rehearsedTerraform } from "./rehearsed-terraform";
 
 /** Not the default: nothing else of ours may assume where the launcher is. */
@@ -14,6 +15,8 @@ const DIRECTORY = "/srv/mesos";
 
 /** The time of each plan. */
 const FAST_CLOCK = "20990101000000";
+
+const COMMAND = join(__dirname, "../../tools/bin/cdktf-mesos.js");
 
 const STACKS = ["network", "cluster", "balancer", "shop", "blog"];
 
@@ -99,6 +102,29 @@ describeTerraform("a network, its cluster, a load balancer and two tasks in a st
       });
       expect(terraform.rehearsal.placements()).toEqual(before);
     }
+  });
+
+  it("finish a move that was undone halfway, and name one that was abandoned", async () => {
+    const [cwd, { env }] = [terraform.project.directory, terraform.project.stack("shop")];
+    const run = (line: string) => runProgram(process.execPath, [COMMAND, ...line.split(" ")], { cwd, env });
+    writeFileSync(join(cwd, "cdktf.json"), JSON.stringify({ app: "true" }));
+    const before = terraform.rehearsal.placements();
+    declare({ shop: "shop", blog: "shop", lost: "shop" });
+    expect(await terraform.project.stack("shop").apply()).toMatchObject({ code: 0 });
+    declare({ shop: "blog", blog: "shop", lost: "blog" });
+    expect((await run("deploy shop --skip-synth --auto-approve")).output).toContain("lost: handed over");
+    declare({ shop: "blog", blog: "shop" });
+
+    const { output } = await run("deploy blog --skip-synth --auto-approve");
+
+    expect(output).toMatch(/shop +moves here from the stack shop/);
+    expect((await run("status --stack blog")).output.match(/^\S+ belongs to no stack/gm)).toEqual([
+      "lost belongs to no stack",
+    ]);
+    const [, removal = ""] = /To remove it, run: npx cdktf-mesos (.* lost)$/m.exec(output) ?? [];
+    expect(await run(removal)).toEqual({ code: 0, output: "lost is removed\n" });
+    expect(await run(removal.replace(/lost$/, "shop"))).toMatchObject({ code: 2 });
+    expect(terraform.rehearsal.placements()).toEqual(before);
   });
 
   it("are destroyed, each with the task that it has now", async () => {
