@@ -28,14 +28,8 @@ describe.each([THIRD_RELEASE, LAST_RELEASE])(
     });
 
     it("is taken over: every machine, task, password and order stays", async () => {
-      const before = await cluster.identities();
-      expect(before.machines).toHaveLength(5);
-      expect(before.tasks).toHaveProperty("own-1");
+      await cluster.expectTakenOver(SHAPE, 5);
 
-      await cluster.upgrade(SHAPE);
-
-      await cluster.expectOldLauncherGone();
-      expect(await cluster.identities()).toEqual(before);
       expect(await customer.orders()).toBe(1);
     });
 

@@ -51,6 +51,18 @@ export class ReleasedCluster {
     expectSuccess(await this.project.cdktfMesos(["deploy", "--auto-approve"], { env }));
   }
 
+  /** Upgrades a cluster with so many machines, and expects every machine, task and password to stay. */
+  public async expectTakenOver(env: Record<string, string>, machines: number): Promise<void> {
+    const before = await this.identities();
+    expect(before.machines).toHaveLength(machines);
+    expect(before.tasks).toHaveProperty("own-1");
+
+    await this.upgrade(env);
+
+    await this.expectOldLauncherGone();
+    expect(await this.identities()).toEqual(before);
+  }
+
   /** Deploys both stacks, and returns the output. */
   public deploy(env: Record<string, string>): Promise<string> {
     return this.mustSucceed("deploy", STACKS, env);

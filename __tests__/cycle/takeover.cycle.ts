@@ -51,14 +51,8 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
   });
 
   it("is taken over: every machine, task and password stays", async () => {
-    const before = await cluster.identities();
-    expect(before.machines).toHaveLength(5);
-    expect(before.tasks).toHaveProperty("own-1");
+    await cluster.expectTakenOver(SHAPE, 5);
 
-    await cluster.upgrade(SHAPE);
-
-    await cluster.expectOldLauncherGone();
-    expect(await cluster.identities()).toEqual(before);
     // what a later release corrects applies to the next start
     expect(await healthCheck("carts")).toMatchObject({ timeout_seconds: 15, grace_period_seconds: 600 });
   });

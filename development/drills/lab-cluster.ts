@@ -209,14 +209,14 @@ export function runScript(machine: LabMachine, script: string, ...args: string[]
   return mustSucceed(machine, "bash", "-c", script, "bash", ...args);
 }
 
-/** The command that connects to a name or an address, and gives up after 10 s. */
-export function connectToHost(host: string, port: number | undefined): string[] {
-  return ["timeout", "10", "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", host, String(port)];
+/** The command that connects to a name or an address, and gives up after some seconds. */
+export function connectToHost(host: string, port: number | undefined, seconds: number): string[] {
+  return ["timeout", String(seconds), "bash", "-c", 'exec 3<>"/dev/tcp/$1/$2"', "bash", host, String(port)];
 }
 
-/** The same for a service. */
+/** The same for a service, with 10 seconds. */
 export function connectCommand(service: string, port: number | undefined): string[] {
-  return connectToHost(`${service}.${TASK_DOMAIN}`, port);
+  return connectToHost(`${service}.${TASK_DOMAIN}`, port, 10);
 }
 
 /** Runs a command in the container of a task. */

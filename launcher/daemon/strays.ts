@@ -5,7 +5,7 @@ import type { Task } from "../model/view";
 
 export interface StrayFacts {
   readonly removals: Removals;
-  /** What this host has by that name now. */
+  /** Whether this host now has a service or a job of that name. */
   kindOf(name: string): "service" | "job" | undefined;
   /** Time since a framework lost its connection, or 0 if it has one. */
   aloneSec(framework: string): number;

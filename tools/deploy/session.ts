@@ -21,7 +21,7 @@ export interface SessionOptions extends TerraformOptions {
   readonly verbose?: boolean;
 }
 
-/** What a command adds to its options. */
+/** Options that the command sets, not the user. */
 interface OwnOptions {
   /** Whether it takes the names of stacks that have left the program. */
   readonly takesRemoved?: boolean;

@@ -1,4 +1,4 @@
-/** What the runner needs for bash 3.2, which macOS has: it overlooks failures that newer versions report. */
+/** Workarounds for the bash 3.2 of macOS, which overlooks failures that newer versions report. */
 import { spawnSync } from "node:child_process";
 
 const SIMPLY_QUOTED = String.raw`\\[^]|\$'(?:\\[^]|[^'\\])*'|'[^']*'`;

@@ -1,5 +1,5 @@
 /**
- * What we keep of stacks that may leave the program: a record of each, which also outlives a `cdktf synth`, and the folder of one
+ * A stack may leave the program, so we keep a record of each, which also outlives a `cdktf synth`, and the folder of one
  * that has left, so that it can still be destroyed.
  */
 import * as fs from "node:fs";

@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import type { Disk } from "../../../launcher/system/ports";
 import { MemoryFiles } from "./memory-files";
 
-/** What a path led to before a change: a text, a folder or nothing. */
+/** The content of a path before a change: a text, a folder or nothing. */
 type Entry = string | typeof FOLDER | undefined;
 const FOLDER = Symbol("folder");
 
@@ -15,7 +15,7 @@ export class VolatileDisk extends MemoryFiles implements Disk {
   /** Of the files that were not flushed, how many characters are safe. */
   private readonly safeLengths = new Map<string, number>();
 
-  /** What a test puts here is safe. */
+  /** Files that a test puts here survive a loss of power. */
   public override put(path: string, text: string): void {
     super.put(path, text);
     this.safeLengths.delete(path);

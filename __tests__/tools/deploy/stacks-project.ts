@@ -84,7 +84,7 @@ export class StacksProject {
     return existsSync(this.path(name)) ? readFileSync(this.path(name), "utf8") : "";
   }
 
-  /** What was created and destroyed since the last call. */
+  /** The resources that were created and destroyed since the last call. */
   public events(): string[] {
     const lines = this.read("record").split("\n").filter(Boolean);
     rmSync(this.path("record"), { force: true });

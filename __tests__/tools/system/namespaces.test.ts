@@ -9,7 +9,7 @@ const { PATH } = process.env;
 afterEach(() => (process.env.PATH = PATH));
 afterAll(remove);
 
-/** What `unshare` does on Ubuntu 24.04: it gets a user namespace, but no capabilities in it. */
+/** On Ubuntu 24.04, `unshare` gets a user namespace, but no capabilities in it. */
 const RESTRICTED = `case $* in *--map-root-user* | *--mount*) echo 'unshare: write failed /proc/self/uid_map: Operation not permitted' >&2; exit 1 ;; esac`;
 
 function check(setting: string, unshare: string): () => void {

@@ -207,7 +207,7 @@ async function restartWeave(cluster: LabCluster): Promise<void> {
 
 /** Machines on AWS reach each other without Weave, and so have no neighbour on it. */
 async function reachesByBridge(from: LabMachine, to: LabMachine, port: number): Promise<void> {
-  await within(30, `${to.address}:${port}`, () => mustSucceed(from, ...connectToHost(to.address, port)));
+  await within(30, `${to.address}:${port}`, () => mustSucceed(from, ...connectToHost(to.address, port, 5)));
   const known = await mustSucceed(from, "ip", "neighbour", "show", to.address, "dev", "weave");
   const bridge = (await mustSucceed(to, "cat", "/sys/class/net/weave/address")).trim();
   if (known !== "" && !known.includes(bridge))

@@ -13,7 +13,7 @@ import type { Task, Tasks } from "./tasks";
 export interface Comparison {
   /** Whether tasks get another definition than they have. */
   readonly differs: "yes" | "maybe" | "no";
-  /** What changes, or why that is not known. */
+  /** The changes, or the reason why they are not known. */
   readonly reasons: readonly string[];
   /** Number of replicas before the deploy, if it is known. */
   readonly replicas?: number;

@@ -3,7 +3,7 @@ import { UNKNOWN } from "./definitions";
 import { isPlainText } from "./plain-text";
 import type { Settings } from "./settings";
 
-/** What is known about the values that must not be shown. */
+/** The facts that decide which values must be hidden. */
 export interface Discretion {
   /** The values that Terraform calls sensitive, before and after the deploy. */
   readonly sensitive: readonly string[];

@@ -24,7 +24,7 @@ export interface Surroundings {
   readonly clusters: readonly ClusterSummary[];
 }
 
-/** What a plan does to a service. */
+/** The effect of a plan on a service. */
 export interface ServiceChange {
   readonly item: ServiceItem;
   /** The definition of its tasks that end, or may end, as far as that is known; undefined if none does. */
@@ -33,9 +33,9 @@ export interface ServiceChange {
 
 interface Effect {
   readonly action: ServiceAction;
-  /** What changes. */
+  /** The changes that cause it. */
   readonly reasons: readonly string[];
-  /** What that means for its tasks. */
+  /** The consequence for its tasks, like "rolling". */
   readonly outcome?: string;
   readonly hasDowntime?: boolean;
   /** Of `scale`: whether there will be more replicas. */
@@ -129,7 +129,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
     : withState(service, tasks, images);
   const effect = update(service, comparison, arrival(declaration, teardown));
   if (!declaration?.isPaused) return effect;
-  const reasons = effect.action === "check" ? [] : effect.reasons;
+  const reasons = changesIn(effect);
   return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
 }
 
@@ -213,8 +213,12 @@ function outageOf({ name, resource, old }: Task, { clusters, volumes }: Surround
 
 function withOutage(own: Effect | undefined, outcome: string | undefined): Effect | undefined {
   if (outcome === undefined || own?.action === "start") return own;
-  const reasons = own === undefined || own.action === "check" ? [] : own.reasons;
-  return { action: "restart", reasons, outcome, hasDowntime: true };
+  return { action: "restart", reasons: changesIn(own), outcome, hasDowntime: true };
+}
+
+/** The reasons to keep when another effect replaces this one. Those of a check name no change. */
+function changesIn(effect: Effect | undefined): readonly string[] {
+  return effect === undefined || effect.action === "check" ? [] : effect.reasons;
 }
 
 /** Adds the services that the launcher restarts each time another one has started: those with `restartAfter` in a link. */
@@ -241,10 +245,7 @@ function addFollowers(effects: Effects, tasks: Tasks): void {
 }
 
 function following(own: Effect | undefined, leader: string, isCertain: boolean): Effect {
-  const reasons = new Set([
-    ...(own === undefined || own.action === "check" ? [] : own.reasons),
-    `follows ${leader}`,
-  ]);
+  const reasons = new Set([...changesIn(own), `follows ${leader}`]);
   return {
     action: isCertain || own?.action === "restart" ? "restart" : "may-restart",
     reasons: [...reasons],

@@ -42,7 +42,7 @@ export interface Tasks {
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
   readonly leaving: readonly Leaving[];
-  /** What the masters of a cluster have now; undefined if that is not known. */
+  /** The services and jobs on the masters of a cluster; undefined if they are not known. */
   readonly declaredOn: (cluster: string | undefined) => Declarations | undefined;
   /** The sensitive values in definitions and routes, before and after the deploy. */
   readonly sensitive: readonly string[];

@@ -8,7 +8,7 @@ const SCRIPT = "bin/fetch-secrets";
 /** A secret in the definition of a task, which is JSON inside the stack's JSON. */
 const REFERENCE = /\\"type\\":\\"REFERENCE\\"/;
 
-/** What people are told about a stack that has such secrets. */
+/** The notice for a stack that has such secrets. */
 export const MADE_UP_SECRETS =
   'a rehearsal reads nothing from AWS, so the secrets that AWS stores have the value "only-for-a-rehearsal"';
 

@@ -5,7 +5,7 @@ import type { ServiceItem } from "../../../../tools/deploy/summary/summary";
 import type { Task } from "../../../launcher/simulation/mesos/task";
 import { PASSWORD, type Step } from "./play";
 
-/** What can happen to the tasks of a service. */
+/** The possible outcomes for the tasks of a service. */
 export type Fate = "start" | "restart" | "scale" | "stop" | "nothing";
 
 /** The fates that make each action true. */

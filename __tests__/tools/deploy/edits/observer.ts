@@ -18,7 +18,7 @@ export interface Snapshot {
   readonly folders: ReadonlySet<string>;
 }
 
-/** What has happened between two snapshots. */
+/** The changes between two snapshots. */
 export interface Events {
   /** For each service that has begun to serve when none of its tasks did: the services that served at that time. */
   readonly returns: Map<string, ReadonlySet<string>>;

@@ -21,7 +21,7 @@ export interface PlanOptions {
 export interface TestPlan {
   readonly plan: Plan;
   readonly template: Template;
-  /** What the masters have answered, if they were asked. */
+  /** The answers of the masters, if they were asked. */
   readonly answers?: Answers;
 }
 
