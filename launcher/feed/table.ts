@@ -1,0 +1,23 @@
+/**
+ * The feed is a set of tables, each with rows of JSON by a key. Agents and launchers may be of different releases, so a table's rows only
+ * get additions that older readers can ignore. Anything else needs a new table.
+ */
+
+/** The name of a table, with the type of its rows. */
+export type Table<Row> = string & { readonly row?: Row };
+
+export type Rows<Row> = ReadonlyMap<string, Row>;
+
+/** One version of all tables. */
+export class Tables {
+  constructor(private readonly all: ReadonlyMap<string, Rows<unknown>> = new Map()) {}
+
+  /** The same object for as long as the table does not change, and so is each row. Undefined if no launcher has sent it yet. */
+  public get<Row>(table: Table<Row>): Rows<Row> | undefined {
+    return this.all.get(table) as Rows<Row> | undefined;
+  }
+
+  public with<Row>(table: Table<Row>, rows: Rows<Row>): Tables {
+    return new Tables(new Map(this.all).set(table, rows));
+  }
+}
