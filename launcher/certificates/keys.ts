@@ -1,0 +1,71 @@
+/**
+ * The keys of routes. All machines derive the same ones from the router's secret, so only certificates travel, and those are public.
+ * Machines of other releases must get the same bytes.
+ */
+import { createECDH, createHash } from "crypto";
+import { idOf } from "../routes/router";
+
+/** The router's settings on which the keys depend. Another authority gets other keys, so no certificate of a test server stays in use. */
+export interface KeySettings {
+  readonly acmeServer?: string;
+  readonly keyVersion?: string;
+}
+
+export interface Keys {
+  /** The private key of all ordered certificates, in PEM. */
+  readonly privateKey: string;
+  /** Its public key, in PEM. */
+  readonly publicKey: string;
+  /** The id of that key in the store. */
+  readonly keyId: string;
+  /** The private key of the account at the authority, in PEM. */
+  readonly accountKey: string;
+  /** Follows the token in the answer to a challenge: https://www.rfc-editor.org/rfc/rfc8555#section-8.1 */
+  readonly thumbprint: string;
+}
+
+/** The DER around a private key (RFC 5915) and before a public key (RFC 5480) of P-256, in hex. */
+const BEFORE_PRIVATE = "30770201010420";
+const AFTER_PRIVATE = "a00a06082a8648ce3d030107a144034200";
+const BEFORE_PUBLIC = "3059301306072a8648ce3d020106082a8648ce3d030107034200";
+
+/** @param secret the router's secret, without the line break of its file */
+export function deriveKeys(secret: string, { acmeServer, keyVersion }: KeySettings): Keys {
+  // As jq writes it, which also escapes DEL.
+  const version = JSON.stringify([acmeServer, keyVersion]).replace(/\x7f/g, "\\u007f");
+  const routes = keyPair(`routes:${version}:${secret}\n`);
+  const account = keyPair(`account:${version}:${secret}\n`);
+  const publicKey = pem("PUBLIC KEY", BEFORE_PUBLIC + routes.point.toString("hex"));
+  const [x, y] = [account.point.subarray(1, 33), account.point.subarray(33)].map(base64Url);
+  return {
+    privateKey: routes.privateKey,
+    publicKey,
+    keyId: idOf(secret, publicKey.trimEnd()),
+    accountKey: account.privateKey,
+    thumbprint: base64Url(sha256(JSON.stringify({ crv: "P-256", kty: "EC", x, y }))),
+  };
+}
+
+function keyPair(seed: string): { privateKey: string; point: Buffer } {
+  // A number that begins with a zero byte is always below the order of the curve.
+  const scalar = sha256(seed).fill(0, 0, 1);
+  const curve = createECDH("prime256v1");
+  curve.setPrivateKey(scalar);
+  const point = curve.getPublicKey();
+  const der = BEFORE_PRIVATE + scalar.toString("hex") + AFTER_PRIVATE + point.toString("hex");
+  return { privateKey: pem("EC PRIVATE KEY", der), point };
+}
+
+function pem(label: string, hex: string): string {
+  const text = Buffer.from(hex, "hex").toString("base64");
+  return `-----BEGIN ${label}-----\n${text.replace(/.{1,64}/g, "$&\n")}-----END ${label}-----\n`;
+}
+
+function sha256(text: string): Buffer {
+  return createHash("sha256").update(text).digest();
+}
+
+/** Node 12 lacks this encoding. */
+function base64Url(bytes: Buffer): string {
+  return bytes.toString("base64").replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+}
