@@ -5,6 +5,7 @@ import type { UserDataFile } from "../../stacks/user-data";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { NamespaceMode } from "../aws/account/namespace";
 import { authorize, HOMES } from "./authorized-keys";
+import { FEED_PORT, forwardFeed } from "./feed-port";
 import { Machine } from "./machine";
 import type { Cluster } from "./mesos/cluster";
 import type { Clusters, Membership } from "./mesos/clusters";
@@ -81,11 +82,12 @@ export class Instance implements CloudMachine {
   public static async launch(options: InstanceOptions): Promise<Instance> {
     const { directory, id, mode, clusters, files, address } = options;
     const folder = path.join(directory, id);
-    const isMaster = nodeSettings(files ?? [])?.role === "master";
+    const role = nodeSettings(files ?? [])?.role;
     const ports = [
       ...API_PORTS,
       ...(clusters.connected ? [DNS_PORT] : []),
-      ...(isMaster ? [ROUTER_PORT] : []),
+      ...(role === "master" ? [ROUTER_PORT] : []),
+      ...(role === "agent" ? [FEED_PORT] : []),
     ];
     const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports });
     try {
@@ -108,6 +110,7 @@ export class Instance implements CloudMachine {
     if (fromUserData !== undefined) standInForNode(machine);
     const membership = clusters.join(machine, settings, !isOwnHost);
     if (settings?.role === "agent") await connect(machine, membership.cluster);
+    forwardFeed(machine, membership.cluster);
     const router = addNode(machine, membership.cluster, fromUserData?.role);
     const standIns = StandIns.install(machine, {
       systemctl: systemctl(supervisor),

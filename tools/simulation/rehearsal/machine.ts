@@ -90,7 +90,7 @@ export class Machine {
   public readonly address: string;
   private readonly listeners: net.Server[] = [];
   private readonly commands = new Set<MachineCommand>();
-  private relay?: Relay;
+  private relay?: Promise<Relay>;
   private poweredOff = false;
 
   /**
@@ -169,14 +169,13 @@ export class Machine {
   }
 
   /**
-   * Starts a process that relays connections into and out of its network until its power is cut.
+   * The process that relays connections into its network, from the first call until its power is cut.
    *
    * @throws Error with that process's output, when it does not get ready
    */
-  public async openNetwork(): Promise<Relay> {
+  public openNetwork(): Promise<Relay> {
     const { directory, mode } = this.options;
-    this.relay = await Relay.start({ pid: this.holder.pid, mode, directory });
-    return this.relay;
+    return (this.relay ??= Relay.start({ pid: this.holder.pid, mode, directory }));
   }
 
   /**
@@ -230,7 +229,7 @@ export class Machine {
   public async cutPower(): Promise<void> {
     this.poweredOff = true;
     for (const listener of this.listeners) listener.close();
-    await this.relay?.close();
+    await (await this.relay?.catch(() => undefined))?.close();
     await this.holder.end();
     await Promise.allSettled([...this.commands].map((command) => command.exited));
   }

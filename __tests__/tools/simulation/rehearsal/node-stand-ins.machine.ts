@@ -11,6 +11,7 @@ import { bootTestMachine } from "./support";
 const BIN = "/opt/cdktf-mesos/bin";
 const HANDED = "/home/ubuntu/.cdktf-mesos/join.env";
 const LOGIN = "/etc/cdktf-mesos/secrets/curl";
+const WEAVE = "/etc/cdktf-mesos/secrets/weave";
 const JOINED = "/etc/cdktf-mesos/secrets/joined";
 const SECRET = "0123456789abcdef".repeat(4);
 /** Names of what an agent is handed. */
@@ -50,7 +51,7 @@ describe("the stand-ins for a node's programs", () => {
     expect(await bash(`cd ${BIN}; echo *; cloud-init status --wait`)).toEqual({
       code: 0,
       stdout:
-        "cluster-status hold-reboots join-node kept-logs node-status reboot-status receive-files\nstatus: done\n",
+        "await-rules cluster-status hold-reboots join-node kept-logs node-status reboot-status receive-files\nstatus: done\n",
       stderr: "",
     });
     expect(await bash("cloud-init clean")).toMatchObject({ code: 1 });
@@ -72,18 +73,20 @@ describe("the stand-ins for a node's programs", () => {
     });
   });
 
-  it("keep nothing of what was handed over but its checksum, and what Mesos' API asks for", async () => {
+  it("keep nothing of what was handed over but its checksum, and what Mesos' API and the feed ask for", async () => {
     await play("agent");
     const options = [`REGISTRY_AUTH_JSON="${AUTH}"`, `TLS_AUTHORITY_KEY="${SECRET}"`];
     const handed = [...lines("agent"), ...options];
     await join(handed);
 
     const { stdout } = await bash(
-      `ls ${HANDED}; grep -rlE '${SECRET}|${AUTH}' /etc /home /opt /root /run /tmp /var; cat ${LOGIN} ${JOINED}`,
+      `ls ${HANDED}; grep -rlE '${SECRET}|${AUTH}' /etc /home /opt /root /run /tmp /var | sort; cat ${WEAVE} ${LOGIN} ${JOINED}`,
     );
     const { stdout: checksum } = await machine.run(["sha256sum"], { input: `${handed.join("\n")}\n` });
     const login = `user = "operator:${SECRET}"\n`;
-    expect(stdout).toBe(`${LOGIN}\n${login}${checksum.replace("  -", "")}`);
+    expect(stdout).toBe(
+      `${LOGIN}\n${WEAVE}\nWEAVE_PASSWORD="${SECRET}"\n${login}${checksum.replace("  -", "")}`,
+    );
   });
 
   it.each<[string, NodeRole, (given: string[]) => string[], string]>([

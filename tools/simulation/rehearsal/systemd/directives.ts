@@ -37,11 +37,14 @@ const SANDBOX = [
   "ProtectKernelModules",
   "ProtectKernelTunables",
   "ProtectSystem",
+  "ReadWritePaths",
   "RestrictAddressFamilies",
   "RestrictNamespaces",
   "RestrictRealtime",
   "RestrictSUIDSGID",
   "SystemCallArchitectures",
+  "SystemCallErrorNumber",
+  "SystemCallFilter",
 ] as const;
 
 /** Every directive that the rehearsal knows, by section. Any other is refused, while the real systemd only warns. */
@@ -52,6 +55,8 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     After: accepted,
     Before: accepted,
     PartOf: accepted,
+    // a node gets such a unit only when it has joined
+    ConditionPathExists: ({ value }) => void oneOf(value, ["/etc/cdktf-mesos/secrets/joined"]),
     Wants: list("wants"),
     Requires: list("requires"),
     StartLimitIntervalSec: seconds("startLimitIntervalSec"),
@@ -69,7 +74,8 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     EnvironmentFile: environmentFile,
     WorkingDirectory: ({ definition, value, expand }) => void (definition.workingDirectory = expand(value)),
     RuntimeDirectory: ({ definition, value, expand }) =>
-      void (definition.runtimeDirectory = `/run/${expand(value)}`),
+      void (definition.runtimeDirectories = splitWords(value).map((name) => `/run/${expand(name)}`)),
+    RuntimeDirectoryPreserve: ({ value }) => void oneOf(value, ["yes"]),
     RuntimeDirectoryMode: ({ value }) => void oneOf(value, ["0700"]),
     User: ({ value }) => void oneOf(value, ["root"]),
     Group: ({ value }) => void oneOf(value, ["root"]),
@@ -90,6 +96,7 @@ export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, Directi
     SyslogIdentifier: accepted,
     ...Object.fromEntries(SANDBOX.map((name) => [name, accepted])),
     LimitNOFILE: accepted,
+    MemoryMax: accepted,
     TasksMax: accepted,
     Delegate: accepted,
     OOMScoreAdjust: accepted,

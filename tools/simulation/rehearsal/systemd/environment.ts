@@ -11,11 +11,12 @@ import { ServiceDefinition } from "./service-definition";
  * @throws Error when a required file is missing
  */
 export function serviceEnvironment(definition: ServiceDefinition, root: string): Record<string, string> {
-  const { environment, runtimeDirectory } = definition;
+  const { environment, runtimeDirectories } = definition;
   const env = { ...environment };
-  if (runtimeDirectory !== undefined) {
-    fs.mkdirSync(hostPath(root, runtimeDirectory), { recursive: true, mode: 0o700 });
-    env.RUNTIME_DIRECTORY = runtimeDirectory;
+  if (runtimeDirectories !== undefined) {
+    for (const folder of runtimeDirectories)
+      fs.mkdirSync(hostPath(root, folder), { recursive: true, mode: 0o700 });
+    env.RUNTIME_DIRECTORY = runtimeDirectories.join(":");
   }
   for (const { path, optional } of definition.environmentFiles) {
     const file = hostPath(root, path);

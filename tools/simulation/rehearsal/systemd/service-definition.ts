@@ -32,8 +32,8 @@ export interface ServiceDefinition {
   environment: Record<string, string>;
   environmentFiles: EnvironmentFile[];
   workingDirectory: string;
-  /** Folder in `/run` that is made for it. */
-  runtimeDirectory?: string;
+  /** Folders in `/run` that are made for it. */
+  runtimeDirectories?: string[];
   restart: RestartPolicy;
   /** Seconds. */
   restartSec: number;

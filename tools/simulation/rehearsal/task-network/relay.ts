@@ -45,7 +45,7 @@ export class Relay {
     let complained = "";
     child.stderr?.on("data", (chunk: Buffer) => (complained += chunk.toString()));
     const ready = await Promise.race([once(child, "message"), once(child, "close")]);
-    if (ready[0] === "ready") return new Relay(child, folder, socket);
+    if (ready[0] === "ready") return new Relay(child, socket);
     throw new Error(
       `rehearsal: no connection into a machine's network, got ${JSON.stringify(complained.trim())}`,
     );
@@ -53,7 +53,6 @@ export class Relay {
 
   private constructor(
     private readonly child: ChildProcess,
-    private readonly folder: string,
     /** Path of its socket for connections from outside, in the folder of all machines. */
     public readonly socket: string,
   ) {}
@@ -75,8 +74,7 @@ export class Relay {
 
   /** Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. */
   public connect(address: string, port: number, protocol = "tcp"): net.Socket {
-    // a relative path is shorter
-    const socket = net.connect(path.relative(process.cwd(), path.join(this.folder, this.socket)));
+    const socket = net.connect(`/proc/${this.child.pid}/cwd/${this.socket}`);
     socket.write(`${address} ${port} ${protocol}\n`);
     return socket;
   }
