@@ -1,0 +1,44 @@
+import { dirname } from "path";
+import type { Host, Mesos } from "../system/ports";
+
+/** The machine that orders all reboots. So no election can give two machines a turn at once, and nobody reboots while it is down. */
+export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" | "log"> {
+  readonly mesos: Pick<Mesos, "read">;
+  readonly paths: RebootPaths;
+  /** When a file was last changed, in seconds since 1970; undefined if there is none. */
+  changedAt(path: string): number | undefined;
+}
+
+/** Deploys, launchers and the scripts of earlier releases use the same files, so their formats must stay. */
+export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "routerSettings" | "units"> {
+  /** A deploy writes `AGENTS MASTERS HOURS [TIME_ZONE]` here, or removes the file to turn reboots off. */
+  readonly plan: string;
+  /** `STEP ADDRESS BOOT NAME` of the machine that has its turn. The time of the file is when that step began. */
+  readonly turn: string;
+  /** A folder with a file for each address, which has the time and the outcome of its last turn. */
+  readonly tried: string;
+  /** Why machines that need a reboot have not got it, as a sentence. */
+  readonly waits: string;
+  /** `renew` has it touched before each machine. */
+  readonly held: string;
+  readonly settings: string;
+  readonly timeZones: string;
+  /** The script that runs one check of the cluster. */
+  readonly check: string;
+}
+
+/** @param system as for `pathsOf` */
+export function rebootPaths(paths: Host["paths"], system = ""): RebootPaths {
+  const records = dirname(paths.rebootTurn);
+  return {
+    ...paths,
+    plan: `${system}/etc/cdktf-mesos/reboots`,
+    turn: paths.rebootTurn,
+    tried: `${records}/tried`,
+    waits: `${records}/waits`,
+    held: `${records}/held`,
+    settings: `${system}/etc/cdktf-mesos/node.env`,
+    timeZones: `${system}/usr/share/zoneinfo`,
+    check: `${system}/opt/cdktf-mesos/bin/cluster-check`,
+  };
+}

@@ -1,0 +1,57 @@
+/**
+ * The bundle for reboots begins here: `node reboots.js [step|status|hold]`. It comes with a master's own files, because a cluster without
+ * tasks has no launcher.
+ */
+import { statSync } from "fs";
+import { pathsOf } from "../model/paths";
+import { durableFiles } from "../system/durable-files";
+import { nodeClock } from "../system/node-clock";
+import { nodeDisk } from "../system/node-disk";
+import { nodeMesos } from "../system/node-mesos";
+import { nodeProcesses } from "../system/node-processes";
+import { hold, status, step } from "./commands";
+import { type FirstMaster, rebootPaths } from "./first-master";
+
+function changedAt(path: string): number | undefined {
+  try {
+    return statSync(path).mtimeMs / 1000;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
+function thisMaster(): FirstMaster {
+  // Tests keep the files of the system in a folder of their own.
+  const system = process.env.CDKTF_MESOS_SYSTEM_FOLDER;
+  const paths = pathsOf(__dirname, system);
+  const files = durableFiles(nodeDisk, paths);
+  return {
+    files,
+    changedAt,
+    paths: rebootPaths(paths, system),
+    clock: nodeClock,
+    processes: nodeProcesses,
+    mesos: nodeMesos({ files, paths, address: "" }),
+    log: (line) => void process.stderr.write(`${line}\n`),
+  };
+}
+
+async function main(name = "step"): Promise<number> {
+  const command = new Map(Object.entries({ step, status, hold })).get(name);
+  if (command === undefined) {
+    process.stderr.write("usage: order-reboots [step|status|hold]\n");
+    return 2;
+  }
+  const { line = "", code = 0 } = await command(thisMaster());
+  if (line !== "") process.stdout.write(`${line}\n`);
+  return code;
+}
+
+main(process.argv[2]).then(
+  (code) => (process.exitCode = code),
+  (error: unknown) => {
+    process.stderr.write(`${(error as Error).stack ?? String(error)}\n`);
+    process.exitCode = 1;
+  },
+);

@@ -1,0 +1,64 @@
+/** The other programs that reboots need. The installed launcher may be of any release, so only its commands are used. */
+import type { ReplicaStatus } from "../commands/reports/status";
+import { parseJson } from "../model/definition";
+import type { FirstMaster } from "./first-master";
+import { readMasters } from "./records";
+
+/** The folder of the launcher's commands; undefined if the cluster has no tasks. Launchers of all releases leave it in this unit. */
+function launcherCommands({ files, paths }: FirstMaster): string | undefined {
+  return /^ExecStart=(\/.*\/bin)\/run-task /m.exec(
+    files.read(`${paths.units}/mesos-task@.service`) ?? "",
+  )?.[1];
+}
+
+/** Runs a command of the launcher for a machine, if that is an agent and the cluster has tasks. False if it fails. */
+export async function runForAgent(
+  host: FirstMaster,
+  command: "relieve-agent" | "reuse-agent",
+  address: string,
+): Promise<boolean> {
+  const folder = launcherCommands(host);
+  if (folder === undefined || readMasters(host).includes(address)) return true;
+  return new Promise((done) => {
+    host.processes.start(
+      `${folder}/${command}`,
+      [address],
+      {},
+      { line: host.log, ended: (code) => done(code === 0) },
+    );
+  });
+}
+
+/** The replicas of all services; undefined if no master leads. */
+export async function listReplicas(host: FirstMaster): Promise<ReplicaStatus[] | undefined> {
+  const folder = launcherCommands(host);
+  if (folder === undefined) return [];
+  const { code, stdout } = await host.processes.run(`${folder}/status`, ["--must-answer"]);
+  return code === 0 ? parseJson(stdout) : undefined;
+}
+
+/** Runs `cluster-check`, which has the checks that a deploy also waits for. */
+export async function checkCluster(
+  { processes, paths }: FirstMaster,
+  check: "masters" | "agents" | "mesh" | "zookeeper" | "gone",
+  ...args: readonly (string | number | boolean)[]
+): Promise<{ readonly holds: boolean; readonly details: string }> {
+  const { code, stdout, stderr } = await processes.run(paths.check, [check, ...args.map(String)]);
+  return { holds: code === 0, details: `${stdout}${stderr}`.trim() };
+}
+
+/**
+ * The time of day in a zone, or on this machine, such as `21:59:30`. `date` uses the system's tzdata; Node's own copy can be years old.
+ *
+ * @returns undefined for a zone that this machine lacks: `date` would take UTC for it, which may be the middle of the day
+ */
+export async function timeOfDay(host: FirstMaster, zone: string | undefined): Promise<string | undefined> {
+  if (zone !== undefined && zone !== "UTC" && !host.files.exists(`${host.paths.timeZones}/${zone}`))
+    return undefined;
+  const args = [`--date=@${Math.floor(host.clock.now())}`, "+%T"];
+  const { code, stdout } = await host.processes.run("date", args, {
+    environment: zone === undefined ? {} : { TZ: zone },
+  });
+  if (code !== 0) throw new Error(`date has exited with ${code}`);
+  return stdout.trim();
+}

@@ -1,0 +1,66 @@
+/** The first master's settings and its records of reboots, which outlast its own reboot. Only this machine's clock counts. */
+import { dirname } from "path";
+import type { FirstMaster } from "./first-master";
+import { zoneOfRegion } from "./hours";
+import type { Boot, Turn } from "./turn-rules";
+
+/** The machines that the cluster must have, and when they may reboot. */
+export interface Plan {
+  readonly agents: number;
+  /** Whether AWS adds and removes agents. `agents` is then their least number. */
+  readonly isElastic: boolean;
+  readonly masters: number;
+  /** Such as `22:00-04:00`. */
+  readonly hours: string;
+  /** Undefined for the time zone of this machine. */
+  readonly zone?: string;
+}
+
+/** Undefined if reboots are turned off. */
+export function readPlan(host: FirstMaster): Plan | undefined {
+  const [agents = "", masters, hours, zone] = readLine(host, host.paths.plan).split(" ");
+  if (hours === undefined) return undefined;
+  return {
+    agents: parseInt(agents, 10),
+    isElastic: agents.endsWith("+"),
+    masters: Number(masters),
+    hours,
+    zone: zone ?? zoneOfRegion(setting(host, host.paths.facts, "NODE_ZONE")),
+  };
+}
+
+/** The addresses of all masters. */
+export function readMasters(host: FirstMaster): string[] {
+  return setting(host, host.paths.settings, "MASTERS").split(" ");
+}
+
+/** Undefined if no machine has its turn. */
+export function readTurn(host: FirstMaster): Turn | undefined {
+  // In this order, because another process may end the turn between the two.
+  const ageSec = ageOf(host, host.paths.turn);
+  const [step, address, boot = "", name = ""] = readLine(host, host.paths.turn).split(" ");
+  return address === undefined ? undefined : { step: step as Turn["step"], address, boot, name, ageSec };
+}
+
+export function writeTurn(host: FirstMaster, step: Turn["step"], { address, boot, name }: Boot): void {
+  writeLine(host, host.paths.turn, `${step} ${address} ${boot} ${name}`);
+}
+
+/** The seconds since a file was changed; infinite if there is none. */
+export function ageOf(host: FirstMaster, path: string): number {
+  return host.clock.now() - (host.changedAt(path) ?? -Infinity);
+}
+
+/** Empty if there is no such file. */
+export function readLine({ files }: FirstMaster, path: string): string {
+  return files.read(path)?.trim() ?? "";
+}
+
+export function writeLine({ files }: FirstMaster, path: string, line: string): void {
+  files.makeFolder(dirname(path), 0o755);
+  files.write(path, `${line}\n`, 0o644);
+}
+
+function setting({ files }: FirstMaster, path: string, name: string): string {
+  return new RegExp(`^${name}="(.*)"$`, "m").exec(files.read(path) ?? "")?.[1] ?? "";
+}
