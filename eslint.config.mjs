@@ -138,12 +138,12 @@ const machineImports = [
 
 const launcher = [
   {
-    files: ["launcher/**/*.ts"],
+    files: ["{launcher,agent}/**/*.ts"],
     rules: launcherImports(),
   },
   {
-    files: ["launcher/**/*.ts"],
-    ignores: ["launcher/system/**", "launcher/main.ts", "launcher/commands/*/index.ts"],
+    files: ["{launcher,agent}/**/*.ts"],
+    ignores: ["*/system/**", "**/main.ts", "agent/*/index.ts", "launcher/commands/*/index.ts"],
     rules: {
       ...launcherImports(...machineImports),
       "no-restricted-globals": [
@@ -185,7 +185,7 @@ export default tseslint.config(
   ...Object.keys(LAYERS).flatMap(layers),
   ...launcher,
   {
-    files: ["{lib,launcher,tools,development}/**/*.{ts,js,mjs}"],
+    files: ["{lib,launcher,agent,tools,development}/**/*.{ts,js,mjs}"],
     plugins: { local: { rules: { "no-import-cycle": noImportCycle } } },
     rules: { "local/no-import-cycle": "error" },
   },
@@ -224,9 +224,9 @@ export default tseslint.config(
       "no-restricted-syntax": [
         "error",
         {
-          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(lib|launcher)(\x2f|$)/]`,
+          selector: String.raw`ImportDeclaration[importKind="value"][source.value=/^(\.\.\x2f)+(lib|launcher|agent)(\x2f|$)/]`,
           message:
-            "the tools are published without lib and launcher, so they may import only types from them",
+            "the tools are published without lib, launcher and agent, so they may import only types from them",
         },
       ],
     },

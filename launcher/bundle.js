@@ -1,6 +1,6 @@
 // @ts-check
-// Builds the launcher into one file: `node launcher/bundle.js FOLDER` writes FOLDER/launcher.js. JavaScript, because every program
-// that synthesizes a cluster from a clone loads it.
+// Builds each program of machines into one file: `node launcher/bundle.js LIB/mesos/launcher` writes the launcher there, and the others
+// to LIB/machine/bundles. JavaScript, because every program that synthesizes a cluster from a clone loads it.
 const { spawnSync } = require("node:child_process");
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
@@ -9,19 +9,21 @@ const { dirname, join, resolve } = require("node:path");
 
 const REPOSITORY = join(__dirname, "..");
 const SCRIPTS = "lib/mesos/launcher";
-/** Everything that the uploaded folder is made from. */
+/** The entry points of the programs beside the launcher, by their names. */
+const PROGRAMS = { agent: "agent/main.ts" };
+/** The files of the library that the programs may import. */
 const SHARED = [
   "task-definitions/definition-format",
   "task-definitions/policy-advice",
   "task-definitions/policy-format",
   "node/ports",
 ].map((file) => `lib/mesos/${file}.ts`);
-const SOURCES = ["launcher", SCRIPTS, ...SHARED, "tsconfig.json"];
+const SOURCES = ["launcher", "agent", SCRIPTS, ...SHARED, "tsconfig.json"];
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
 const KEEP_MS = 24 * 3600 * 1000;
 
 /**
- * The folder that a deploy uploads: the scripts and the bundle. It is built once for each state of the sources.
+ * A folder like `lib` with only the bundles and the launcher's scripts. It is built once for each state of the sources.
  *
  * @returns {string}
  */
@@ -33,9 +35,10 @@ function builtFolder() {
   removeOld(cache);
   const draft = fs.mkdtempSync(`${folder}-`);
   try {
-    fs.cpSync(join(REPOSITORY, SCRIPTS), draft, { recursive: true });
+    const launcher = join(draft, "mesos/launcher");
+    fs.cpSync(join(REPOSITORY, SCRIPTS), launcher, { recursive: true });
     // In a process of its own, because esbuild leaves a thread and a child behind.
-    const { status, stderr } = spawnSync(process.execPath, [__filename, draft], { encoding: "utf8" });
+    const { status, stderr } = spawnSync(process.execPath, [__filename, launcher], { encoding: "utf8" });
     if (status !== 0) throw new Error(`the launcher cannot be built: ${stderr.trim()}`);
     // A file that was saved meanwhile must not be cached under the earlier hash.
     if (sourcesHash() === hash) fs.renameSync(draft, folder);
@@ -95,12 +98,21 @@ function filesOf(path) {
   return names.flatMap((name) => filesOf(`${path}/${name}`));
 }
 
-/** @param {string} folder */
-function bundle(folder) {
+/**
+ * @param {Record<string, string>} entryPoints
+ * @param {string} outdir
+ * @param {boolean} isLean whether to leave out blanks: a group that AWS scales pays for the size of its files
+ */
+function bundle(entryPoints, outdir, isLean) {
   const { metafile } = require("esbuild").buildSync({
     absWorkingDir: REPOSITORY,
-    entryPoints: ["launcher/main.ts"],
-    outfile: resolve(folder, "launcher.js"),
+    entryPoints,
+    outdir,
+    minifyWhitespace: isLean,
+    // Node prints the line of an error.
+    lineLimit: isLean ? 200 : 0,
+    // Then no line looks like a comment of the shell, which some archives leave out.
+    supported: { "template-literal": !isLean },
     bundle: true,
     platform: "node",
     // Ubuntu 22.04 has this version.
@@ -118,7 +130,9 @@ module.exports = { builtFolder };
 
 if (require.main === module) {
   try {
-    bundle(process.argv[2] ?? ".");
+    const folder = resolve(process.argv[2] ?? SCRIPTS);
+    bundle({ launcher: "launcher/main.ts" }, folder, false);
+    bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 
-import { builtFolder } from "../../launcher/bundle";
+import { launcherFolder } from "../../lib/mesos/launcher-folder";
 import { spreadNeeded } from "../../lib/mesos/task-definitions/task-info";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
@@ -44,7 +44,7 @@ describe("an image from a folder", () => {
     masters.forEach((master, index) => {
       const bundle = master.write(
         "launcher/launcher.js",
-        fs.readFileSync(join(builtFolder(), "launcher.js"), "utf8"),
+        fs.readFileSync(join(launcherFolder(), "launcher.js"), "utf8"),
       );
       const start = `CDKTF_MESOS_SYSTEM_FOLDER=${master.directory} exec ${process.execPath} ${bundle}`;
       for (const name of COMMANDS)

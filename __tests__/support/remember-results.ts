@@ -1,10 +1,9 @@
-// Every cluster reads the scripts of machines, packs them, and hashes the launcher's sources: a sixth of the time of a test that
+// Every cluster reads the scripts of machines and packs them: up to a sixth of the time of a test that
 // synthesizes one. No test changes the repository, so each test file does this work once.
 import { join } from "node:path";
 
 type Rootfs = typeof import("../../lib/machine/rootfs");
 type Tar = typeof import("../../lib/machine/tar");
-type LauncherFolder = typeof import("../../lib/mesos/launcher-folder");
 
 const REPOSITORY = join(__dirname, "../../");
 
@@ -33,10 +32,4 @@ jest.mock("../../lib/machine/tar", (): Tar => {
     tarGzip: (files, gzip) =>
       Buffer.from(remembered(known, JSON.stringify([files, gzip?.name]), () => real.tarGzip(files, gzip))),
   };
-});
-
-jest.mock("../../lib/mesos/launcher-folder", (): LauncherFolder => {
-  const real = jest.requireActual<LauncherFolder>("../../lib/mesos/launcher-folder");
-  let folder: string | undefined;
-  return { ...real, launcherFolder: () => (folder ??= real.launcherFolder()) };
 });

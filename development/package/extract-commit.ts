@@ -19,16 +19,18 @@ export const LAST_RELEASE = "77708a9c";
 /** Files of the app in all releases: an update replaces all of them and keeps the states beside them. */
 export const APP = ["lib", "main.ts", "cdktf.json", "package.json", "tsconfig.json"] as const;
 
+/** The folders with the programs of machines, which only later releases have. */
+export const PROGRAMS = ["launcher", "agent"] as const;
+
 /**
  * Writes the app of a release, by default the first one, into a folder, ready for `cdktf`, with the packages of this clone.
  *
  * @throws Error when the commit is not in this clone, as in a shallow one
  */
 export function checkOutRelease(directory: string, release = FIRST_RELEASE): void {
-  // only later commits have it
-  const hasLauncher =
-    spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${release}:launcher`]).status === 0;
-  extractCommit(REPOSITORY, release, hasLauncher ? [...APP, "launcher"] : APP, directory);
+  const exists = (path: string): boolean =>
+    spawnSync("git", ["-C", REPOSITORY, "cat-file", "-e", `${release}:${path}`]).status === 0;
+  extractCommit(REPOSITORY, release, [...APP, ...PROGRAMS.filter(exists)], directory);
   symlinkSync(join(REPOSITORY, "node_modules"), join(directory, "node_modules"));
 }
 

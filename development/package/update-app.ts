@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { APP } from "./extract-commit";
+import { APP, PROGRAMS } from "./extract-commit";
 
 const REPOSITORY = join(__dirname, "../..");
 
@@ -8,7 +8,7 @@ const REPOSITORY = join(__dirname, "../..");
 export function updateApp(directory: string): void {
   const settings = join(directory, "cdktf.json");
   const { context } = readJson(settings);
-  for (const entry of [...APP, "launcher"]) {
+  for (const entry of [...APP, ...PROGRAMS]) {
     rmSync(join(directory, entry), { recursive: true, force: true });
     cpSync(join(REPOSITORY, entry), join(directory, entry), { recursive: true });
   }

@@ -2,6 +2,7 @@
 import type { ClusterEvent } from "../events/event";
 import type { Service } from "../model/declared";
 import type { TaskId } from "../model/ids";
+import type { MasterState } from "../model/mesos-json";
 import type { Leader, Task, View } from "../model/view";
 import type { VolumeClaims } from "./volume-claims";
 import type { Host } from "../system/ports";
@@ -49,6 +50,8 @@ export interface Launcher {
   readonly host: Host;
   /** The latest view. */
   readonly view: View;
+  /** The answer from which that view was made. */
+  readonly state?: MasterState;
   /** Whether this host may start and end tasks now: it leads by a recent view, and no `mesos-execute` of an earlier process is left. */
   readonly leads: boolean;
   readonly services: ReadonlyMap<string, Service>;

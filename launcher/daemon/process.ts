@@ -1,6 +1,7 @@
 import type { ClusterEvent } from "../events/event";
 import { leads, readService, readServices, type Service } from "../model/declared";
 import type { TaskId } from "../model/ids";
+import type { MasterState } from "../model/mesos-json";
 import { readRemovals, type Removals } from "../model/removals";
 import type { Task, View } from "../model/view";
 import type { Host } from "../system/ports";
@@ -61,6 +62,10 @@ export class LauncherProcess implements Launcher {
 
   public get view(): View {
     return this.watcher.view;
+  }
+
+  public get state(): MasterState | undefined {
+    return this.watcher.state;
   }
 
   public get leads(): boolean {

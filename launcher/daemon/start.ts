@@ -1,6 +1,7 @@
 import type { LauncherClient } from "../commands/command";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
+import { Feed } from "../feed/feed";
 import { jobsPart } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
@@ -17,14 +18,17 @@ const SLOW_ANSWER_SEC = 2;
 /** Starts the launcher's process with all its parts, and returns what it offers to commands. */
 export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
+  const feed = new Feed(launcher);
+  const { network, routes } = feed.topics;
   const services = new ServiceRunner(launcher);
   launcher.start([
     pinsPart(launcher),
     services,
     jobsPart(launcher),
-    routesPart(launcher),
-    namesPart(launcher),
+    routesPart(launcher, routes),
+    namesPart(launcher, network),
     protectionPart(launcher),
+    feed,
     damagePart(launcher),
     eventsPart(launcher),
   ]);

@@ -1,3 +1,4 @@
+import type { MasterState } from "../model/mesos-json";
 import { type View, viewOf } from "../model/view";
 import type { Host } from "../system/ports";
 
@@ -7,6 +8,7 @@ const REST = { factor: 4, least: 0.02, most: 1 };
 /** Polls the leading master's state, and shares each answer among all callers. */
 export class Watcher {
   public view: View;
+  public state?: MasterState;
   /** When the leader was asked for that view, by `Clock.elapsed`. */
   public askedAt = -Infinity;
   private waiting: ((view: View) => void)[] = [];
@@ -48,7 +50,8 @@ export class Watcher {
     const [began, now, waiting] = [clock.elapsed(), clock.now(), this.waiting.splice(0)];
     this.next = undefined;
     this.isAsking = true;
-    this.view = viewOf(await mesos.state(), now);
+    this.state = await mesos.state();
+    this.view = viewOf(this.state, now);
     this.askedAt = began;
     this.isAsking = false;
     const rest = Math.min(Math.max(REST.factor * (clock.elapsed() - began), REST.least), REST.most);

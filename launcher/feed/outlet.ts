@@ -4,6 +4,8 @@ import type { Rows, Table } from "./table";
 export interface Outlet {
   /** Whether this launcher leads, or an agent follows it. Otherwise a part need not compute its tables. */
   readonly isWanted: boolean;
+  /** The frameworks that are about to end, and must get no new connections. It is the same object until it changes. */
+  readonly leaving: ReadonlySet<string>;
   /**
    * Replaces a table. Agents get only the rows that differ. This costs nothing if `rows` is the same object as before.
    *

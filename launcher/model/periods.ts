@@ -40,6 +40,9 @@ export const DEFAULT_PERIODS = {
   /** Time for which a deploy waits for the routers, and for the order of a certificate. */
   ROUTERS_SEC: 150,
   CERTIFICATE_SEC: 45,
+  /** Time limit for agents to confirm that they no longer use a replica, and the time that open requests then get if it has no route. */
+  CONFIRM_SEC: 10,
+  REQUESTS_SEC: 5,
   /** Time for which the routers avoid a replica that was about to end but keeps running. */
   LEAVING_SEC: 900,
   /** Interval at which the launcher checks whether a job is due, and the minimum time between two runs of a job. */

@@ -2,7 +2,9 @@
  * The router on this master. The stack with the cluster installs it, so it may be of an earlier release. Its `lib/router.sh` describes the
  * files that masters share with the routers, whose formats must never change.
  */
-import { createCipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
+import { createCipheriv, createDecipheriv, createHash, createHmac, pbkdf2Sync } from "crypto";
+import { parseJson } from "../model/definition";
+import type { Agent } from "../model/view";
 import type { Finished, Host } from "../system/ports";
 
 type Reader = Pick<Host, "files" | "paths">;
@@ -14,6 +16,13 @@ const READABLE = 0o644;
 export function routerSecret({ files, paths }: Reader): string | undefined {
   if (!files.exists(`${paths.router}/lib/router.sh`)) return undefined;
   return files.read(`${paths.routerSettings}/secret`)?.replace(/\n+$/, "");
+}
+
+/** The agents that have a router: all but those that AWS scales. */
+export function routersAmong({ files, paths }: Reader, agents: readonly Agent[]): Agent[] {
+  const { scaledGroups = [] } =
+    parseJson<{ scaledGroups?: string[] }>(files.read(`${paths.routerSettings}/settings.json`)) ?? {};
+  return agents.filter(({ resources }) => !scaledGroups.some((one) => one in resources));
 }
 
 /** Calls a function of the router's `lib/router.sh`. Only the input may hold secrets. */
@@ -42,6 +51,19 @@ export function encrypt(secret: string, text: string): Buffer {
   const derived = pbkdf2Sync(secret, salt, 1, 48, "sha256");
   const cipher = createCipheriv("aes-256-cbc", derived.subarray(0, 32), derived.subarray(32));
   return Buffer.concat([Buffer.from("Salted__"), salt, cipher.update(`${text}\n`), cipher.final()]);
+}
+
+/** The reverse of `encrypt`. Undefined if the file is incomplete, or has another secret. */
+export function decrypt(secret: string, file: Buffer): string | undefined {
+  try {
+    const derived = pbkdf2Sync(secret, file.subarray(8, 16), 1, 48, "sha256");
+    const decipher = createDecipheriv("aes-256-cbc", derived.subarray(0, 32), derived.subarray(32));
+    return Buffer.concat([decipher.update(file.subarray(16)), decipher.final()])
+      .toString()
+      .replace(/\n$/, "");
+  } catch {
+    return undefined;
+  }
 }
 
 /** As `router_share`: offers a text to the other machines. Returns what they get. */

@@ -52,7 +52,7 @@ export function sendToMesos(
 
 export interface HttpAnswer {
   readonly status: number;
-  readonly text: string;
+  readonly body: Buffer;
   /** The endpoint that a redirect names. */
   readonly redirect?: string;
 }
@@ -79,7 +79,7 @@ export function askMesos(
       response.on("data", (chunk: Buffer) => chunks.push(chunk));
       response.on("aborted", () => finish()).on("error", () => finish());
       response.on("end", () =>
-        finish({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString(), redirect }),
+        finish({ status: response.statusCode ?? 0, body: Buffer.concat(chunks), redirect }),
       );
     });
   });

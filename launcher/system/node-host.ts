@@ -4,6 +4,7 @@ import { durableFiles } from "./durable-files";
 import { nodeClock } from "./node-clock";
 import { nodeDisk } from "./node-disk";
 import { nodeMesos } from "./node-mesos";
+import { nodeNetwork } from "./node-network";
 import { nodeProcesses } from "./node-processes";
 import type { Host } from "./ports";
 
@@ -15,7 +16,15 @@ export async function nodeHost(
 ): Promise<Host> {
   const machine = { files: durableFiles(nodeDisk, paths), paths, address: await ownAddress(paths) };
   const periods = parsePeriods(nodeDisk.read(`${paths.root}/etc/periods`), ignore);
-  return { ...machine, periods, clock: nodeClock, processes: nodeProcesses, mesos: nodeMesos(machine), log };
+  return {
+    ...machine,
+    periods,
+    clock: nodeClock,
+    processes: nodeProcesses,
+    network: nodeNetwork,
+    mesos: nodeMesos(machine),
+    log,
+  };
 }
 
 /** Our own nodes know their address. On other hosts this sends no packet; their name may resolve to loopback. */

@@ -10,11 +10,15 @@ const GET_TASKS = { path: "/api/v1", as: "operator", body: { type: "GET_TASKS" }
 
 type Machine = Pick<Host, "files" | "paths" | "address">;
 
-/** The real Mesos. */
-export function nodeMesos(host: Machine): Mesos {
+/**
+ * The real Mesos.
+ *
+ * @param addresses those of the masters; by default, those with which the launcher was installed
+ */
+export function nodeMesos(host: Machine, addresses?: readonly string[]): Mesos {
   /** The master that answered last. It is asked first, because each one that is switched off costs two seconds. */
   let leader: string | undefined;
-  const masters = (): string[] => mastersOf(host, leader);
+  const masters = (): string[] => (addresses ? endpointsOf(addresses, leader) : mastersOf(host, leader));
   const ask = async (request: HttpRequest): Promise<string | undefined> =>
     textOf(await askMesos(host, request));
   const askLeader = async (request: Omit<HttpRequest, "endpoint">): Promise<string | undefined> => {
@@ -25,9 +29,10 @@ export function nodeMesos(host: Machine): Mesos {
       const answer = await askMesos(host, { ...request, endpoint });
       // Masters that a redirect names belong to the cluster, so they get the password too.
       if (answer?.redirect !== undefined) queue.unshift(answer.redirect);
-      if (textOf(answer) === undefined) continue;
+      const text = textOf(answer);
+      if (text === undefined) continue;
       leader = endpoint;
-      return answer?.text;
+      return text;
     }
     leader = undefined;
     return undefined;
@@ -59,7 +64,9 @@ export function nodeMesos(host: Machine): Mesos {
 }
 
 function textOf(answer: HttpAnswer | undefined): string | undefined {
-  return answer !== undefined && answer.status >= 200 && answer.status < 300 ? answer.text : undefined;
+  return answer !== undefined && answer.status >= 200 && answer.status < 300
+    ? answer.body.toString()
+    : undefined;
 }
 
 /** `etc/master` has the address of one master, or that of ZooKeeper, which runs on the same machines as the masters. */
@@ -68,6 +75,10 @@ function mastersOf({ files, paths, address }: Machine, leader: string | undefine
   if (!url.startsWith("zk://")) return [url.replace(/^master@/, "")];
   const servers = url.replace(/^zk:\/\/(?:[^/]*@)?([^/]*).*$/, "$1").split(",");
   const hosts = [address, ...servers.map(hostOf)].filter((one) => one !== "");
+  return endpointsOf(hosts, leader);
+}
+
+function endpointsOf(hosts: readonly string[], leader: string | undefined): string[] {
   return [
     ...new Set([...(leader === undefined ? [] : [leader]), ...hosts.map((one) => `${one}:${MASTER_PORT}`)]),
   ];

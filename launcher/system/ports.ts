@@ -9,6 +9,7 @@ export interface Host {
   readonly files: Files;
   readonly processes: Processes;
   readonly mesos: Mesos;
+  readonly network: Network;
   readonly paths: Paths;
   readonly periods: Periods;
   /** The address at which other machines reach this one, or an empty text. */
@@ -93,6 +94,32 @@ export interface Processes {
   start(program: string, args: readonly string[], options: RunOptions, to: ProcessListener): RunningProcess;
   /** The processes of this machine that have an argument with one of these beginnings. */
   find(prefixes: readonly string[]): RunningProcess[];
+}
+
+/** Connections that carry whole frames, in order. */
+export interface Network {
+  /** Frames may be sent at once. */
+  connect(address: string, port: number, to: ConnectionListener): Connection;
+  /** Returns a function that stops listening. */
+  listen(address: string, port: number, to: PortListener): () => void;
+}
+
+export interface PortListener {
+  /** Someone has connected. `open` must be called at once. */
+  accept(open: (to: ConnectionListener) => Connection): void;
+  /** Called once if the port cannot be opened. */
+  failed(reason: string): void;
+}
+
+export interface Connection {
+  send(frame: Buffer): void;
+  close(): void;
+}
+
+export interface ConnectionListener {
+  frame(frame: Buffer): void;
+  /** Called once if the connection is refused or ends, unless `close` has ended it. */
+  closed(): void;
 }
 
 export interface SubscriptionListener {

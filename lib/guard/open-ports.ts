@@ -1,5 +1,5 @@
 import { parseCidr } from "../network/cidr";
-import { DNS_PORT, LOCAL_PORTS, PORT_RULES, SSH_PORT } from "../mesos/node/ports";
+import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../mesos/node/ports";
 import { PUBLISHED_RULE } from "../mesos/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
@@ -13,7 +13,7 @@ interface InnerPorts {
 
 const INNER_PORTS: readonly InnerPorts[] = [
   ...[SSH_PORT, 2375, 2376, 3389].map((port) => ({ protocol: "tcp", first: port, last: port })),
-  ...PORT_RULES.flatMap(({ protocol, ports }) =>
+  ...RESERVED_RULES.flatMap(({ protocol, ports }) =>
     ports === undefined ? [] : [{ protocol, first: ports[0], last: ports[1] }],
   ),
   ...LOCAL_PORTS.map(({ protocol, port }) => ({ protocol, first: port, last: port })),

@@ -19,6 +19,7 @@ const TOOLS = path.dirname(__dirname);
 const SOURCES = [
   "lib",
   "launcher",
+  "agent",
   "tools",
   "package.json",
   "package-lock.json",

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { bundledLibrary, programText } from "../../../lib/machine/programs";
 import { directoryHash } from "../../../lib/machine/script-directory";
 import { launcherFolder } from "../../../lib/mesos/launcher-folder";
 import { stageLibrary } from "../../../tools/new-project/stage";
@@ -16,7 +17,7 @@ describe("the launcher's bundle", () => {
 
   beforeEach(() => {
     clone = new Sandbox();
-    for (const path of ["launcher", "lib/mesos/launcher", ...SHARED, "tsconfig.json"])
+    for (const path of ["launcher", "agent", "lib/mesos/launcher", ...SHARED, "tsconfig.json"])
       cpSync(join(REPOSITORY, path), clone.path(path), { recursive: true });
     // a copy, so that this clone has a cache of its own
     cpSync(join(REPOSITORY, "node_modules/esbuild"), clone.path("node_modules/esbuild"), { recursive: true });
@@ -33,12 +34,13 @@ describe("the launcher's bundle", () => {
   it("is the same in every clone, also when several processes build it at once", async () => {
     const folders = await Promise.all([build(), build(), build()]);
 
-    expect(folders.map(directoryHash)).toEqual(folders.map(() => directoryHash(launcherFolder())));
+    expect(folders.map(directoryHash)).toEqual(folders.map(() => directoryHash(bundledLibrary())));
     expect(readdirSync(clone.path("node_modules/.cache/cdktf-mesos-launcher"))).toHaveLength(1);
   });
 
   it.each([
     ["launcher/main.ts", "process.title = 'changed';"],
+    ["agent/main.ts", "process.title = 'changed';"],
     [FORMAT, "Object.freeze(LABELS);"],
     ["lib/mesos/launcher/bin/fill-volumes", "# changed"],
   ])("is built again when %s changes", async (file, line) => {
@@ -62,5 +64,6 @@ describe("the launcher's bundle", () => {
     expect(clone.read("stage/lib/mesos/launcher/launcher.js")).toBe(
       readFileSync(join(launcherFolder(), "launcher.js"), "utf8"),
     );
+    expect(clone.read("stage/lib/machine/bundles/agent.js")).toBe(programText("agent"));
   });
 });

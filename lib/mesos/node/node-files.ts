@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { deterministicGzip, type Gzip, type MachineFile } from "../../machine/cloud-config";
 import { machineText } from "../../machine/machine-text";
+import { programText } from "../../machine/programs";
 import { rootfsFiles } from "../../machine/rootfs";
 import { tarGzip } from "../../machine/tar";
 
@@ -78,7 +79,18 @@ export function nodeFiles(role: NodeRole, place: NodePlace = "cloud"): MachineFi
   const files = ["common", role, place]
     .filter((name) => directories.includes(name))
     .flatMap((name) => rootfsFiles(join(ROOTFS, name)));
-  return place === "cloud" ? [...files, signatureFile()] : [...files, spareDockerFile()];
+  return [
+    ...files,
+    ...PROGRAMS[role].map(programFile),
+    place === "cloud" ? signatureFile() : spareDockerFile(),
+  ];
+}
+
+/** The programs in TypeScript that come with the files of each role. */
+const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = { master: [], agent: ["agent"] };
+
+function programFile(name: string): MachineFile {
+  return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
 }
 
 function signatureFile(): MachineFile {

@@ -18,6 +18,9 @@ export interface PortRule {
 /** Port of a Mesos master. */
 export const MESOS_MASTER_PORT = 5050;
 
+/** Port where the launcher of a master serves the feed that agents follow. */
+export const FEED_PORT = 5052;
+
 /** Port where ZooKeeper serves its clients. */
 export const ZOOKEEPER_PORT = 2181;
 
@@ -93,6 +96,14 @@ export const PORT_RULES: readonly PortRule[] = [
     why: "Mesos masters replicate their log, mesos-execute and Mesos-DNS ask the leader, agents register",
   },
   {
+    id: "Feed",
+    protocol: "tcp",
+    ports: [FEED_PORT, FEED_PORT],
+    from: ["masters", "agents"],
+    to: "masters",
+    why: "agents follow the feed of the launchers, and masters ask what the agents have applied",
+  },
+  {
     id: "ZooKeeper",
     protocol: "tcp",
     ports: [ZOOKEEPER_PORT, ZOOKEEPER_PORT],
@@ -148,9 +159,12 @@ function weaveRules(to: Role): PortRule[] {
   ];
 }
 
+/** The rules whose ports programs may not open or publish. That of the feed is free on agents, where released programs may use it. */
+export const RESERVED_RULES = PORT_RULES.filter(({ id }) => id !== "Feed");
+
 /** Purpose for which the machines of a cluster use a port themselves; `undefined` if they do not use it. */
 export function usedFor(port: number, protocol = "tcp"): string | undefined {
-  const between = PORT_RULES.find(
+  const between = RESERVED_RULES.find(
     ({ protocol: its, ports: [first, last] = [0, 0] }) => its === protocol && first <= port && port <= last,
   );
   return (between ?? LOCAL_PORTS.find((local) => local.protocol === protocol && local.port === port))?.why;

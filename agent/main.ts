@@ -1,0 +1,23 @@
+/** The program of agents begins here: `node agent.js UNIT`. Its units have different privileges, so each has a process of its own. */
+import type { Machine } from "./machine";
+import { followNetwork } from "./network";
+import { nodeMachine } from "./system/node-machine";
+
+const UNITS: Readonly<Record<string, (machine: Machine) => unknown>> = {
+  network: followNetwork,
+};
+
+// Node 12 would only warn, and continue in an unknown state.
+process.on("unhandledRejection", (error) => {
+  throw error;
+});
+// The journal may be restarting.
+process.stderr.on("error", () => undefined);
+
+const unit = UNITS[process.argv[2] ?? ""];
+if (unit === undefined) {
+  process.stderr.write(`usage: agent ${Object.keys(UNITS).join("|")}\n`);
+  process.exit(2);
+}
+// Tests keep the files of the system in a folder of their own.
+unit(nodeMachine(process.env.CDKTF_MESOS_SYSTEM_FOLDER ?? ""));

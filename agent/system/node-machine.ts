@@ -1,0 +1,36 @@
+import { watch } from "fs";
+import { pathsOf } from "../../launcher/model/paths";
+import { durableFiles } from "../../launcher/system/durable-files";
+import { askMesos } from "../../launcher/system/mesos-http";
+import { nodeClock } from "../../launcher/system/node-clock";
+import { nodeDisk } from "../../launcher/system/node-disk";
+import { nodeMesos } from "../../launcher/system/node-mesos";
+import { nodeNetwork } from "../../launcher/system/node-network";
+import { nodeProcesses } from "../../launcher/system/node-processes";
+import type { Machine } from "../machine";
+
+/** The real agent, with its files below `root`. */
+export function nodeMachine(root: string): Machine {
+  const files = durableFiles(nodeDisk, { run: `${root}/run/`, routes: `${root}/run/` });
+  const texts = ["node", "facts"].map((name) => files.read(`${root}/etc/cdktf-mesos/${name}.env`));
+  const lines = [...texts.join("\n").matchAll(/^(\w+)=("?)(.*)\2$/gm)];
+  const settings: Machine["settings"] = Object.fromEntries(lines.map(([, name, , value]) => [name, value]));
+  const masters = settings.MASTERS?.match(/\S+/g) ?? [];
+  const host = { files, paths: pathsOf("", root), address: settings.NODE_ADDRESS ?? "" };
+  return {
+    ...{ root, files, settings, masters, address: host.address },
+    ...{ clock: nodeClock, processes: nodeProcesses, network: nodeNetwork },
+    mesos: {
+      ...nodeMesos(host, masters),
+      async readBytes(endpoint, path) {
+        const answer = await askMesos(host, { endpoint, path, as: "operator" });
+        return answer?.status === 200 ? answer.body : undefined;
+      },
+    },
+    log: (line) => void process.stderr.write(`${line}\n`),
+    watch(folder, changed) {
+      const watcher = watch(folder, (_, name) => changed(name ?? "")).on("error", () => changed(""));
+      return () => watcher.close();
+    },
+  };
+}

@@ -1,0 +1,115 @@
+/** Serves the feed that agents follow. They prefer the leader's launcher, which is the first to learn of a change. */
+import type { Launcher, Part } from "../daemon/part";
+import { leads } from "../model/declared";
+import { hostOf } from "../model/mesos-json";
+import type { Agent, View } from "../model/view";
+import { routersAmong } from "../routes/router";
+import { REPLICAS } from "../routes/tables";
+import { Broadcast, type Subscriber } from "./broadcast";
+import { Departures } from "./departures";
+import { type Answer, encode, FEED_LEVEL, type Question, secretOf, type Topic } from "./messages";
+import { type FeedHandlers, FeedServer } from "./server";
+
+/** After this many seconds, a standby has its agents try the leader again. */
+const STANDBY_SEC = 3;
+/** A view that is older than `VIEW_SEC` by this much is not served: the process or the leader hangs. */
+const LATE_SEC = 5;
+/** How long an answer waits for the routers, and how often it checks, in seconds. */
+const ROUTERS = { limitSec: 1, pauseSec: 0.02 };
+
+export const followsFeed = ({ resources }: Agent): boolean => `level-${FEED_LEVEL}` in resources;
+
+export class Feed implements Part, FeedHandlers {
+  public readonly topics: Readonly<Record<Topic, Broadcast>>;
+  public readonly departures: Departures;
+  private server?: FeedServer;
+  /** The last view with a leader, and when it came, by `Clock.elapsed`. */
+  private last?: { readonly view: View; readonly at: number; readonly leads: boolean };
+
+  constructor(private readonly launcher: Pick<Launcher, "host" | "view" | "wake" | "refresh">) {
+    const { host } = launcher;
+    const topicOf = (select: (agents: Agent[]) => Agent[]): Broadcast =>
+      new Broadcast(
+        host,
+        () =>
+          select(launcher.view.agents.filter((one) => one.isReachable)).map((one) => hostOf(one.endpoint)),
+        () => launcher.wake(),
+      );
+    this.topics = {
+      network: topicOf((agents) => agents.filter(followsFeed)),
+      routes: topicOf((agents) => routersAmong(host, agents)),
+    };
+    this.departures = new Departures(launcher, this.topics);
+  }
+
+  /** It must come after those of the parts that set tables. */
+  public step(): undefined {
+    const { host, view } = this.launcher;
+    // A cluster that this library has not set up has no secret, and no agent that follows.
+    if (this.server === undefined && secretOf(host, "network")) this.server = new FeedServer(host, this);
+    if (this.server === undefined) return undefined;
+    if (view.leader !== undefined && view !== this.last?.view)
+      this.last = { view, at: host.clock.elapsed(), leads: leads(host, view) };
+    const { role } = this;
+    this.departures.expire(role === "standby");
+    for (const topic of Object.values(this.topics)) {
+      if (role !== "leader") for (const one of topic.subscribers.values()) this.review(topic, one);
+      if (topic.isWanted) topic.flush();
+      else if (role === "leader") this.launcher.wake();
+      topic.isWanted = role === "leader" || topic.subscribers.size > 0;
+    }
+    return undefined;
+  }
+
+  public subscribed(topic: Broadcast, subscriber: Subscriber): void {
+    if (!this.review(topic, subscriber)) return;
+    topic.isWanted = true;
+    this.launcher.wake();
+  }
+
+  public async answer({ leaving, staying = [], awaitsRouters }: Question): Promise<Answer | undefined> {
+    const { host, view } = this.launcher;
+    if (this.role !== "leader") return undefined;
+    if (awaitsRouters) return { confirmed: await this.confirmedRouters() };
+    this.departures.cancel(staying);
+    const known = new Map(view.tasks.map((task) => [task.framework, task]));
+    const tasks = (leaving ?? []).map((framework) => known.get(framework));
+    for (const task of tasks) if (task !== undefined) this.departures.begin(task, host.periods.LEAVING_SEC);
+    const unknown = { seconds: 0, coversRouters: false };
+    return { waits: tasks.map((task) => (task === undefined ? unknown : this.departures.waitOf(task))) };
+  }
+
+  /** One answer of the leader may get lost without sending all agents away. */
+  private get role(): "leader" | "standby" | undefined {
+    const { clock, periods } = this.launcher.host;
+    if (this.last === undefined || clock.elapsed() - this.last.at > periods.VIEW_SEC + LATE_SEC)
+      return undefined;
+    return this.last.leads ? "leader" : "standby";
+  }
+
+  /** Sends an agent away unless this launcher should serve it, and returns whether it stays. */
+  private review({ subscribers }: Broadcast, { address, channel, since, takesStandby }: Subscriber): boolean {
+    const { host, view } = this.launcher;
+    const isGuest = takesStandby && view.leader !== undefined && host.clock.elapsed() - since < STANDBY_SEC;
+    if (this.role === "leader" || (this.role === "standby" && isGuest)) return true;
+    channel.send(encode({ elsewhere: view.leader?.address ?? "" }));
+    channel.close();
+    subscribers.delete(address);
+    return false;
+  }
+
+  private async confirmedRouters(): Promise<string[]> {
+    const { routes } = this.topics;
+    const { clock } = this.launcher.host;
+    if (routes.subscribers.size === 0) return [];
+    // Each view brings a step, which sends it.
+    await this.launcher.refresh();
+    if (!routes.has(REPLICAS)) return [];
+    const { version, sentAt, awaited } = routes.awaitConfirmation();
+    while (awaited.size > 0 && clock.elapsed() - sentAt < ROUTERS.limitSec)
+      await clock.sleep(ROUTERS.pauseSec);
+    return [...routes.subscribers.values()]
+      .filter(({ applied = -1 }) => applied >= version)
+      .map((one) => one.address);
+  }
+}

@@ -1,0 +1,94 @@
+/** The messages of the feed. The two sides may be of different releases, so messages only get members that older readers can ignore. */
+import { deflateRawSync, inflateRawSync } from "zlib";
+import { parseJson } from "../model/definition";
+import type { Host } from "../system/ports";
+
+/** The version of the protocol. */
+export const FORMAT = 1;
+
+/** The least level of an agent that follows the topic `network`. */
+export const FEED_LEVEL = 3;
+
+/** A launcher sends an empty message at this interval, in seconds. */
+export const HEARTBEAT_SEC = 4;
+
+/** Routes have private keys, which agents without a router must not get. So they have a topic with another secret. */
+export type Topic = "network" | "routes";
+
+/** Undefined on a machine that lacks it. Weave's password is on all nodes of every release, and never crosses the network. */
+export function secretOf({ files, paths }: Pick<Host, "files" | "paths">, topic: Topic): string | undefined {
+  if (topic === "network") return files.read(`${paths.secrets}/weave`)?.trim();
+  return topic === "routes" ? files.read(`${paths.routerSettings}/secret`)?.trim() : undefined;
+}
+
+/** The first message of an agent. */
+export interface Hello {
+  readonly address: string;
+  /** The hash of each table that it has. */
+  readonly has: Readonly<Record<string, string>>;
+  /** Whether it has found no leader that serves. */
+  readonly takesStandby: boolean;
+}
+
+/** The only message of a command, which may run on another master. */
+export interface Question {
+  /** The frameworks that it is about to end. */
+  readonly leaving?: readonly string[];
+  /** Those that keep running after all. */
+  readonly staying?: readonly string[];
+  /** Whether it waits for the routers to serve what runs now. */
+  readonly awaitsRouters?: true;
+}
+
+export interface Answer {
+  /** For each of `leaving`. */
+  readonly waits?: readonly Wait[];
+  /** The addresses of the routers that have confirmed. */
+  readonly confirmed?: readonly string[];
+}
+
+/** How long a task must keep running for the agents that follow the feed. */
+export interface Wait {
+  readonly seconds: number;
+  /** Whether all routers have confirmed. Otherwise some may still poll the shared files. */
+  readonly coversRouters: boolean;
+}
+
+export interface ToLauncher {
+  readonly hello?: Hello;
+  /** The version that the agent has applied. */
+  readonly applied?: number;
+  readonly question?: Question;
+}
+
+export interface TableChange {
+  readonly name: string;
+  /** That of the table afterwards. */
+  readonly hash: string;
+  readonly rows: readonly (readonly [key: string, row: unknown])[];
+  /** The keys of the rows that are gone. If this is absent, `rows` is the whole table. */
+  readonly removed?: readonly string[];
+}
+
+export interface FromLauncher {
+  /** It grows with each change, and has a meaning only for this connection. */
+  readonly version?: number;
+  readonly changes?: readonly TableChange[];
+  /** The launcher ends the connection. This is the address of the leader, or empty if it knows none. */
+  readonly elsewhere?: string;
+  readonly answer?: Answer;
+}
+
+/** Shorter messages are not worth compressing. */
+const COMPRESSED_FROM = 1024;
+const COMPRESSED = Buffer.from("z");
+
+export function encode(message: ToLauncher | FromLauncher): Buffer {
+  const bytes = Buffer.from(JSON.stringify(message));
+  if (bytes.length < COMPRESSED_FROM) return bytes;
+  return Buffer.concat([COMPRESSED, deflateRawSync(bytes, { level: 1 })]);
+}
+
+export function decode(bytes: Buffer): ToLauncher & FromLauncher {
+  return parseJson((bytes[0] === COMPRESSED[0] ? inflateRawSync(bytes.subarray(1)) : bytes).toString()) ?? {};
+}
