@@ -31,8 +31,7 @@ const BEFORE_PUBLIC = "3059301306072a8648ce3d020106082a8648ce3d030107034200";
 
 /** @param secret the router's secret, without the line break of its file */
 export function deriveKeys(secret: string, { acmeServer, keyVersion }: KeySettings): Keys {
-  // As jq writes it, which also escapes DEL.
-  const version = JSON.stringify([acmeServer, keyVersion]).replace(/\x7f/g, "\\u007f");
+  const version = JSON.stringify([acmeServer, keyVersion]);
   const routes = keyPair(`routes:${version}:${secret}\n`);
   const account = keyPair(`account:${version}:${secret}\n`);
   const publicKey = pem("PUBLIC KEY", BEFORE_PUBLIC + routes.point.toString("hex"));

@@ -1,0 +1,83 @@
+import { Keeper, uncertified } from "../../../launcher/certificates/keeper";
+import { Master } from "../../../launcher/certificates/master";
+import type { RunOptions } from "../../../launcher/system/ports";
+import { TestHost } from "../support/test-host";
+
+export const NAME = "shop.test";
+export const STATE = "/var/lib/cdktf-mesos/router";
+/** The life of a simulated certificate. */
+export const LIFE_SEC = 900;
+
+/** A leading master with one name. It simulates lego, curl and openssl, for which a certificate is the text that it would print. */
+export class SimulatedMaster extends TestHost {
+  public readonly master: Master;
+  public readonly calls: { at: number; words: string[]; environment?: object }[] = [];
+  public pointsHere = true;
+  /** The chain that browsers get. */
+  public served = "";
+  /** The files that lego could read at the last order. */
+  public givenToLego: string[] = [];
+  /** Gives a chain, or the output of a lego that fails. */
+  public authority = (): string | Promise<string> => this.chain();
+
+  constructor(settings: object = {}) {
+    super();
+    this.files.put(`${this.paths.routerSettings}/secret`, "the secret\n");
+    this.files.put(`${this.paths.routerSettings}/settings.json`, JSON.stringify(settings));
+    this.files.put(`${this.paths.routerSettings}/dns`, "");
+    this.setShared("names", `${NAME}\n`);
+    this.setShared("leads", "yes");
+    this.master = new Master(this);
+    this.processes.run = async (program, args, options = {}) => {
+      const words = program === "timeout" ? args.slice(1) : [program, ...args];
+      this.calls.push({ at: this.clock.elapsed(), words, environment: options.environment });
+      return { code: 0, stdout: "", stderr: "", ...(await this.answer(words, options)) };
+    };
+  }
+
+  public get orders() {
+    return this.calls.filter(({ words }) => words[0] === "lego");
+  }
+
+  public get orderTimes(): number[] {
+    return this.orders.map(({ at }) => at);
+  }
+
+  public get reasons(): string[] {
+    return uncertified(this.master).map(({ reason }) => reason);
+  }
+
+  public setShared(name: string, text: string): void {
+    this.files.put(`${this.paths.routes}/${name}`, text);
+  }
+
+  /** Starts the unit, and lets time pass. One more master answers with nonsense. */
+  public async keep(seconds: number, other?: SimulatedMaster): Promise<this> {
+    const files = ["<html>", other?.files.read(`${this.paths.routes}/public/certificates`) ?? ""];
+    const keeper = new Keeper(this.master, async () => files.map((text) => Buffer.from(text, "latin1")));
+    await Promise.race([keeper.run(), this.clock.pass(seconds)]);
+    return this;
+  }
+
+  public chain({ ageSec = 0, key = this.master.keys.publicKey, match = "does match" } = {}): string {
+    const date = (sec: number) => new Date((this.clock.now() - ageSec + sec) * 1000).toUTCString();
+    const text = `${key}notBefore=${date(0)}\nnotAfter=${date(LIFE_SEC)}\nHostname ${match} certificate\n`;
+    return `-----BEGIN CERTIFICATE-----\n${btoa(text)}\n-----END CERTIFICATE-----\n`;
+  }
+
+  private async answer(words: string[], { input }: RunOptions) {
+    const { keys, orderFolder } = this.master;
+    if (words[1] === "req") return {};
+    if (words[1] === "x509") return { stdout: atob(String(input).split("\n")[1] ?? "") };
+    if (words[1] === "s_client") return { stdout: `CONNECTED\n${this.served}---\n` };
+    if (words[0] === "curl")
+      return { stdout: this.pointsHere ? `${words.at(-1)?.split("/").pop()}.${keys.thumbprint}` : "<html>" };
+    this.givenToLego = [...this.files.texts].flatMap(([path, text]) =>
+      path.startsWith(orderFolder) ? text : [],
+    );
+    const answer = await this.authority();
+    if (!answer.startsWith("-----")) return { code: 1, stderr: answer };
+    this.files.put(`${orderFolder}/certificates/name.crt`, answer);
+    return {};
+  }
+}
