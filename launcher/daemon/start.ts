@@ -20,14 +20,14 @@ export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const feed = new Feed(launcher);
   const { network, routes } = feed.topics;
-  const services = new ServiceRunner(launcher);
+  const services = new ServiceRunner(launcher, feed.departures);
   launcher.start([
     pinsPart(launcher),
     services,
     jobsPart(launcher),
     routesPart(launcher, routes),
     namesPart(launcher, network),
-    protectionPart(launcher),
+    protectionPart(launcher, network),
     feed,
     damagePart(launcher),
     eventsPart(launcher),

@@ -5,23 +5,20 @@ import type { Topic, Wait } from "./messages";
 
 /** Takes tasks that are about to end out of the feed, and knows from the agents' confirmations when they may end. */
 export class Departures {
-  /** The time for which each framework is left out, by `Clock.elapsed`. */
-  private readonly leaving = new Map<string, { readonly since: number; readonly until: number }>();
+  /** Since when each framework is left out, by `Clock.elapsed`. */
+  private readonly leaving = new Map<string, number>();
 
   constructor(
     private readonly launcher: Pick<Launcher, "host" | "view" | "wake">,
     private readonly topics: Readonly<Record<Topic, Broadcast>>,
   ) {}
 
-  /** Has agents send no new connections to a task for some seconds. */
-  public begin({ framework }: Task, seconds: number): void {
-    const before = this.leaving.get(framework);
-    if (before === undefined && !Object.values(this.topics).some(({ served }) => served.has(framework)))
-      return;
-    const now = this.launcher.host.clock.elapsed();
-    const { since = now, until = now } = before ?? {};
-    this.leaving.set(framework, { since, until: Math.max(until, now + seconds) });
-    if (before === undefined) this.announce();
+  /** Has agents send no new connections to a task, for at most `LEAVING_SEC`. */
+  public begin({ framework }: Task): void {
+    const isServed = Object.values(this.topics).some(({ served }) => served.has(framework));
+    if (!isServed || this.leaving.has(framework)) return;
+    this.leaving.set(framework, this.launcher.host.clock.elapsed());
+    this.announce();
   }
 
   public cancel(frameworks: readonly string[]): void {
@@ -30,8 +27,9 @@ export class Departures {
 
   /** A launcher that no longer leads forgets all, as the next one may let these tasks run. */
   public expire(isStandby: boolean): void {
-    const now = this.launcher.host.clock.elapsed();
-    this.cancel([...this.leaving].filter(([, { until }]) => isStandby || until <= now).map(([one]) => one));
+    const { clock, periods } = this.launcher.host;
+    const oldest = clock.elapsed() - periods.LEAVING_SEC;
+    this.cancel([...this.leaving].filter(([, since]) => isStandby || since <= oldest).map(([one]) => one));
   }
 
   public waitOf(task: Task): Wait {
@@ -63,7 +61,7 @@ export class Departures {
   private secondsIn({ served, left }: Broadcast, framework: string, drainSec: number): number {
     const { clock, periods } = this.launcher.host;
     const confirmation = left.get(framework);
-    const since = served.has(framework) ? this.leaving.get(framework)?.since : confirmation?.sentAt;
+    const since = served.has(framework) ? this.leaving.get(framework) : confirmation?.sentAt;
     if (since === undefined) return 0;
     const unusedAt = confirmation?.completedAt ?? since + periods.CONFIRM_SEC;
     return Math.max(unusedAt + drainSec - clock.elapsed(), 0);

@@ -68,13 +68,13 @@ export class Feed implements Part, FeedHandlers {
   }
 
   public async answer({ leaving, staying = [], awaitsRouters }: Question): Promise<Answer | undefined> {
-    const { host, view } = this.launcher;
+    const { view } = this.launcher;
     if (this.role !== "leader") return undefined;
     if (awaitsRouters) return { confirmed: await this.confirmedRouters() };
     this.departures.cancel(staying);
     const known = new Map(view.tasks.map((task) => [task.framework, task]));
     const tasks = (leaving ?? []).map((framework) => known.get(framework));
-    for (const task of tasks) if (task !== undefined) this.departures.begin(task, host.periods.LEAVING_SEC);
+    for (const task of tasks) if (task !== undefined) this.departures.begin(task);
     const unknown = { seconds: 0, coversRouters: false };
     return { waits: tasks.map((task) => (task === undefined ? unknown : this.departures.waitOf(task))) };
   }

@@ -16,6 +16,8 @@ export interface Paths {
   /** The router's scripts and settings, if the cluster has one. */
   readonly router: string;
   readonly routerSettings: string;
+  /** The certificates that this master has. */
+  readonly certificates: string;
   /** On the first master, the file that names the machine whose turn it is to reboot for updates. */
   readonly rebootTurn: string;
   /** The units of systemd. */
@@ -34,6 +36,7 @@ export function pathsOf(root: string, system = ""): Paths {
     routes: `${system}/run/mesos-routes`,
     router: `${system}/opt/cdktf-mesos/router`,
     routerSettings: `${system}/etc/cdktf-mesos/router`,
+    certificates: `${system}/var/lib/cdktf-mesos/router/certificates`,
     rebootTurn: `${system}/var/lib/cdktf-mesos/reboots/turn`,
     units: `${system}/etc/systemd/system`,
   };

@@ -15,6 +15,9 @@ type Store = Pick<Host, "files" | "paths">;
 /** By the name of the service or job. */
 export type Policies = ReadonlyMap<string, Policy>;
 
+export const isAnyProtected = (policies: Policies): boolean =>
+  [...policies.values()].some(({ mode }) => mode !== undefined);
+
 const AMENDMENT = ".amendment";
 
 export const amendmentFile = ({ paths }: Store, name: string): string => `${paths.tasks}/${name}${AMENDMENT}`;

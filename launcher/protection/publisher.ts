@@ -1,55 +1,65 @@
-/** Publishes the rules of all agents, once a task is protected. Only the leader does: it is the first to learn of a new task. */
+/** Publishes the containers and their policies, from which agents compute rules. */
 import type { Launcher, Part, Update } from "../daemon/part";
+import { followsFeed } from "../feed/feed";
+import type { Outlet } from "../feed/outlet";
+import type { Rows } from "../feed/table";
 import { isDamaged } from "../model/damage";
 import { hostOf, isLive } from "../model/mesos-json";
-import type { Paths } from "../model/paths";
-import { isSettled, type View } from "../model/view";
-import { isAddress, membersOf } from "./members";
+import { type Agent, isSettled, type View } from "../model/view";
+import { FilePublisher, type RuleFiles } from "./file-publisher";
+import { isAddress, type Member, membersOf } from "./members";
 import { Newcomers } from "./newcomers";
-import { amendedNames, amendmentFile, type Policy, readPolicy } from "./policies";
+import {
+  amendedNames,
+  amendmentFile,
+  isAnyProtected,
+  type Policies,
+  type Policy,
+  readPolicy,
+} from "./policies";
 import { RefusalLog } from "./refusal-log";
-import { eachRuleFile, indexText, type RuleFile } from "./rule-files";
-
-/** Agents take a master for alive when its stamp has changed. */
-const STAMP_SEC = 1;
-/** After the last task has lost its protection, agents get this long to remove their rules. */
-const PARTING_SEC = 3600;
+import { ruleFiles } from "./rule-files";
+import { AGENTS, MEMBERS, POLICIES } from "./tables";
 
 /** A reload of this name, which no service has, reads all policies at once and no definitions. */
 export const ALL_POLICIES = "*";
 
-/** The folder that Mesos serves. */
-export const rulesFolder = ({ run }: Paths): string => `${run}/protection`;
+/** All that agents get, with the view from which it was made, and a text that changes with it. */
+interface Published {
+  view?: View;
+  readonly text: string;
+  readonly members: Rows<Member>;
+  readonly agents: Rows<true>;
+  readonly policies: Policies;
+  readonly files: RuleFiles;
+}
 
-export function protectionPart(launcher: Launcher): Part {
-  return new Publisher(launcher);
+export function protectionPart(launcher: Launcher, outlet: Outlet): Part {
+  return new Publisher(launcher, outlet);
 }
 
 class Publisher implements Part {
   private readonly policies = new Map<string, Policy>();
   private readonly refusals: RefusalLog;
   private readonly newcomers: Newcomers;
-  private readonly folder: string;
+  private readonly files: FilePublisher;
   /** The services whose amendment is gone. They keep their policy until their tasks have ended. */
   private readonly removed = new Set<string>();
   /** The services whose amendment is damaged. They keep their policy, if this process has read it before. */
   private readonly damaged = new Set<string>();
-  private cancelStamp?: () => void;
   private isUsed = false;
-  private usedAt = -Infinity;
-  private files = new Map<string, Pick<RuleFile, "hash">>();
-  /** The view and the containers from which the files were made. */
-  private source?: { readonly view?: View; readonly text: string };
+  private published?: Published;
 
-  constructor(private readonly launcher: Launcher) {
-    const { host } = launcher;
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly outlet: Outlet,
+  ) {
+    this.files = new FilePublisher(launcher);
     this.refusals = new RefusalLog(launcher, this.policies);
     this.newcomers = new Newcomers(launcher, () => {
-      if (this.source !== undefined) this.source = { text: this.source.text };
+      if (this.published !== undefined) this.published.view = undefined;
       launcher.wake();
     });
-    this.folder = rulesFolder(host.paths);
-    if (host.files.exists(this.folder)) this.usedAt = host.clock.elapsed();
   }
 
   public reload(name?: string): void {
@@ -65,58 +75,36 @@ class Publisher implements Part {
         (isDamaged(host, amendmentFile(host, one)) ? this.damaged : this.removed).add(one);
       if (policy === undefined || JSON.stringify(policy) === JSON.stringify(this.policies.get(one))) continue;
       this.policies.set(one, policy);
-      this.source = undefined;
+      this.published = undefined;
     }
-    this.isUsed = [...this.policies.values()].some(({ mode }) => mode !== undefined);
+    this.isUsed = isAnyProtected(this.policies);
     this.refusals.save();
   }
 
   /** An update lacks the address of a task, which waits for its rules. */
   public update({ framework, state }: Update): void {
-    if (!this.isUsed) return;
+    if (!this.isUsed && !this.outlet.isWanted) return;
     const task = this.launcher.view.tasks.find((one) => one.framework === framework);
     if (task?.address === undefined && isLive(state)) void this.newcomers.ask(framework);
     else if (state !== "TASK_RUNNING") void this.launcher.refresh();
   }
 
   public step(): undefined {
-    const { host, view, leads } = this.launcher;
-    this.cancelStamp?.();
-    if (this.isUsed) this.usedAt = host.clock.elapsed();
-    if (host.clock.elapsed() - this.usedAt > PARTING_SEC) {
-      if (this.usedAt !== -Infinity) host.files.remove(this.folder);
-      this.usedAt = -Infinity;
-      this.files.clear();
-      this.source = undefined;
-      return undefined;
-    }
+    const { launcher, outlet } = this;
+    const { host, view, leads } = launcher;
     // The tasks of agents that a new leader lacks would lose their links. Meanwhile, agents keep the rules that they have.
     const isComplete = isSettled(view, host.clock.now(), host.periods);
     if (isComplete) this.forgetRemoved(view);
     if (isComplete && this.isUsed) this.refusals.follow();
-    host.files.makeFolder(this.folder, 0o755);
     // A service without its policy would lose its protection and its links too.
-    if (!leads || !isComplete || [...this.damaged].some((name) => !this.policies.has(name))) {
-      host.files.remove(`${this.folder}/index`);
-      return undefined;
-    }
-    if (view !== this.source?.view) this.publish(view);
-    this.stamp();
+    const isKnown = isComplete && [...this.damaged].every((name) => this.policies.has(name));
+    // Only the leader's are current. A standby that was just replaced may even lack the policies of some stacks.
+    const published = isKnown && leads ? this.publishedFor(view) : undefined;
+    outlet.set(MEMBERS, published?.members);
+    outlet.set(AGENTS, published?.agents);
+    outlet.set(POLICIES, published?.policies);
+    this.files.step(this.isUsed, published?.files);
     return undefined;
-  }
-
-  /** Writes the index until the next step. A step of all parts for each stamp would cost too much with many tasks. */
-  private stamp(): void {
-    const { clock, files } = this.launcher.host;
-    files.write(`${this.folder}/index`, indexText(clock.now(), this.files), 0o644);
-    this.cancelStamp = clock.after(STAMP_SEC, () => {
-      try {
-        if (this.launcher.leads) this.stamp();
-      } catch {
-        // The step reports it, as on a full disk.
-        this.launcher.wake();
-      }
-    });
   }
 
   private forgetRemoved({ tasks }: View): void {
@@ -124,27 +112,32 @@ class Publisher implements Part {
       if (tasks.some(({ service, isLive }) => service === name && isLive)) continue;
       this.removed.delete(name);
       if (!this.policies.delete(name)) continue;
-      this.isUsed = [...this.policies.values()].some(({ mode }) => mode !== undefined);
-      this.source = undefined;
+      this.isUsed = isAnyProtected(this.policies);
+      this.published = undefined;
     }
   }
 
-  private publish(view: View): void {
-    const { files } = this.launcher.host;
-    const agents = view.agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
+  private publishedFor(view: View): Published {
+    if (view === this.published?.view) return this.published;
+    const agents = addressesOf(view.agents);
+    const readers = addressesOf(view.agents.filter((one) => !followsFeed(one)));
     const members = membersOf(this.newcomers.addTo(view));
-    const text = JSON.stringify([agents, members]);
-    if (text !== this.source?.text) {
-      const next: typeof this.files = new Map();
-      for (const [agent, file] of eachRuleFile(agents, members, this.policies)) {
-        if (file.hash !== this.files.get(agent)?.hash)
-          files.write(`${this.folder}/${agent}`, file.text, 0o644);
-        next.set(agent, { hash: file.hash });
-      }
-      for (const name of files.list(this.folder))
-        if (name !== "index" && !next.has(name)) files.remove(`${this.folder}/${name}`);
-      this.files = next;
+    const text = JSON.stringify([agents, readers, members]);
+    if (text !== this.published?.text) {
+      const policies = this.published?.policies ?? new Map(this.policies);
+      this.published = {
+        text,
+        policies,
+        members: new Map(members.map((one) => [one.container, one])),
+        agents: new Map(agents.map((one) => [one, true])),
+        files: () => ruleFiles(agents, members, policies, readers),
+      };
     }
-    this.source = { view, text };
+    this.published.view = view;
+    return this.published;
   }
+}
+
+function addressesOf(agents: readonly Agent[]): string[] {
+  return agents.map(({ endpoint }) => hostOf(endpoint)).filter(isAddress);
 }

@@ -1,5 +1,5 @@
 /**
- * The files from which agents load their rules. Agents of every release read them, so their format never changes.
+ * The rules of each container, and the files in which they travel if the agent or the launcher knows no feed. Their format never changes.
  *
  * - `index` has `STAMP PAUSE` in its first line: a number that keeps changing while the launcher publishes, and the seconds between two
  *   requests of an agent. Then it has `AGENT HASH` for each agent.
@@ -9,7 +9,7 @@
 import { createHash } from "crypto";
 import { groupBy } from "../model/view";
 import { isOnHost, type Member } from "./members";
-import { addressesOf, permissionsOf } from "./permissions";
+import { addressesOf, type Permissions, permissionsOf } from "./permissions";
 import type { Policies } from "./policies";
 import { rulesOf } from "./rules";
 
@@ -25,36 +25,48 @@ export interface RuleFile {
   readonly text: string;
 }
 
-/** The file of each agent, by its address. */
-export function ruleFiles(
-  agents: readonly string[],
-  members: readonly Member[],
-  policies: Policies,
-): Map<string, RuleFile> {
-  return new Map(eachRuleFile(agents, members, policies));
+export interface ContainerRules {
+  readonly service: string;
+  readonly isOnHost: boolean;
+  /** Empty if it needs none. */
+  readonly rules: string;
 }
 
-/** The same, one at a time: together they can have many megabytes. */
-export function* eachRuleFile(
+/** Gives the rules of each of these members. */
+export function containerRules(
+  members: readonly Member[],
+  policies: Policies,
+): (one: Member) => ContainerRules {
+  const [permissions, addresses] = [permissionsOf(members, policies), addressesOf(members, policies)];
+  const replicas = groupBy(members, ({ service }) => service);
+  // Replicas share their permissions, which cost much if they are many.
+  const shared = new Map<string, Permissions>();
+  return (one) => {
+    const { service } = one;
+    const own = shared.get(service) ?? permissions(service);
+    if (replicas.get(service)?.length !== 1) shared.set(service, own);
+    return { service, isOnHost: isOnHost(one), rules: rulesOf(one, own, addresses) };
+  };
+}
+
+/**
+ * The files of agents by their addresses, one at a time: together they can have many megabytes.
+ *
+ * @param readers the agents that need one
+ */
+export function* ruleFiles(
   agents: readonly string[],
   members: readonly Member[],
   policies: Policies,
+  readers = agents,
 ): Generator<[string, RuleFile]> {
-  const [permissions, addresses] = [permissionsOf(members, policies), addressesOf(members, policies)];
-  // Replicas share their permissions, which cost much if they are many.
-  const services = [...groupBy(members, ({ service }) => service)];
-  const shared = new Map(
-    services
-      .filter(([, replicas]) => replicas.length > 1)
-      .map(([service]) => [service, permissions(service)]),
-  );
-  const lineOf = (one: Member): string => {
-    const rules = rulesOf(one, shared.get(one.service) ?? permissions(one.service), addresses);
-    return `${one.container} ${one.service} ${isOnHost(one) ? "host" : "weave"} ${rules}`;
-  };
+  if (readers.length === 0) return;
+  const rulesFor = containerRules(members, policies);
+  const lineOf = (one: Member): string =>
+    `${one.container} ${one.service} ${isOnHost(one) ? "host" : "weave"} ${rulesFor(one).rules}`;
   const byAgent = groupBy(members, ({ agent }) => agent);
   const all = [...agents].sort().join(" ");
-  for (const agent of agents) {
+  for (const agent of readers) {
     const body = [all, ...(byAgent.get(agent) ?? []).map(lineOf).sort(), ".\n"].join("\n");
     const hash = createHash("sha256").update(body).digest("hex").slice(0, 16);
     yield [agent, { hash, text: `${hash} ${body}` }];

@@ -1,30 +1,61 @@
-/** Takes tasks that are about to end out of the routers, and lets their open requests finish. Tasks without routes do not wait. */
+/**
+ * Takes tasks that are about to end out of the routers, and lets their open requests finish. Routers that follow the feed confirm that.
+ * For the others, the task waits as long as they may take to poll.
+ */
 import type { Context } from "../commands/command";
+import { askLeader } from "../feed/call";
+import type { Wait } from "../feed/messages";
 import { groupBy, type Task, type View } from "../model/view";
 import type { Host } from "../system/ports";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
 import { readShared } from "./router";
 
+/** How often a command asks the leader for the agents' confirmations, in seconds. */
+const ASK_SEC = 0.5;
+
 /** Marks these tasks as leaving, and waits until they may end. */
 export async function leaveRoutes(context: Context, isLeaving: (task: Task) => boolean): Promise<void> {
-  const lag = lagOf(context);
-  if (lag === undefined) return;
-  const tasks = (await context.launcher.view(1)).tasks.filter((task) => mayServe(task) && isLeaving(task));
-  const marks = readMarks(context);
-  const unmarked = tasks.filter((task) => markedAt(context, marks, task) === undefined);
-  if (!mark(context, unmarked)) return;
-  const now = Math.floor(context.clock.now());
-  const waitOf = (task: Task): number => (markedAt(context, marks, task) ?? now) + lag + drainOf(task) - now;
-  const waiting = tasks.filter((task) => waitOf(task) > 0);
-  if (waiting.length === 0) return;
-  const seconds = Math.max(...waiting.map(waitOf));
-  const replicas = waiting.map(({ replica }) => replica).join(" ");
-  context.printError(`leave-routes: the routers stop using ${replicas}, which takes ${seconds}s\n`);
-  await context.clock.sleep(seconds);
+  const { clock } = context;
+  const view = await context.launcher.view(1);
+  const tasks = view.tasks.filter((task) => task.isLive && isLeaving(task));
+  if (tasks.length === 0) return;
+  const [began, polled] = [clock.elapsed(), markAll(context, tasks)];
+  for (let isFirst = true; ; isFirst = false) {
+    const { waits } = (await askLeader(context, view, { leaving: tasks.map((one) => one.framework) })) ?? {};
+    const all = polled.map((seconds, index) =>
+      longerWait(waits?.[index], seconds - (clock.elapsed() - began)),
+    );
+    const seconds = Math.max(...all);
+    if (seconds <= 0) return;
+    if (isFirst) {
+      const replicas = tasks.flatMap(({ replica }, index) => (all[index] ? replica : [])).join(" ");
+      const time = `${waits ? "at most " : ""}${Math.ceil(seconds)}s`;
+      context.printError(`leave-routes: the routers stop using ${replicas}, which takes ${time}\n`);
+    }
+    if (waits === undefined || seconds <= ASK_SEC) return clock.sleep(seconds);
+    await clock.sleep(ASK_SEC);
+  }
+}
+
+/** Returns for each task the seconds until routers that poll are done with it. */
+function markAll(host: Host, tasks: readonly Task[]): number[] {
+  const lag = lagOf(host);
+  const marks = readMarks(host);
+  const unmarked = tasks.filter((task) => mayServe(task) && markedAt(host, marks, task) === undefined);
+  if (lag === undefined || !mark(host, unmarked)) return tasks.map(() => 0);
+  const now = Math.floor(host.clock.now());
+  return tasks.map((task) =>
+    mayServe(task) ? (markedAt(host, marks, task) ?? now) + lag + drainOf(task) - now : 0,
+  );
+}
+
+/** The seconds until a task may end, from the wait for the feed and that for routers that poll. */
+export function longerWait(fed: Wait | undefined, polledSec: number): number {
+  return Math.max(fed?.seconds ?? 0, fed?.coversRouters ? 0 : polledSec);
 }
 
 /**
- * Seconds until the launcher's process may end a task; 0 if it may now.
+ * Seconds until routers that poll are done with a task that the launcher's process wants to end.
  *
  * A task whose successor serves gets no mark: if the successor fails meanwhile, the routers must return to the task.
  */

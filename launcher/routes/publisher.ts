@@ -1,10 +1,12 @@
 /**
- * Publishes which replicas may get requests. Every master does, from its own view. So agents never ask for the state of the cluster, only
- * for one line that shows whether anything has changed.
+ * Publishes which replicas may get requests. Every master does, from its own view: in the feed, and in files for routers of earlier
+ * releases. So agents never ask for the state of the cluster.
  */
-import type { Haste, Launcher, Part } from "../daemon/part";
+import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { Outlet } from "../feed/outlet";
 import type { Host } from "../system/ports";
 import { ExpectedReplicas } from "./expected";
+import { FedTables } from "./fed-tables";
 import { changeMarks } from "./marks";
 import { OtherMasters } from "./other-masters";
 import { ReplicaIndex } from "./replica-index";
@@ -19,12 +21,13 @@ interface Router {
   readonly settings?: string;
 }
 
-export function routesPart(launcher: Launcher): Part {
-  return new Publisher(launcher);
+export function routesPart(launcher: Launcher, outlet: Outlet): Part {
+  return new Publisher(launcher, outlet);
 }
 
 class Publisher implements Part {
   private readonly host: Host;
+  private readonly tables: FedTables;
   private readonly others: OtherMasters;
   private readonly expected: ExpectedReplicas;
   /** The router for which the routes have been shared. */
@@ -34,7 +37,11 @@ class Publisher implements Part {
   private retryAt = 0;
   private lastError = "";
 
-  constructor(private readonly launcher: Launcher) {
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly outlet: Outlet,
+  ) {
+    this.tables = new FedTables(launcher.host, outlet);
     this.host = launcher.host;
     this.others = new OtherMasters(launcher);
     this.expected = new ExpectedReplicas(launcher.host.clock);
@@ -42,6 +49,13 @@ class Publisher implements Part {
 
   public reload(name?: string): void {
     if (name !== undefined && this.current !== undefined) this.expected.noteChange(name);
+  }
+
+  /** A replica has become healthy, or has failed: the routers should know before the next view is due. */
+  public update({ framework, state, healthy }: Update): void {
+    const task = this.outlet.isWanted && this.launcher.view.tasks.find((one) => one.framework === framework);
+    if (task && task.route && (task.state !== state || task.checkPassed !== healthy))
+      void this.launcher.refresh();
   }
 
   public step(): Haste | undefined {
@@ -60,6 +74,7 @@ class Publisher implements Part {
     const router = this.hasHadRoutes() ? installedRouter(host) : undefined;
     if (router === undefined) {
       this.current = undefined;
+      this.tables.set(undefined);
       return undefined;
     }
     const isSame = current?.secret === router.secret && current.settings === router.settings;
@@ -71,7 +86,8 @@ class Publisher implements Part {
     const { index } = current;
     this.others.follow(index.tickSec);
     const { view, services } = this.launcher;
-    index.publish(view, this.expected.existIn(view, services));
+    index.publish(view, this.expected.existIn(view, services), this.outlet.leaving);
+    if (this.outlet.isWanted) this.tables.set(index.lines, view.tasks);
     this.lastError = "";
     // Until a replica is launched there is no hurry, as it takes some seconds to become healthy.
     return index.isEmpty ? undefined : { stepSec: index.tickSec, viewSec: index.tickSec };

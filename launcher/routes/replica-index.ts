@@ -15,7 +15,8 @@ const FEW_TASKS = 50;
 export class ReplicaIndex {
   /** Seconds between two checks by this master. */
   public tickSec = 1;
-  private lines?: readonly string[];
+  /** The same list until the replicas change; undefined while they are unknown. */
+  public lines?: readonly string[];
   /** The inputs from which the lines were built. */
   private source?: { readonly view: View; readonly rest: string };
   /** The file `copies` in base64, and when it changed. */
@@ -31,8 +32,11 @@ export class ReplicaIndex {
     return this.lines?.length === 0;
   }
 
-  /** @param expectsReplica whether agents should ask as often as they may */
-  public publish(view: View, expectsReplica: boolean): void {
+  /**
+   * @param expectsReplica whether agents should ask as often as they may
+   * @param departing frameworks that are about to end, besides those with a mark
+   */
+  public publish(view: View, expectsReplica: boolean, departing: Iterable<string>): void {
     const { host } = this;
     // The leading master orders the certificates.
     writeShared(host, "leads", view.leader?.address === host.address ? "yes" : "");
@@ -40,7 +44,7 @@ export class ReplicaIndex {
     // A new leader knows the tasks of an agent only when that is back.
     const keepsEarlier = !isSettled(view, host.clock.now(), host.periods);
     if (keepsEarlier && this.lines === undefined) return;
-    this.shareReplicas(view, keepsEarlier);
+    this.shareReplicas(view, keepsEarlier, [...leavingFrameworks(host), ...departing]);
     this.tickSec = view.tasks.length > FEW_TASKS ? host.periods.VIEW_SEC : 1;
     const periodSec = Math.max(Math.ceil(view.agents.length / REQUESTS_PER_SEC), 1);
     // The longest time until every router knows of a change.
@@ -48,8 +52,7 @@ export class ReplicaIndex {
     this.writeIndex(view, periodSec, expectsReplica);
   }
 
-  private shareReplicas(view: View, keepsEarlier: boolean): void {
-    const leaving = leavingFrameworks(this.host);
+  private shareReplicas(view: View, keepsEarlier: boolean, leaving: readonly string[]): void {
     const rest = `${keepsEarlier} ${leaving.join(" ")}`;
     if (this.source?.view === view && this.source.rest === rest) return;
     const lines = servedLines(view.tasks, new Set(leaving), keepsEarlier ? this.lines : []);
@@ -57,8 +60,8 @@ export class ReplicaIndex {
     if (text !== this.lines?.join("\n")) {
       const shared = share(this.host, this.secret, "copies", text);
       this.news = { text: shared.toString("base64"), at: this.host.clock.elapsed() };
+      this.lines = lines;
     }
-    this.lines = lines;
     this.source = { view, rest };
   }
 

@@ -2,6 +2,9 @@ import { groupBy, type Task } from "../model/view";
 
 const rankOf = (task: Task): number => task.route?.rank ?? 0;
 
+export const lineOf = ({ service, address, route, replica }: Task): string =>
+  `${service} ${address} ${route?.ports} ${replica}`;
+
 /**
  * The replicas that may get requests, as sorted lines of the shared file `copies`.
  *
@@ -28,8 +31,7 @@ export function servedLines(
     const latest = new Map<string, Task>();
     for (const task of usable.filter((one) => rankOf(one) === best))
       if (task.startedAt > (latest.get(task.replica)?.startedAt ?? -1)) latest.set(task.replica, task);
-    for (const { address, route, replica } of latest.values())
-      lines.push(`${service} ${address} ${route?.ports} ${replica}`);
+    lines.push(...[...latest.values()].map(lineOf));
     if (latest.size === 0) lines.push(service);
   }
   return lines.sort();

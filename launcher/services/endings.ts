@@ -1,17 +1,23 @@
 import type { Launcher } from "../daemon/part";
+import type { Departures } from "../feed/departures";
 import { leads as isLeader } from "../model/declared";
 import type { Task } from "../model/view";
-import { returnToRoutes, secondsUntilLeft } from "../routes/leaving";
+import { longerWait, returnToRoutes, secondsUntilLeft } from "../routes/leaving";
 import type { Ending } from "./restart-and-update-rules";
 
-/** Ends tasks once the routers have stopped using them. */
+/** Ends tasks once the routers and their services' addresses no longer lead to them. */
 export class Endings {
   /** Tasks that must end whatever happens next, with the reason, by framework: the routers may already avoid them. */
   private readonly doomed = new Map<string, string>();
   /** When tasks that do not run yet were first seen, by `Clock.elapsed`. */
   private startingSince = new Map<string, number>();
+  /** The frameworks that were to end at the last step. */
+  private chosen = new Set<string>();
 
-  constructor(private readonly launcher: Launcher) {}
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly departures: Departures,
+  ) {}
 
   public doom(framework: string, why: string): void {
     if (!this.doomed.has(framework)) this.doomed.set(framework, why);
@@ -46,13 +52,17 @@ export class Endings {
       if (task === undefined) this.doomed.delete(framework);
       else endings.push({ task, why });
     }
+    const chosen = new Set(endings.map(({ task }) => task.framework));
+    this.departures.cancel([...this.chosen].filter((framework) => !chosen.has(framework)));
+    this.chosen = chosen;
     return endings.reduce((least, ending) => Math.min(least, this.endIfLeft(ending)), Infinity);
   }
 
-  /** Ends a task if the routers have stopped using it, or returns the seconds until they have. */
+  /** Ends a task if agents have stopped using it, or returns the seconds until they have. */
   public endIfLeft({ task, why }: Ending): number {
     const { host, view } = this.launcher;
-    const seconds = secondsUntilLeft(host, view, task);
+    if (this.launcher.leads) this.departures.begin(task);
+    const seconds = longerWait(this.departures.waitOf(task), secondsUntilLeft(host, view, task));
     if (seconds > 0) return seconds;
     if (this.launcher.leads) this.doom(task.framework, why);
     this.launcher.end(task, why);

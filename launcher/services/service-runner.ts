@@ -1,4 +1,5 @@
 import type { Haste, Launcher, Part, Update } from "../daemon/part";
+import type { Departures } from "../feed/departures";
 import type { Installed, Service } from "../model/declared";
 import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
@@ -27,8 +28,11 @@ export class ServiceRunner implements Part {
   /** The services whose files are being cleaned up, or were a moment ago. */
   private readonly retiring = new Set<string>();
 
-  constructor(private readonly launcher: Launcher) {
-    this.endings = new Endings(launcher);
+  constructor(
+    private readonly launcher: Launcher,
+    departures: Departures,
+  ) {
+    this.endings = new Endings(launcher, departures);
   }
 
   public owns(name: string): boolean {

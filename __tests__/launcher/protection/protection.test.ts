@@ -9,10 +9,11 @@ import {
   withProtection,
 } from "../../../launcher/protection/policies";
 import { isDeclared, refusalsIn, refusalText } from "../../../launcher/protection/refusals";
-import { indexText, ruleFiles } from "../../../launcher/protection/rule-files";
+import { indexText, ruleFiles as eachFile } from "../../../launcher/protection/rule-files";
 import type { Files } from "../../../launcher/system/ports";
 import { AGENT, member } from "./member";
 
+const ruleFiles = (...args: Parameters<typeof eachFile>) => new Map(eachFile(...args));
 const link = (port: number) => ({ to: "db", protocol: "tcp", port }) as const;
 const MEMBERS = [member("db", 2), member("db", 3), member("web", 4), member("other", 5)];
 const POLICIES = new Map<string, Policy>([

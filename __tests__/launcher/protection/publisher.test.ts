@@ -1,4 +1,4 @@
-import { rulesFolder } from "../../../launcher/protection/publisher";
+import { rulesFolder } from "../../../launcher/protection/file-publisher";
 import { RunningLauncher } from "../daemon/running-launcher";
 import { masterState } from "../support/mesos-state";
 

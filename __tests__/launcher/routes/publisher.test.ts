@@ -1,4 +1,5 @@
 import type { Haste, Launcher } from "../../../launcher/daemon/part";
+import { Broadcast } from "../../../launcher/feed/broadcast";
 import type { Service } from "../../../launcher/model/declared";
 import { viewOf } from "../../../launcher/model/view";
 import { routesPart } from "../../../launcher/routes/publisher";
@@ -26,7 +27,14 @@ describe("the publishing of routes", () => {
       view: viewOf(undefined, 0),
       wake: () => void host.clock.after(0, run),
     };
-    const part = routesPart(launcher as Partial<Launcher> as Launcher);
+    const part = routesPart(
+      launcher as Partial<Launcher> as Launcher,
+      new Broadcast(
+        host,
+        () => [],
+        () => undefined,
+      ),
+    );
     const run = () => (haste = part.step());
     deploy = (hash) => {
       services.set("web", { wanted: [{ replica: "web-1", hash }] } as unknown as Service);

@@ -2,6 +2,7 @@ import { pathsOf } from "../../../launcher/model/paths";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { durableFiles } from "../../../launcher/system/durable-files";
 import type { Clock, Files, Finished, Host, Processes } from "../../../launcher/system/ports";
+import { MemoryNetwork } from "../support/memory-network";
 import { SimulatedClock } from "../support/simulated-clock";
 import { VolatileDisk } from "../support/volatile-disk";
 import { mesosClient } from "./mesos/client";
@@ -38,6 +39,7 @@ export class HostProcess extends Process {
       files: this.files(clock),
       processes: this.processes(clock),
       mesos: mesosClient(cluster, this),
+      network: new MemoryNetwork(clock),
       paths: PATHS,
       periods: DEFAULT_PERIODS,
       address: machine.address,

@@ -8,6 +8,7 @@ import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
 import type { Host, Mesos, Processes } from "../../../launcher/system/ports";
 import { MemoryFiles } from "./memory-files";
+import { MemoryNetwork } from "./memory-network";
 import { masterState, OWN_ADDRESS } from "./mesos-state";
 import { SimulatedClock } from "./simulated-clock";
 
@@ -15,6 +16,7 @@ import { SimulatedClock } from "./simulated-clock";
 export class TestHost implements Host {
   public readonly clock = new SimulatedClock();
   public readonly files = new MemoryFiles(this.clock);
+  public readonly network = new MemoryNetwork(this.clock);
   public readonly paths = pathsOf("/opt/cdktf-mesos/launcher");
   public readonly periods = { ...DEFAULT_PERIODS };
   public readonly address = OWN_ADDRESS;

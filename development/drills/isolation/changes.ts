@@ -45,7 +45,7 @@ export async function reuseAddress(stack: IsolationStack): Promise<void> {
   const elsewhere = before.filter(({ sandbox }) => sandbox.agent !== agent);
   const used = elsewhere.filter(({ service }) => service === "web").map(addressOf);
   const { sandbox } = one(elsewhere, "open");
-  await mustSucceed(agent, "systemctl", "stop", "mesos-protection");
+  await mustSucceed(agent, "systemctl", "stop", "mesos-network");
   try {
     await stack.sockShop("stop", "web");
     await within(60, "the end of web's containers", () => {
@@ -60,7 +60,7 @@ export async function reuseAddress(stack: IsolationStack): Promise<void> {
     });
     await stack.probes.tryForbidden({ ...stack.counts, web: 0 });
   } finally {
-    await mustSucceed(agent, "systemctl", "start", "mesos-protection");
+    await mustSucceed(agent, "systemctl", "start", "mesos-network");
     await stack.sockShop("start", "web");
   }
   await stack.compare();

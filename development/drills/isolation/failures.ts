@@ -84,7 +84,7 @@ export async function silenceMasters(stack: IsolationStack): Promise<void> {
     probes.isDown = ({ port }) => port === 5050;
     try {
       await Promise.all(
-        cluster.agents.map((agent) => mustSucceed(agent, "systemctl", "restart", "mesos-protection")),
+        cluster.agents.map((agent) => mustSucceed(agent, "systemctl", "restart", "mesos-network")),
       );
       await stack.compareAfter(Date.now() + 10_000);
     } finally {

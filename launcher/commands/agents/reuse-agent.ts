@@ -1,5 +1,6 @@
 import { agentsAt } from "../../drains/agents";
 import { keepTasks } from "../../drains/move";
+import { askLeader } from "../../feed/call";
 import { returnToRoutes } from "../../routes/leaving";
 import { type Context, Failure } from "../command";
 
@@ -13,6 +14,7 @@ export async function reuseAgent(context: Context, address: string): Promise<voi
     const view = await context.launcher.view(0);
     const own = view.tasks.filter((task) => task.agent === agent);
     returnToRoutes(context, own);
+    await askLeader(context, view, { staying: own.map(({ framework }) => framework) });
     await keepTasks(context, view, agent);
   }
 }

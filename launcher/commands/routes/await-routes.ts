@@ -1,11 +1,13 @@
+import { askLeader } from "../../feed/call";
 import { parseJson } from "../../model/definition";
-import { callRouter, queryRoutes, readShared } from "../../routes/router";
+import { hostOf } from "../../model/mesos-json";
+import { callRouter, queryRoutes, readShared, routersAmong } from "../../routes/router";
 import { routesFile } from "../../routes/service-routes";
 import { type Context, Failure } from "../command";
 
 /** Not 1, because the task itself runs: its previous version would not help. */
 const NOT_SERVED = 5;
-/** On a large cluster, only a sample of the routers is asked. */
+/** On a large cluster, only a sample of the routers that have not confirmed is asked. */
 const ASKED_ROUTERS = 20;
 
 interface RouterStatus {
@@ -51,17 +53,14 @@ async function awaitRouters(context: Context, name: string): Promise<void> {
   }
 }
 
-/** The routers that have not applied an index of this time or a later one. */
+/** The routers that have neither confirmed the feed, nor applied an index of this time or a later one. */
 async function behind(context: Context, time: number): Promise<string[]> {
-  const { files, paths, launcher, periods } = context;
-  const { leader, agents } = await launcher.view(periods.VIEW_SEC);
-  if (leader === undefined) return ["any agent"];
-  const settings = parseJson<{ scaledGroups?: string[] }>(
-    files.read(`${paths.routerSettings}/settings.json`),
-  );
-  // Agents that are lost have no router that answers, and those that AWS scales have none at all.
-  const routers = agents
-    .filter(({ isActive, resources }) => isActive && !settings?.scaledGroups?.some((one) => one in resources))
+  const view = await context.launcher.view(context.periods.VIEW_SEC);
+  if (view.leader === undefined) return ["any agent"];
+  const confirmed = new Set((await askLeader(context, view, { awaitsRouters: true }))?.confirmed);
+  // Agents that are lost have no router that answers.
+  const routers = routersAmong(context, view.agents)
+    .filter(({ isActive, endpoint }) => isActive && !confirmed.has(hostOf(endpoint)))
     .slice(0, ASKED_ROUTERS)
     .map(({ hostname }) => hostname);
   const answers = await Promise.all(routers.map((router) => callRouter(context, ["router_ask", router])));

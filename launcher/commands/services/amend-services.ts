@@ -1,7 +1,8 @@
 import { readDefinition, readService } from "../../model/declared";
 import { keepFormerSharers } from "../../model/sharers";
 import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
-import { ALL_POLICIES, rulesFolder } from "../../protection/publisher";
+import { rulesFolder } from "../../protection/file-publisher";
+import { ALL_POLICIES } from "../../protection/publisher";
 import { RULES_ASSET } from "../../protection/rule-files";
 import { linkAsset } from "../assets";
 import { changing, type Command, type Context, Failure, requireName } from "../command";

@@ -1,0 +1,117 @@
+import { ADDRESSES } from "../../launcher/addresses/table";
+import type { Rows, Tables } from "../../launcher/feed/table";
+import { isAnyProtected, type Policies } from "../../launcher/protection/policies";
+import type { ContainerRules } from "../../launcher/protection/rule-files";
+import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
+import type { Follower, StartFollower } from "../follower";
+import type { Machine } from "../machine";
+import { containersOf, watchContainers } from "../network/containers";
+import { lookUpDefinitions } from "./definitions";
+import { EarlierLauncher, type EarlierRules } from "./earlier-launcher";
+import { LoadedRules } from "./loaded-rules";
+import { ownRules, stateFolder } from "./own-rules";
+
+/** How often the addresses of machines are looked up, in seconds. */
+const MACHINES_SEC = 30;
+/** After this many seconds without a launcher, tasks without protection no longer wait for one. */
+const FOLLOWS_SEC = 60;
+/** How many containers get their rules side by side. */
+const AT_ONCE = 8;
+
+/** Puts the protection before other followers, and lets new tasks start only after all of them. */
+export function withProtection(others: readonly StartFollower[]): StartFollower[] {
+  let loaded: LoadedRules;
+  return [
+    (machine, wake) => new Protection(machine, (loaded = new LoadedRules(machine, wake)), wake),
+    ...others,
+    () => ({ apply: async () => loaded.announce() }),
+  ];
+}
+
+/** Gives each container of this agent its rules. One that the tables no longer list keeps those that it has. */
+class Protection implements Follower {
+  private readonly earlierLauncher: EarlierLauncher;
+  /** The rules of such a launcher, by the empty policies that stand for them in the tables until a feed replaces those. */
+  private readonly earlier = new WeakMap<Policies, EarlierRules>();
+  private listed?: { readonly source: readonly unknown[]; readonly rules: Rows<ContainerRules> };
+  private wanted: Rows<ContainerRules> = new Map();
+  private definitions?: string;
+  /** The agents for which those were looked up, while that is recent. */
+  private lookedUp?: { readonly agents: unknown; readonly cancel: () => void };
+  /** When the current time without a feed began, and when it was last noticed, by `Clock.elapsed`. */
+  private unfed = { since: 0, at: -Infinity };
+
+  constructor(
+    private readonly machine: Machine,
+    private readonly loaded: LoadedRules,
+    private readonly wake: () => void,
+  ) {
+    this.earlierLauncher = new EarlierLauncher(machine);
+    watchContainers(machine, wake);
+  }
+
+  public async apply(tables: Tables): Promise<void> {
+    const containers = new Set(containersOf(this.machine));
+    this.wanted = new Map([...this.wanted, ...this.listedIn(tables)].filter(([id]) => containers.has(id)));
+    const queue = [...this.wanted];
+    if (queue.some(([, { rules }]) => rules !== "")) await this.define(tables.get(AGENTS));
+    const problems: string[] = [];
+    const loadNext = async (): Promise<void> => {
+      for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
+        const reason = await this.loaded.load(...next, this.definitions);
+        if (reason !== undefined) problems.push(`cannot load the rules of ${next[1].service}: ${reason}`);
+      }
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, loadNext));
+    await this.loaded.keepOnly(containers);
+    if (problems.length > 0) throw new Error(problems.sort().join("\n"));
+  }
+
+  public async withoutFeed(tables: Tables): Promise<Tables> {
+    const rules = await this.earlierLauncher.poll();
+    const now = this.machine.clock.elapsed();
+    this.unfed = { since: now - this.unfed.at > FOLLOWS_SEC ? now : this.unfed.since, at: now };
+    if (now - Math.max(this.unfed.since, this.earlierLauncher.livedAt) > FOLLOWS_SEC) this.holdTasks(false);
+    if (rules === undefined) return tables;
+    this.holdTasks(true);
+    if (rules === this.earlier.get(tables.get(POLICIES) ?? new Map())) return tables;
+    const policies: Policies = new Map();
+    this.earlier.set(policies, rules);
+    return tables.with(POLICIES, policies).with(AGENTS, new Map(rules.agents.map((one) => [one, true])));
+  }
+
+  private listedIn(tables: Tables): Rows<ContainerRules> {
+    const [members, policies] = [tables.get(MEMBERS), tables.get(POLICIES)];
+    const earlier = policies && this.earlier.get(policies);
+    if (earlier !== undefined || members === undefined || policies === undefined)
+      return earlier?.containers ?? new Map();
+    const hasAddresses = Boolean(tables.get(ADDRESSES)?.size);
+    const source = [members, policies, hasAddresses];
+    if (this.listed?.source.every((one, index) => one === source[index])) return this.listed.rules;
+    this.holdTasks(hasAddresses || isAnyProtected(policies));
+    this.listed = { source, rules: ownRules(this.machine.address, members, policies) };
+    return this.listed.rules;
+  }
+
+  /** While the file `follows` exists, even tasks without protection wait for this program before they start. */
+  private holdTasks(isWanted: boolean): void {
+    const { files } = this.machine;
+    const file = `${stateFolder(this.machine)}/follows`;
+    if (files.exists(file) === isWanted) return;
+    if (isWanted) files.write(file, "", 0o644);
+    else files.remove(file);
+  }
+
+  private async define(agents: Rows<true> | undefined): Promise<void> {
+    if (this.lookedUp !== undefined && this.lookedUp.agents === agents) return;
+    const definitions = await lookUpDefinitions(this.machine, [...(agents?.keys() ?? [])]);
+    this.definitions = definitions ?? this.definitions;
+    if (this.definitions === undefined) return;
+    this.lookedUp?.cancel();
+    const cancel = this.machine.clock.after(MACHINES_SEC, () => {
+      this.lookedUp = undefined;
+      this.wake();
+    });
+    this.lookedUp = { agents, cancel };
+  }
+}
