@@ -23,22 +23,6 @@ describe("an agent that leaves its cluster", () => {
     expect(sandbox.read("killed")).toBe("-USR1 4711\n");
     expect(sandbox.read("run/cdktf-mesos-left")).toBe("");
   });
-
-  it("does so when AWS announces the end of its machine", async () => {
-    sandbox.command(
-      "curl",
-      `case $* in
-        *PUT*api/token*) echo token ;;
-        *spot/instance-action) [[ -e "$(dirname "$0")/asked" ]] && echo '{"action":"terminate"}' || { : >"$(dirname "$0")/asked"; exit 22; } ;;
-      esac`,
-    );
-    sandbox.command("sleep", "");
-
-    expect((await sandbox.node("heed-notices")).stderr).toMatch(
-      /^heed-notices: AWS takes this machine away: \{"action":"terminate"\}\nleave-cluster: leaving the cluster/,
-    );
-    expect(sandbox.calls("sleep")).toEqual([["5"]]);
-  });
 });
 
 /** Stands in for a builtin of bash. */

@@ -16,7 +16,7 @@ export const LOGIN = {
 
 const REGION = "eu-west-1";
 const ROLE = "demo-node-1";
-const HOSTS = ["logs", "secretsmanager", "ssm"].map((service) => `${service}.${REGION}.amazonaws.com`);
+const HOSTS = ["secretsmanager", "ssm"].map((service) => `${service}.${REGION}.amazonaws.com`);
 
 const sha256 = (words: string) => createHash("sha256").update(words).digest("hex");
 const hmac = (key: string | Buffer, words: string) => createHmac("sha256", key).update(words).digest();
@@ -86,8 +86,10 @@ export function curlConfig(metadata: Server, api: Server, authorityFile: string)
   ].join("");
 }
 
+type RequestHead = Pick<http.IncomingMessage, "method" | "url" | "headers">;
+
 /** Why a request is not believed. */
-function refusal(request: http.IncomingMessage, body: string): object | undefined {
+export function refusal(request: RequestHead, body: string): object | undefined {
   if (request.headers["x-amz-security-token"] !== LOGIN.Token)
     return { __type: "UnrecognizedClientException" };
   if (request.headers.authorization !== signature(request, body))
@@ -96,7 +98,7 @@ function refusal(request: http.IncomingMessage, body: string): object | undefine
 }
 
 /** The header a request to AWS must have: all it says of itself is signed. */
-function signature({ method, url, headers }: http.IncomingMessage, body: string): string {
+function signature({ method, url, headers }: RequestHead, body: string): string {
   const signed = Object.keys(headers)
     .filter((name) => /^(?:host|content-type|x-amz-.*)$/.test(name))
     .sort();

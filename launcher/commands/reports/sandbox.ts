@@ -31,10 +31,12 @@ const EXECUTOR = logLine("exec|executor|logging|openssl|process");
 const START =
   /^(?:Overwriting environment variable '.*'|Preparing rootfs at '.*'|Marked '.' as rslave|Changing root to .*.rootfses..*)$/;
 
+export const withoutChecks = (lines: readonly string[]): string[] => without(lines, CHECK);
+
 /** Removes the output of health checks, and that of the executor with the trees of processes that it kills. */
 export function ownLines(lines: readonly string[]): string[] {
   let isInTree = false;
-  const outsideTrees = without(lines, CHECK).filter((line) => {
+  const outsideTrees = withoutChecks(lines).filter((line) => {
     const wasInTree = isInTree;
     isInTree = wasInTree
       ? line !== "]"

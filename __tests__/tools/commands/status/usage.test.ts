@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { ReplicaStatus } from "../../../../tools/cluster-client/replicas";
 import { usageLines, usageOf } from "../../../../tools/commands/status/usage";
 import { SCRIPT_WORDS, TERMINAL_WORDS } from "../../../../tools/commands/status/words";
-import { AGENT_STATE, statistics } from "../../../rootfs/measured-agent";
+import { AGENT_STATE, statistics } from "../../../agent/metrics/agent-state";
 import { NodeSandbox } from "../../../rootfs/node-sandbox";
 
 const MEASURE_TASKS = join(__dirname, "../../../../tools/commands/status/bin/measure-tasks");

@@ -1,5 +1,3 @@
-import { AwsApi } from "./aws-api";
-
 /** A line in a stream. */
 export interface LogEvent {
   /** Milliseconds since 1970. */
@@ -21,7 +19,7 @@ const DAY_MS = 86_400_000;
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_PutLogEvents.html
  */
-export class CloudWatchLogs extends AwsApi {
+export class CloudWatchLogs {
   /** Events of each stream, in the order they came. */
   public readonly streams: Record<string, LogEvent[]> = {};
   /** Names of the streams of all batches that were taken. */
@@ -30,19 +28,15 @@ export class CloudWatchLogs extends AwsApi {
   public errors: { readonly __type: string; readonly message?: string }[] = [];
 
   /** @param group name of the only log group */
-  constructor(
-    directory: string,
-    public group: string,
-  ) {
-    super(directory);
-  }
+  constructor(public group: string) {}
 
   /** Texts of a stream. */
   public messages(stream: string): string[] {
     return (this.streams[stream] ?? []).map(({ message }) => message);
   }
 
-  protected answer(action: string, body: string): object {
+  /** An error has a `__type`. */
+  public answer(action: string, body: string): object {
     const request = JSON.parse(body) as LogRequest;
     const { logGroupName: group, logStreamName: stream, logEvents: events } = request;
     if (group !== this.group) return notFound("The specified log group does not exist.");
