@@ -1,10 +1,12 @@
 /** The program of agents begins here: `node agent.js UNIT`. Its units have different privileges, so each has a process of its own. */
 import type { Machine } from "./machine";
 import { followNetwork } from "./network";
+import { REPORTS } from "./reports";
 import { nodeMachine } from "./system/node-machine";
 
 const UNITS: Readonly<Record<string, (machine: Machine) => unknown>> = {
   network: followNetwork,
+  ...REPORTS,
 };
 
 // Node 12 would only warn, and continue in an unknown state.

@@ -10,7 +10,11 @@ const { dirname, join, resolve } = require("node:path");
 const REPOSITORY = join(__dirname, "..");
 const SCRIPTS = "lib/mesos/launcher";
 /** The entry points of the programs beside the launcher, by their names. */
-const PROGRAMS = { agent: "agent/main.ts" };
+const PROGRAMS = {
+  agent: "agent/main.ts",
+  certificates: "launcher/certificates/main.ts",
+  reboots: "launcher/reboots/main.ts",
+};
 /** The files of the library that the programs may import. */
 const SHARED = [
   "task-definitions/definition-format",

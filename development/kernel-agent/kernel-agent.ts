@@ -1,13 +1,18 @@
 import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
+import * as net from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { isOnHost, type Member } from "../../launcher/protection/members";
 import type { Policy } from "../../launcher/protection/policies";
-import { indexText, RULES_ASSET, ruleFiles } from "../../launcher/protection/rule-files";
+import { AGENTS, MEMBERS, POLICIES } from "../../launcher/protection/tables";
+import { programText } from "../../lib/machine/programs";
+import { FEED_PORT } from "../../lib/mesos/node/ports";
 import { within } from "../../tools/simulation/lab/within";
+import { LoopbackFeed, WEAVE_SECRET } from "./loopback-feed";
 
 export const AGENT = "10.0.0.5";
 export const OTHER_AGENT = "10.0.0.6";
@@ -30,29 +35,34 @@ const PROBE = `use IO::Socket::IP; use IO::Select; $| = 1;
     print "$to\\n" if !$udp or $socket->send("?") && IO::Select->new($socket)->can_read(2) && $socket->recv($text, 9);
     exit } 1 while wait > 0`;
 
-/** An agent in namespaces of its own, with the real `follow-protection` and the real kernel. It needs root. */
+/** An agent in namespaces of its own, with the real unit `network` and the real kernel. It needs root. */
 export class KernelAgent {
   public members: Member[] = [];
   private readonly folder = fs.mkdtempSync(join(tmpdir(), "protection-"));
   private readonly group: string;
   private readonly holder: ChildProcess;
-  private readonly stamper = setInterval(() => this.stamp(), 200);
-  private files?: ReturnType<typeof ruleFiles>;
+  /** A test can set more tables before it calls `publish`. */
+  public readonly feed = new LoopbackFeed(AGENT);
+  private readonly relay: net.Server;
   private follower?: ChildProcess;
 
-  /** @param published the folder in which a launcher publishes rules; without one, call `publish` */
-  constructor(published?: string) {
+  /** @param launcher the address of a launcher that serves a feed with `WEAVE_SECRET`; without one, call `publish` */
+  constructor(launcher?: string) {
     const { folder } = this;
     for (const part of ["common", "agent"])
       fs.cpSync(`${ROOTFS}/${part}/opt`, `${folder}/opt`, { recursive: true });
-    for (const one of ["etc/cdktf-mesos/secrets", "assets"])
-      fs.mkdirSync(`${folder}/${one}`, { recursive: true });
-    if (published === undefined) fs.mkdirSync(`${folder}/assets/${RULES_ASSET}`);
-    else fs.symlinkSync(published, `${folder}/assets/${RULES_ASSET}`);
-    fs.writeFileSync(`${folder}/etc/cdktf-mesos/secrets/curl`, "");
+    fs.writeFileSync(`${folder}/opt/cdktf-mesos/lib/agent.js`, programText("agent"));
+    // It has no systemd, and needs no name servers.
+    fs.writeFileSync(`${folder}/systemctl`, "#!/bin/sh\n", { mode: 0o755 });
+    fs.mkdirSync(`${folder}/etc/cdktf-mesos/secrets`, { recursive: true });
+    fs.writeFileSync(`${folder}/etc/cdktf-mesos/secrets/weave`, WEAVE_SECRET);
+    this.relay = net.createServer((socket) =>
+      pipeline(socket, net.connect(FEED_PORT, launcher ?? this.feed.address), socket, () => undefined),
+    );
+    this.relay.listen(`${folder}/feed`);
     fs.writeFileSync(
       `${folder}/etc/cdktf-mesos/node.env`,
-      `NODE_ADDRESS=${AGENT} MASTERS="127.0.0.3 127.0.0.2" WEAVE_RANGE=10.32.0.0/12\n`,
+      `NODE_ADDRESS=${AGENT}\nMASTERS="127.0.0.3 127.0.0.2"\nWEAVE_RANGE=10.32.0.0/12\n`,
     );
     const mounts = execFileSync("findmnt", ["--noheadings", "--types", "cgroup2", "--output", "TARGET"], {
       encoding: "utf8",
@@ -70,11 +80,13 @@ export class KernelAgent {
 
   public async start(): Promise<void> {
     await ready(this.holder);
-    this.follower = this.background("exec /opt/cdktf-mesos/bin/follow-protection");
+    const path = `${this.folder}:${dirname(process.execPath)}`;
+    this.follower = this.background("PATH=$1:$PATH exec /opt/cdktf-mesos/bin/agent network", path);
   }
 
   public async stop(): Promise<void> {
-    clearInterval(this.stamper);
+    this.feed.close();
+    this.relay.close();
     fs.writeFileSync(`${this.group}/cgroup.kill`, "1");
     await within(20, "the end of all processes", () =>
       promisify(execFile)("find", [this.group, "-type", "d", "-delete"]),
@@ -108,16 +120,13 @@ export class KernelAgent {
     await ready(this.background(`${this.entering(place)} perl -e "$1" ${ports.join(" ")}`, LISTEN));
   }
 
-  /** Publishes rules as the leader does, and waits until the agent has loaded them. */
+  /** Publishes tables as the leader does, and waits until the agent has confirmed them. */
   public async publish(policies: Record<string, Policy>, agents = [AGENT, OTHER_AGENT]): Promise<void> {
-    const files = ruleFiles(agents, this.members, new Map(Object.entries(policies)));
-    const { text = "", hash = "" } = files.get(AGENT) ?? {};
-    fs.writeFileSync(`${this.folder}/assets/${RULES_ASSET}/${AGENT}`, text);
-    this.files = files;
-    this.stamp();
-    await within(100, "the rules", () =>
-      this.run(undefined, `grep -q ${hash} /run/cdktf-mesos-protection/applied`),
-    );
+    const { topic } = this.feed;
+    topic.set(MEMBERS, new Map(this.members.map((one) => [one.container, one])));
+    topic.set(POLICIES, new Map(Object.entries(policies)));
+    topic.set(AGENTS, new Map(agents.map((one) => [one, true])));
+    await this.feed.publish();
   }
 
   /** The path at which this process reads a file of the agent. */
@@ -125,19 +134,13 @@ export class KernelAgent {
     return `/proc/${this.holder.pid}/root${file}`;
   }
 
-  /** The ids of `follow-protection` and of its `curl`, which run for long. */
+  /** The ids of the agent's program and of its `nft monitor`, if that runs. */
   public followers(): { readonly pid: number }[] {
     const childrenOf = (pid?: number): number[] =>
       (fs.readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? []).map(Number);
     // The first is below `nsenter`, and its oldest child is the second.
     const [script = 0] = childrenOf(this.follower?.pid);
     return [script, ...childrenOf(script).slice(0, 1)].map((pid) => ({ pid }));
-  }
-
-  /** Makes the master stop publishing. */
-  public silence(): void {
-    this.files = undefined;
-    fs.rmSync(`${this.folder}/assets/${RULES_ASSET}/index`);
   }
 
   /** Those of the targets that answer. Each is `ADDRESS:PORT` or `udp:ADDRESS:PORT`. */
@@ -178,13 +181,6 @@ export class KernelAgent {
     return isOnHost(member)
       ? `echo $$ >/sys/fs/cgroup/mesos/${member.container}/cgroup.procs; exec`
       : `exec nsenter --net=${NETWORKS}/${member.container}/ns`;
-  }
-
-  private stamp(): void {
-    if (this.files === undefined) return;
-    const file = `${this.folder}/assets/${RULES_ASSET}/index`;
-    fs.writeFileSync(`${file}.new`, indexText(Date.now() / 1000, this.files));
-    fs.renameSync(`${file}.new`, file);
   }
 }
 

@@ -23,7 +23,7 @@ export class FeedServer {
   private lastError = "";
 
   constructor(
-    private readonly host: Host,
+    private readonly host: Pick<Host, "address" | "clock" | "files" | "log" | "network" | "paths">,
     private readonly handlers: FeedHandlers,
   ) {
     this.listen();

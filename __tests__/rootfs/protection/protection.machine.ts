@@ -189,7 +189,7 @@ describe("an agent with protected tasks", () => {
   });
 
   it("keeps the rules while no master publishes, also after a reload of the host's firewall", async () => {
-    agent.silence();
+    agent.feed.silence();
 
     await agent.run(undefined, "nft flush ruleset");
 

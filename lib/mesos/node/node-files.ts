@@ -87,7 +87,7 @@ export function nodeFiles(role: NodeRole, place: NodePlace = "cloud"): MachineFi
 }
 
 /** The programs in TypeScript that come with the files of each role. */
-const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = { master: [], agent: ["agent"] };
+const PROGRAMS: Readonly<Record<NodeRole, readonly string[]>> = { master: ["reboots"], agent: ["agent"] };
 
 function programFile(name: string): MachineFile {
   return { path: `/opt/cdktf-mesos/lib/${name}.js`, mode: "0644", content: programText(name) };
