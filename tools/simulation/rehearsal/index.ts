@@ -53,8 +53,8 @@ export interface Rehearsal extends SimulatedAccount {
   placements(): readonly Placement[];
   /** Ids of the agents whose router serves routes now. */
   routers(): string[];
-  /** A message about the images that did not run, and what they need; undefined if there is none. */
-  imageAdvice(): string | undefined;
+  /** Messages about the images that did not run and the rules that are not enforced, and what they need. */
+  advice(): string[];
   /**
    * Opens a connection to a port at a machine's private address, by its instance's id.
    *
@@ -115,7 +115,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
     machines: () => cloud.machines(),
     placements: () => clusters.placements(),
     routers: () => withRouters(instances()),
-    imageAdvice: () => images.advice,
+    advice: () => [images.advice ?? [], clusters.advice].flat(),
     existingMachines: () => [...existing.machines(), ...own.machines()],
     machine: (id) => instance(id)?.machine,
     dial: (id, ...target) => dialTasks(instance(id), ...target),
@@ -131,7 +131,7 @@ export async function startRehearsal(options: RehearsalOptions): Promise<Rehears
       await bastions.powerOff();
       await existing.powerOff();
       await own.powerOff();
-      clusters.close();
+      await clusters.close();
       unlockDirectory(directory, "rehearsal");
     },
   };

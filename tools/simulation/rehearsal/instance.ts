@@ -1,4 +1,3 @@
-import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Duplex } from "node:stream";
 import type { UserDataFile } from "../../stacks/user-data";
@@ -22,8 +21,8 @@ import { Journal } from "./systemd/journal";
 import { journalctl } from "./systemd/journalctl";
 import { Supervisor } from "./systemd/supervisor";
 import { systemctl } from "./systemd/systemctl";
-import { RESOLV_CONF } from "./task-network/resolv-conf";
-import { DNS_PORT } from "./task-network/task-network";
+import { prepareAgentProgram } from "./task-network/agent-program";
+import { NETWORK_PORTS } from "./task-network/task-network";
 import { writeUserDataFiles } from "./user-data";
 
 /** Options for starting an instance. */
@@ -83,13 +82,14 @@ export class Instance implements CloudMachine {
     const { directory, id, mode, clusters, files, address } = options;
     const folder = path.join(directory, id);
     const role = nodeSettings(files ?? [])?.role;
+    const within = (await clusters.switch(mode))?.entrance;
     const ports = [
       ...API_PORTS,
-      ...(clusters.connected ? [DNS_PORT] : []),
+      ...(within === undefined ? [] : NETWORK_PORTS),
       ...(role === "master" ? [ROUTER_PORT] : []),
       ...(role === "agent" ? [FEED_PORT] : []),
     ];
-    const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports });
+    const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports, within });
     try {
       return await Instance.equip(machine, folder, options);
     } catch (error) {
@@ -108,8 +108,9 @@ export class Instance implements CloudMachine {
     const settings = node ?? fromUserData;
     if (!isOwnHost) writeUserDataFiles(machine.root, files);
     if (fromUserData !== undefined) standInForNode(machine);
+    if (settings?.role !== "master") prepareAgentProgram(machine);
     const membership = clusters.join(machine, settings, !isOwnHost);
-    if (settings?.role === "agent") await connect(machine, membership.cluster);
+    if (settings?.role === "agent") await membership.cluster.network?.connect(machine);
     forwardFeed(machine, membership.cluster);
     const router = addNode(machine, membership.cluster, fromUserData?.role);
     const standIns = StandIns.install(machine, {
@@ -166,13 +167,13 @@ export class Instance implements CloudMachine {
 
   public async terminate(): Promise<void> {
     this.leave();
-    await this.machine.powerOff();
+    await Promise.all([this.machine.powerOff(), this.cluster.network?.disconnect(this.machine)]);
   }
 
   /** Cuts the power; the disk stays for the next launch with this id. */
   public async cutPower(): Promise<void> {
     this.leave();
-    await this.machine.cutPower();
+    await Promise.all([this.machine.cutPower(), this.cluster.network?.disconnect(this.machine)]);
   }
 
   private leave(): void {
@@ -182,7 +183,6 @@ export class Instance implements CloudMachine {
     this.apiServer.close();
     this.standIns.close();
     this.sshServer.close();
-    this.cluster.network?.disconnect(this.machine);
     const { nodes } = this.cluster;
     // its successor may have the address already
     if (nodes.get(this.machine.address)?.machine === this.machine) nodes.delete(this.machine.address);
@@ -204,11 +204,4 @@ function addNode(
     else asked.accept(socket);
   });
   return router;
-}
-
-/** Connects an agent to the task network of its cluster, if there is one. */
-async function connect(machine: Machine, { network }: Cluster): Promise<void> {
-  if (network === undefined) return;
-  fs.writeFileSync(path.join(machine.root, "etc/resolv.conf"), RESOLV_CONF);
-  network.connect(machine, await machine.openNetwork());
 }

@@ -6,7 +6,7 @@ import * as path from "node:path";
 import { Holder, processGone } from "../aws/account/namespace-holder";
 import { listenInside } from "../aws/account/machine-listener";
 import { createMachineRoot, emptyVolatile, USERS } from "../aws/account/machine-root";
-import { NamespaceMode } from "../aws/account/namespace";
+import { NamespaceMode, ROOT_MODE } from "../aws/account/namespace";
 import { commandLineOf, FAMILY_VARIABLE, orIfGone, signalProcess } from "../aws/account/process-family";
 import { removeTree } from "../aws/account/remove-tree";
 import type { Outcome } from "../mesos/status-update";
@@ -35,6 +35,12 @@ export interface MachineOptions {
    * @default - none
    */
   readonly ports?: readonly number[];
+  /**
+   * The entrance of the switch to which it may be linked.
+   *
+   * @default - it cannot be linked
+   */
+  readonly within?: readonly string[];
 }
 
 /** Options for starting a command. */
@@ -132,6 +138,11 @@ export class Machine {
   /** The kind of its namespaces. */
   public get mode(): NamespaceMode {
     return this.options.mode;
+  }
+
+  /** Host id of the process that holds its namespaces. */
+  public get pid(): number {
+    return this.holder.pid;
   }
 
   /** Whether it has power and its first process still runs. */
@@ -271,11 +282,12 @@ function holderFile(directory: string): string {
 
 function holdMachine(
   root: string,
-  { name, mode, address = EXAMPLE_ADDRESS }: MachineOptions,
+  { name, mode, within, address = EXAMPLE_ADDRESS }: MachineOptions,
 ): Promise<Holder> {
   return Holder.start({
     name: machineName(name),
-    unshare: mode.unshare,
+    within,
+    unshare: (within === undefined ? mode : ROOT_MODE).unshare,
     script: path.join(__dirname, "holder.sh"),
     args: [root, name, address, process.execPath],
   });

@@ -108,8 +108,7 @@ export class Play {
     }
     await this.look();
     this.printServices();
-    const advice = this.project.account.imageAdvice();
-    if (advice !== undefined) this.options.print(advice);
+    for (const advice of this.project.account.advice()) this.options.print(advice);
     if (this.services.length === 0 && this.declaresServices()) {
       this.options.print("no service was started, although the stacks declare some");
       return false;

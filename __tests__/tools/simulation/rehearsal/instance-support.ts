@@ -60,7 +60,7 @@ export async function launchTestInstance(
     },
     terminate: async () => {
       await instance.terminate();
-      clusters.close();
+      await clusters.close();
       remove();
     },
   };

@@ -137,7 +137,7 @@ export class NodeCluster {
   /** Takes the power away from all machines, and removes them. */
   public async close(): Promise<void> {
     await Promise.all([...this.instances.values()].map((instance) => instance.terminate()));
-    this.clusters.close();
+    await this.clusters.close();
     this.folder.remove();
   }
 

@@ -9,6 +9,12 @@ export interface HolderOptions {
   readonly name: string;
   /** Options of `unshare(1)`, which must include a PID namespace. */
   readonly unshare: readonly string[];
+  /**
+   * Start of a command line that enters the namespaces in which the new ones are made.
+   *
+   * @default - those of this process
+   */
+  readonly within?: readonly string[];
   /** Script that prints `ready` and its process id on the host when it is set up, and runs until its input ends. */
   readonly script: string;
   /** Arguments of the script. */
@@ -30,8 +36,9 @@ export class Holder {
    */
   public static async start(options: HolderOptions): Promise<Holder> {
     const args = [...options.unshare, "--fork", "--kill-child", "bash", options.script, ...options.args];
+    const [program, ...first] = [...(options.within ?? []), "unshare"];
     // detached, so that Ctrl-C at the terminal does not reach it
-    const child = spawn("unshare", args, { stdio: ["pipe", "pipe", "pipe"], detached: true });
+    const child = spawn(program, [...first, ...args], { stdio: ["pipe", "pipe", "pipe"], detached: true });
     return new Holder(options.name, child, await readyPid(child, options.name));
   }
 

@@ -18,7 +18,8 @@ export interface NamespaceMode {
   readonly asRoot: readonly string[];
 }
 
-const ROOT_MODE: NamespaceMode = {
+/** Also for the root of a user namespace. */
+export const ROOT_MODE: NamespaceMode = {
   name: "namespaces as root",
   unshare: ["--mount", "--pid", "--uts", "--net"],
   nsenter: ["--mount", "--pid", "--uts", "--net"],

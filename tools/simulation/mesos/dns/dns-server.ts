@@ -5,7 +5,7 @@ import type { DnsConfig } from "./config";
 import type { Records } from "./records";
 
 const RESOLVER_PORT = 53;
-const NXDOMAIN = 3;
+export const NXDOMAIN = 3;
 const SERVFAIL = 2;
 
 /** Answers queries for its own domain and its records, and forwards all others, over UDP and TCP. */
@@ -17,13 +17,18 @@ export function serveDns(config: DnsConfig, records: () => Records, failed: (err
     void respond(config, records(), message).then((answer) => answer && udp.send(answer, from, address));
   });
   udp.bind(port, listener);
-  const tcp = net.createServer((socket) => answerOverTcp(socket, config, records));
+  const tcp = net.createServer((socket) =>
+    answerOverTcp(socket, (query) => respond(config, records(), query)),
+  );
   tcp.on("error", failed);
   tcp.listen(port, listener);
 }
 
 /** Answers the queries on a TCP connection in their order. Each is a message after two bytes with its length. */
-export function answerOverTcp(socket: net.Socket, config: DnsConfig, records: () => Records): void {
+export function answerOverTcp(
+  socket: net.Socket,
+  answerTo: (query: Buffer) => Promise<Buffer | undefined>,
+): void {
   let received = Buffer.alloc(0);
   let answered = Promise.resolve();
   socket.on("error", () => socket.destroy());
@@ -34,7 +39,7 @@ export function answerOverTcp(socket: net.Socket, config: DnsConfig, records: ()
       const message = received.subarray(2, end);
       received = received.subarray(end);
       answered = answered.then(async () => {
-        const answer = await respond(config, records(), message);
+        const answer = await answerTo(message);
         if (answer === undefined) return void socket.destroy();
         const length = Buffer.alloc(2);
         length.writeUInt16BE(answer.length);
@@ -102,7 +107,8 @@ function askResolver(resolver: string, message: Buffer, timeoutMs: number): Prom
   });
 }
 
-function decode(message: Buffer): packet.Packet | undefined {
+/** Reads a message; undefined if it is damaged. */
+export function decode(message: Buffer): packet.Packet | undefined {
   try {
     return packet.decode(message);
   } catch {
@@ -110,7 +116,8 @@ function decode(message: Buffer): packet.Packet | undefined {
   }
 }
 
-function encode({ id, questions }: packet.Packet, answers: packet.Answer[], code: number): Buffer {
+/** The answer to a query, with a response code. */
+export function encode({ id, questions }: packet.Packet, answers: packet.Answer[], code: number): Buffer {
   const flags = packet.AUTHORITATIVE_ANSWER | packet.RECURSION_DESIRED | packet.RECURSION_AVAILABLE | code;
   return packet.encode({ type: "response", id, flags, questions, answers });
 }

@@ -7,8 +7,8 @@ import { networksOf } from "../../mesos/task-info";
 import { unknownToAgent } from "../../mesos/task-status";
 import type { Machine } from "../machine";
 import type { Router } from "../router/router";
-import { ApplicationNames } from "../task-network/application-names";
-import { TaskNetwork } from "../task-network/task-network";
+import { MesosDns } from "../task-network/mesos-dns";
+import { type NetworkOptions, TaskNetwork } from "../task-network/task-network";
 import { AgentMemory } from "./agent-memory";
 import { Executor } from "./executor";
 import { faultOf } from "./faults";
@@ -16,7 +16,7 @@ import { OwnImages } from "./own-images";
 import { endingFrameworkJson } from "./volumes";
 
 /** Options for a cluster that may differ from run to run. */
-export interface ClusterOptions {
+export interface ClusterOptions extends Pick<NetworkOptions, "filterFolders"> {
   /**
    * Seed of the generator that shuffles agents, to get the same order again.
    *
@@ -81,12 +81,13 @@ export class Cluster extends RunningCluster {
   constructor(
     rules: ClusterRules,
     private readonly options: ClusterOptions = {},
+    network?: NetworkOptions,
   ) {
-    const { seed, messageDelaySec, connected } = options;
+    const { seed, messageDelaySec } = options;
     super(rules, { state: seed === undefined ? {} : { seed }, messageDelaySec });
     this.images = options.images ?? new OwnImages();
     const machines = () => [...this.nodes.values()].map(({ machine }) => machine);
-    if (connected) this.network = new TaskNetwork(new ApplicationNames(machines));
+    if (network) this.network = new TaskNetwork(network, new MesosDns(machines));
   }
 
   /** Starts the master at this address. */
@@ -173,7 +174,7 @@ export class Cluster extends RunningCluster {
 
   protected override changed(): void {
     this.options.watch?.(this.state);
-    this.network?.update(this.state);
+    this.network?.mesosDns.update(this.state);
   }
 
   protected override order(order: AgentOrder): void {
@@ -197,19 +198,19 @@ export class Cluster extends RunningCluster {
     if (agent === undefined) return;
     const id = task.task_id.value;
     const memory = this.memoryOf(agent);
-    for (const one of this.state.frameworks.find((other) => other.id === framework)?.tasks ?? [])
-      memory.launched(one);
-    const address = networksOf(task).length === 0 ? agent.address : containerAddress(++this.containers);
-    this.network?.applications.add(address, task);
+    const tasks = this.state.frameworks.find((other) => other.id === framework)?.tasks ?? [];
+    for (const one of tasks) memory.launched(one);
+    const address = networksOf(task).length === 0 ? agent.address : this.takeAddress();
     const executor = new Executor({
       machine: agent,
       task,
       framework,
       address,
+      container: tasks.find(({ info }) => info.task_id.value === id)?.container ?? randomUUID(),
       fault: faultOf(agent.root, task.name),
       attempt: count(this.launches, task.name),
       startDelaySec: this.options.startDelaySec ?? 0,
-      connected: this.network !== undefined,
+      network: this.network,
       images: this.images,
       update: (update) => {
         memory.updated(framework, update);
@@ -223,7 +224,13 @@ export class Cluster extends RunningCluster {
       .then(() => {
         this.executors.delete(key);
         memory.ended(framework);
+        this.network?.releaseAddress(address);
       });
+  }
+
+  /** The address for a new container; empty if all are taken. */
+  private takeAddress(): string {
+    return this.network ? (this.network.takeAddress() ?? "") : containerAddress(++this.containers);
   }
 }
 

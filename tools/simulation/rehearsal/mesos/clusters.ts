@@ -1,7 +1,9 @@
+import type { NamespaceMode } from "../../aws/account/namespace";
 import { runningAnywhere } from "../../mesos/cluster-state";
 import { parseResources, type Resources } from "../../mesos/resources";
 import { agentTimeoutSec, REFUSE_SEC, REREGISTER_TIMEOUT_SEC } from "../../mesos/running-cluster";
 import type { Machine } from "../machine";
+import { Switch } from "../task-network/switch";
 import { Cluster, type ClusterOptions } from "./cluster";
 import type { NodeSettings } from "./node-settings";
 
@@ -42,13 +44,19 @@ export class Clusters {
   /** Names of each cluster's machines. */
   private readonly members = new Map<string, Set<string>>();
   private readonly alone = new Set<Cluster>();
+  private startedSwitch?: Promise<Switch>;
 
   /** @param options for each cluster */
   constructor(private readonly options: ClusterOptions = {}) {}
 
-  /** Whether tasks can reach each other. */
-  public get connected(): boolean {
-    return this.options.connected === true;
+  /** The switch between all agents, if tasks are connected. Ask for it before you boot a machine. */
+  public switch(mode: NamespaceMode): Promise<Switch> | undefined {
+    return this.options.connected ? (this.startedSwitch ??= Switch.start(mode)) : undefined;
+  }
+
+  /** Lines about what the tasks' networks do not enforce. */
+  public get advice(): string[] {
+    return [...new Set([...this.clusters.values()].flatMap(({ network }) => network?.advice ?? []))];
   }
 
   /**
@@ -86,12 +94,13 @@ export class Clusters {
   }
 
   /** Stops all of them. */
-  public close(): void {
+  public async close(): Promise<void> {
     for (const cluster of this.clusters.values()) cluster.close();
+    await (await this.startedSwitch?.catch(() => undefined))?.close();
   }
 
   private joinAlone(machine: Machine): Membership {
-    const cluster = newCluster([machine.address], 1, this.options);
+    const cluster = this.newCluster([machine.address], 1);
     const master = asMaster(cluster, machine);
     const agent = asAgent(cluster, machine, { resources: DEFAULT_RESOURCES });
     this.alone.add(cluster);
@@ -111,10 +120,17 @@ export class Clusters {
     cluster.close();
   }
 
-  private clusterOf(key: string, { cluster: name, masters, quorum }: NodeSettings): Cluster {
-    const cluster = this.clusters.get(key) ?? newCluster(masters, quorum, this.options, name);
+  private clusterOf(key: string, { cluster: name, masters, quorum, taskRange }: NodeSettings): Cluster {
+    const cluster = this.clusters.get(key) ?? this.newCluster(masters, quorum, name, taskRange);
     this.clusters.set(key, cluster);
     return cluster;
+  }
+
+  private newCluster(masters: readonly string[], quorum: number, name?: string, range?: string): Cluster {
+    const { options, startedSwitch } = this;
+    const times = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC, failOver: FAIL_OVER };
+    const network = startedSwitch && { switch: startedSwitch, range, filterFolders: options.filterFolders };
+    return new Cluster({ name, masters, quorum, ...times, ...options.patience }, options, network);
   }
 }
 
@@ -137,22 +153,4 @@ function asAgent(cluster: Cluster, machine: Machine, first: Pick<NodeSettings, "
 function asMaster(cluster: Cluster, { address }: Machine): Part {
   const down = () => cluster.masterDown(address);
   return { start: () => cluster.masterUp(address), stop: down, leave: down };
-}
-
-function newCluster(
-  masters: readonly string[],
-  quorum: number,
-  options: ClusterOptions,
-  name?: string,
-): Cluster {
-  const rules = {
-    name,
-    masters,
-    quorum,
-    agentTimeoutSec: agentTimeoutSec(),
-    refuseSec: REFUSE_SEC,
-    failOver: FAIL_OVER,
-    ...options.patience,
-  };
-  return new Cluster(rules, options);
 }

@@ -1,7 +1,5 @@
-import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type * as policy from "../../../../lib/mesos/task-definitions/policy-format";
 import { removeTree } from "../../aws/account/remove-tree";
 import { kindOf, type RunnableImage } from "../../mesos/image";
 import { MESSAGES } from "../../mesos/messages";
@@ -13,7 +11,9 @@ import { type Mount, mountFirst, prepareVolumes } from "../../mesos/task/volumes
 import { networksOf, type TaskInfo } from "../../mesos/task-info";
 import type { Machine } from "../machine";
 import type { MachineCommand } from "../machine-command";
-import { nameServerOf, taskResolvConf } from "../task-network/resolv-conf";
+import { type NetworkMember, PROTECTED_VARIABLE } from "../task-network/agent-network";
+import { taskResolvConf } from "../task-network/resolv-conf";
+import type { TaskNetwork } from "../task-network/task-network";
 import { installRealStart, installStart, PROGRAMS, QUICK_START } from "./agent-programs";
 import { type OwnImages, OwnTask } from "./own-images";
 
@@ -23,33 +23,30 @@ export const WORK_DIRECTORY = "/var/lib/mesos/agent";
 /** CNI networks that every agent has. */
 const NETWORKS = ["weave", "weave-aliases"];
 
-/** Variable with which the launcher has an agent wait for the rules of a task. */
-const PROTECTED_VARIABLE: typeof policy.PROTECTED_VARIABLE = "CDKTF_MESOS_PROTECTED";
-
 /** Settings of nearly all tasks that make no difference to a simulated image: it ends at any signal, and its health is not checked. */
 const WITHOUT_EFFECT = ["CDKTF_MESOS_DEFAULTS_VERSION", "CDKTF_MESOS_HEALTH_CHECK"];
 
 /** A task that an agent launches. */
-export interface Launch {
+export interface Launch extends NetworkMember {
   readonly machine: Machine;
-  readonly task: TaskInfo;
   /** Id of its framework, which is part of the sandbox's path. */
   readonly framework: string;
-  /** Address of its container. */
-  readonly address: string;
-  /** Whether the program of a simulated image listens there. */
-  readonly connected: boolean;
+  /** Without it, the program of a simulated image opens no ports. */
+  readonly network?: TaskNetwork;
   /** The images in which tasks run as they are. */
   readonly images: OwnImages;
 }
 
-/** The files of a container. */
+/** The files and the network of a container. */
 interface Provisioned {
   /** Folder of the machine with all of them, which is removed with the container. */
   readonly folder: string;
   readonly sandbox: string;
   readonly program: ContainerProgram;
   readonly mounts: readonly Mount[];
+  /** Start of a command line that runs in its network. */
+  readonly entrance: readonly string[];
+  readonly nameServer: string;
 }
 
 /**
@@ -61,19 +58,22 @@ interface Provisioned {
  */
 export async function launchTask(given: Launch): Promise<MachineCommand | OwnTask> {
   const launch = { ...given, task: withoutProtection(given.task) };
-  const { machine, task, framework, images } = launch;
+  const { machine, task, framework, images, container } = launch;
   const unknown = networksOf(task).find((network) => !NETWORKS.includes(network));
   if (unknown !== undefined) throw new Error(MESSAGES.unknownNetwork(unknown));
-  const folder = path.posix.join(WORK_DIRECTORY, "provisioner/containers", randomUUID());
-  const remove = () => {
-    removeConfig(machine.root, path.basename(folder));
+  if (launch.address === "") throw new Error("the range of Weave has no free address");
+  const network = await launch.network?.connect(machine);
+  const folder = path.posix.join(WORK_DIRECTORY, "provisioner/containers", container);
+  const remove = async () => {
+    removeConfig(machine.root, container);
+    await network?.remove(launch);
     // A whole image takes seconds, in which this process must go on answering for the masters.
     return fs.promises
       .rm(machine.root + folder, { recursive: true, force: true })
       .catch(() => removeTree(machine.root + folder));
   };
   try {
-    writeConfig(machine.root, path.basename(folder), task);
+    writeConfig(machine.root, container, task);
     const own = task.container?.mesos?.image;
     const image = own?.docker && (await images.provision(machine, own, `${folder}/rootfs`, task));
     const sandbox = sandboxOf(framework, task);
@@ -84,12 +84,18 @@ export async function launchTask(given: Launch): Promise<MachineCommand | OwnTas
       unpack: (volume, index) =>
         images.provision(machine, volume, `${folder}/${index}`, task).then(() => `${folder}/${index}`),
     });
-    const provisioned = { folder, sandbox, mounts, program: programOf(launch, image, sandbox) };
+    const provisioned = {
+      ...{ folder, sandbox, mounts, program: programOf(launch, image, sandbox) },
+      entrance: (await network?.add(launch)) ?? [],
+      nameServer: network?.nameServer ?? machine.address,
+    };
     const command = image
       ? await startInImage(launch, image, provisioned)
       : await startOnMachine(launch, provisioned);
     void command.untilGone().then(remove);
-    return image ? new OwnTask(command, image.isWhole === true, machine.mode) : command;
+    return image
+      ? new OwnTask(command, image.isWhole === true, machine.mode, network?.awaitRules(given))
+      : command;
   } catch (error) {
     await remove();
     throw error;
@@ -111,20 +117,24 @@ function makeSandbox(onHost: string): void {
 }
 
 function programOf(launch: Launch, image: RunnableImage | undefined, sandbox: string): ContainerProgram {
-  const { task, framework, address, connected } = launch;
+  const { task, framework, address, network } = launch;
   const program = containerProgram(task, image, { framework, sandbox });
-  if (image?.isWhole || !connected) return program;
+  if (image?.isWhole || network === undefined || networksOf(task).length > 0) return program;
+  // on its agent's network, every address is its own
   return { ...program, env: { STAND_IN_ADDRESS: address, ...program.env } };
 }
 
 async function startOnMachine(
   { machine }: Launch,
-  { sandbox, program, mounts }: Provisioned,
+  { sandbox, program, mounts, entrance }: Provisioned,
 ): Promise<MachineCommand> {
   // the task that fills volumes uses the agent's scripts for the mounts that the agent's own program makes
   if (program.argv.includes("wrapper")) await installRealStart(machine);
   const first = mounts.length === 0 ? [] : ["unshare", "--mount", ...mounts.flatMap(mountFirst)];
-  const command = machine.start([...first, ...program.argv], { env: program.env, cwd: program.workdir });
+  const command = machine.start([...entrance, ...first, ...program.argv], {
+    env: program.env,
+    cwd: program.workdir,
+  });
   for (const stream of ["stdout", "stderr"] as const) {
     // the folder is removed with the machine, and a line written after that is no error
     const file = fs
@@ -139,13 +149,12 @@ async function startOnMachine(
 async function startInImage(
   { machine, task, address, images }: Launch,
   image: RunnableImage,
-  { folder, ...provisioned }: Provisioned,
+  { folder, entrance, nameServer, ...provisioned }: Provisioned,
 ): Promise<MachineCommand> {
   const isAsOnAgent = image.isWhole === true || (hasSettings(task) && images.appliesSettings(machine));
   const { launcherDir, ...flags } = isAsOnAgent ? await installRealStart(machine) : QUICK_START;
   const [network] = networksOf(task);
   const hostname = network === undefined ? machine.name : (task.container?.hostname ?? path.basename(folder));
-  const nameServer = nameServerOf(task, address, image.isWhole === true);
   const files = {
     hostname: `${hostname}\n`,
     hosts: `127.0.0.1 localhost\n::1 localhost\n${address} ${hostname}\n`,
@@ -158,14 +167,12 @@ async function startInImage(
     { ...provisioned, ...flags, task, root: `${folder}/rootfs`, kind: kindOf(image), hostname, network },
     { programs: PROGRAMS, files: folder, launcherDir },
   );
-  // simulated images share the machine's network, and listen at their own addresses there
-  const own = image.isWhole && network !== undefined ? address : "";
   const users = isAsOnAgent && !machine.mode.hasAllUsers ? "one" : "all";
-  const start = ["unshare", "--mount", installStart(machine), own, nameServer, users];
+  const start = [...entrance, "unshare", "--mount", installStart(machine), users];
   return machine.start([...start, ...argv], { env, cwd: provisioned.sandbox });
 }
 
-/** Tasks of a rehearsal have no networks of their own, so no rules come for which the agent could wait. */
+/** The rehearsal itself waits for the rules of a task, so the agent's scripts need not. */
 function withoutProtection(task: TaskInfo): TaskInfo {
   const variables = task.command?.environment?.variables?.filter(({ name }) => name !== PROTECTED_VARIABLE);
   return variables === undefined

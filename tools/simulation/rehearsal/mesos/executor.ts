@@ -116,12 +116,15 @@ export class Executor {
     const { task, address, fault, update } = this.options;
     const isReal = started instanceof OwnTask && started.isReal && fault !== "unhealthy";
     const command = started instanceof OwnTask ? started.command : started;
+    const ready = started instanceof OwnTask && started.released.then(() => sleep(HEALTH_CHECK_SEC * 1000));
     const process = {
       ended: started instanceof OwnTask ? started.ended : command.drained,
       stop: (graceSec: number) =>
         started instanceof OwnTask ? started.stop(graceSec) : command.end(graceSec * 1000),
-      probe: (check: HealthCheck) =>
-        Promise.resolve(FINDINGS[typeOf(check)]?.[fault === "unhealthy" ? "unhealthy" : "healthy"] ?? {}),
+      probe: async (check: HealthCheck) => {
+        await ready;
+        return FINDINGS[typeOf(check)]?.[fault === "unhealthy" ? "unhealthy" : "healthy"] ?? {};
+      },
     };
     return new TaskRun(isReal ? started : process, {
       task: isReal ? task : { ...task, health_check: this.healthCheck() },

@@ -10,6 +10,8 @@ export interface NodeSettings {
   readonly quorum: number;
   /** Resources of an agent. */
   readonly resources: Resources;
+  /** The addresses of tasks. */
+  readonly taskRange?: string;
 }
 
 /** Path of the file with the settings of a node. */
@@ -24,7 +26,7 @@ export function nodeSettings(files: readonly UserDataFile[]): NodeSettings | und
   const text = files.find(({ path }) => path === NODE_SETTINGS)?.content;
   if (text === undefined) return undefined;
   const lines = text.matchAll(/^([A-Z0-9_]+)="(.*)"$/gm);
-  const { CLUSTER_NAME, NODE_ROLE, MASTERS, MESOS_QUORUM, MESOS_RESOURCES } = Object.fromEntries(
+  const { CLUSTER_NAME, NODE_ROLE, MASTERS, MESOS_QUORUM, MESOS_RESOURCES, WEAVE_RANGE } = Object.fromEntries(
     [...lines].map(([, key = "", value = ""]) => [key, value]),
   ) as Partial<Record<string, string>>;
   if (NODE_ROLE !== "master" && NODE_ROLE !== "agent") return undefined;
@@ -34,5 +36,6 @@ export function nodeSettings(files: readonly UserDataFile[]): NodeSettings | und
     masters: (MASTERS ?? "").split(" ").filter((address) => address !== ""),
     quorum: Number(MESOS_QUORUM ?? 1),
     resources: parseResources(MESOS_RESOURCES ?? ""),
+    taskRange: WEAVE_RANGE,
   };
 }

@@ -154,13 +154,23 @@ export class OwnImages implements ImageHost {
 /** A task in an image. */
 export class OwnTask implements TaskProcess {
   public readonly ended: TaskProcess["ended"];
+  /** Settles when it no longer waits for its rules. */
+  public readonly released: Promise<void>;
 
-  /** @param isReal whether the image runs as it is, so that health checks can be made */
+  /**
+   * @param command `start-task.sh`
+   * @param isReal whether the image runs as it is, so that health checks can be made
+   * @param rules settles when it has its rules, or with the reason why it must not start
+   */
   constructor(
     public readonly command: MachineCommand,
     public readonly isReal: boolean,
     private readonly mode: NamespaceMode,
+    rules?: Promise<string | undefined>,
   ) {
+    this.released = Promise.resolve(rules).then(
+      (refusal = "") => void command.child.stdin.end(`${refusal}\n`),
+    );
     this.ended = command.drained.then(({ code = null, signal = null }) => outcomeOf(code, signal));
   }
 

@@ -1,14 +1,14 @@
 /**
- * Carries connections between the networks of machines, from inside one of them: node relay.js SOCKET
+ * Carries connections into the network of a machine, and DNS queries out of it: node relay.js SOCKET
  *
- * At SOCKET it takes connections from elsewhere, each after a line with its target in this network. Its parent
- * sends it the addresses that belong to tasks of other machines, as `{ "ADDRESS PORT": SOCKET }`; there it listens for them.
+ * At SOCKET it takes connections from elsewhere, each after a line with its target in this network.
  */
 const dgram = require("node:dgram");
 const net = require("node:net");
 const readline = require("node:readline");
 
-const listeners = new Map();
+/** Time limit for a connection to open, in milliseconds. Nothing refuses one to a task that has ended. */
+const CONNECT_MS = 3000;
 
 function join(one, other) {
   for (const [from, to] of [
@@ -17,7 +17,7 @@ function join(one, other) {
   ]) {
     from.setNoDelay?.(true);
     from.pipe(to);
-    from.on("error", () => to.destroy()).on("close", () => to.destroy());
+    from.on("error", () => to.destroy()).on("close", () => to.destroySoon());
   }
 }
 
@@ -41,20 +41,13 @@ function enter(from) {
     const [address, port, protocol] = data.subarray(0, end).toString().split(" ");
     from.unshift(data.subarray(end + 1));
     if (protocol === "udp") carryDatagrams(from, address, Number(port));
-    else join(from, net.connect({ port: Number(port), host: address }));
+    else join(from, connect(address, Number(port)));
   });
 }
 
-function listen(target, socket) {
-  const [address, port] = target.split(" ");
-  const server = net.createServer((from) => {
-    const to = net.connect(socket);
-    to.write(`${target}\n`);
-    join(from, to);
-  });
-  // an address whose task has moved here in the meantime
-  server.on("error", () => listeners.delete(target));
-  listeners.set(target, server.listen(Number(port), address));
+function connect(host, port) {
+  const socket = net.connect({ host, port, timeout: CONNECT_MS }, () => socket.setTimeout(0));
+  return socket.on("timeout", () => socket.destroy());
 }
 
 /** Passes DNS queries over UDP to the parent, which sends the same message back with its answer. */
@@ -66,19 +59,12 @@ function takeQueries(server) {
   return [server, socket];
 }
 
-/** The name servers of tasks in images, without an application and with one. */
-const nameServers = new Map(["169.254.1.1", "127.0.0.11"].map(takeQueries));
+let nameServers;
 
-process.on("message", (targets) => {
-  const { dns, port, address } = targets;
-  if (dns !== undefined)
-    return nameServers.get(targets.server).send(Buffer.from(dns, "base64"), port, address);
-  for (const [target, server] of listeners) {
-    if (target in targets) continue;
-    server.close();
-    listeners.delete(target);
-  }
-  for (const [target, socket] of Object.entries(targets)) if (!listeners.has(target)) listen(target, socket);
+// The first message has the addresses of the name servers, and all others have answers.
+process.on("message", ({ servers, server, dns, port, address }) => {
+  if (servers !== undefined) nameServers = new Map(servers.map(takeQueries));
+  else nameServers.get(server).send(Buffer.from(dns, "base64"), port, address);
 });
 process.on("disconnect", () => process.exit());
 net.createServer(enter).listen(process.argv[2], () => process.send("ready"));

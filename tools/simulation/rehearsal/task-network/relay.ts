@@ -6,8 +6,8 @@ import * as path from "node:path";
 import type { NamespaceMode } from "../../aws/account/namespace";
 import { findProgram } from "../../../terminal/find-program";
 
-/** Sockets of other relays, by the `ADDRESS PORT` that each can reach. */
-export type Ways = Readonly<Record<string, string>>;
+/** Name of the socket in the machine's folder. The whole path would be too long for a socket, which may have 108 characters. */
+const SOCKET = "relay.sock";
 
 /** Options for starting a relay. */
 export interface RelayOptions {
@@ -18,7 +18,7 @@ export interface RelayOptions {
   readonly directory: string;
 }
 
-/** A process in a machine's network that relays connections into and out of it. It ends with this process. */
+/** A process in a machine's network that relays connections into it, and DNS queries out of it. It ends with this process. */
 export class Relay {
   /**
    * Starts a relay.
@@ -26,17 +26,14 @@ export class Relay {
    * @throws Error with its output, when it does not get ready
    */
   public static async start({ pid, mode, directory }: RelayOptions): Promise<Relay> {
-    // relative to this folder, because a socket's path may have at most 108 characters
-    const folder = path.dirname(directory);
-    const socket = path.join(path.basename(directory), "relay.sock");
     // left from before the machine's power was cut
-    fs.rmSync(path.join(folder, socket), { force: true });
-    const program = [process.execPath, path.join(__dirname, "relay.js"), socket];
+    fs.rmSync(path.join(directory, SOCKET), { force: true });
+    const program = [process.execPath, path.join(__dirname, "relay.js"), SOCKET];
     const child = spawn(
       findProgram("nsenter"),
       ["--target", String(pid), ...mode.network, "--", ...program],
       {
-        cwd: folder,
+        cwd: directory,
         stdio: ["ignore", "ignore", "pipe", "ipc"],
         env: { PATH: process.env.PATH },
         detached: true,
@@ -45,27 +42,22 @@ export class Relay {
     let complained = "";
     child.stderr?.on("data", (chunk: Buffer) => (complained += chunk.toString()));
     const ready = await Promise.race([once(child, "message"), once(child, "close")]);
-    if (ready[0] === "ready") return new Relay(child, socket);
+    if (ready[0] === "ready") return new Relay(child);
     throw new Error(
       `rehearsal: no connection into a machine's network, got ${JSON.stringify(complained.trim())}`,
     );
   }
 
-  private constructor(
-    private readonly child: ChildProcess,
-    /** Path of its socket for connections from outside, in the folder of all machines. */
-    public readonly socket: string,
-  ) {}
+  private constructor(private readonly child: ChildProcess) {}
 
-  /** Sets the sockets for addresses that are not in this network. */
-  public tell(ways: Ways): void {
-    if (this.child.connected) this.child.send(ways);
-  }
-
-  /** Has a function answer the DNS queries that tasks in images send over UDP. */
-  public answerDns(answer: (query: Buffer, from: string) => Promise<Buffer | undefined>): void {
-    this.child.on("message", (query: { dns: string; address: string }) => {
-      void answer(Buffer.from(query.dns, "base64"), query.address).then((dns) => {
+  /** Has a function answer the DNS queries that come over UDP to some addresses. */
+  public answerDns(
+    servers: readonly string[],
+    answer: (query: Buffer, server: string, client: string) => Promise<Buffer | undefined>,
+  ): void {
+    this.child.send({ servers }, () => undefined);
+    this.child.on("message", (query: { dns: string; server: string; address: string }) => {
+      void answer(Buffer.from(query.dns, "base64"), query.server, query.address).then((dns) => {
         if (dns && this.child.connected)
           this.child.send({ ...query, dns: dns.toString("base64") }, () => undefined);
       });
@@ -74,7 +66,7 @@ export class Relay {
 
   /** Opens a connection in the machine's network. For `udp`, each line on it is a datagram in base64. */
   public connect(address: string, port: number, protocol = "tcp"): net.Socket {
-    const socket = net.connect(`/proc/${this.child.pid}/cwd/${this.socket}`);
+    const socket = net.connect(`/proc/${this.child.pid}/cwd/${SOCKET}`);
     socket.write(`${address} ${port} ${protocol}\n`);
     return socket;
   }

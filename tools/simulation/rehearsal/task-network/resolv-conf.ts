@@ -1,26 +1,22 @@
 import { TASK_DOMAIN } from "../../../cluster-client/nodes";
 import type { TaskInfo } from "../../mesos/task-info";
-import { namesOf } from "./application-names";
-
-/** `/etc/resolv.conf` of an agent. Queries use TCP, because a machine's listeners support nothing else. */
-export const RESOLV_CONF = "nameserver 127.0.0.1\noptions use-vc\n";
 
 /** The name server of a task in an application. */
 export const APPLICATION_DNS = "127.0.0.11";
 
-/**
- * The address at which a task reaches the DNS of its agent. Simulated images share the machine's network, so only this address shows which
- * of them asks.
- *
- * @param isWhole whether it runs in a real image, with a network of its own
- */
-export function nameServerOf(task: TaskInfo, address: string, isWhole: boolean): string {
-  if (namesOf(task).length > 0) return isWhole ? APPLICATION_DNS : address;
-  return isWhole ? "169.254.1.1" : "127.0.0.1";
+/** The application of a task and then its aliases, or nothing. */
+export function namesOf({ container }: TaskInfo): readonly string[] {
+  const labels = container?.network_infos?.[0]?.labels?.labels;
+  return labels?.find(({ key }) => key === "cdktf-mesos:names")?.value?.split(" ") ?? [];
 }
 
-/** `/etc/resolv.conf` of a task, which also finds other tasks by names without their domain. */
+/**
+ * `/etc/resolv.conf` of a task, which also finds other tasks by names without their domain.
+ *
+ * @param nameServer that of its agent
+ */
 export function taskResolvConf(task: TaskInfo, nameServer: string): string {
-  const search = namesOf(task).length > 0 ? "search .\noptions ndots:0" : `search ${TASK_DOMAIN}`;
-  return `nameserver ${nameServer}\noptions use-vc\n${search}\n`;
+  return namesOf(task).length > 0
+    ? `nameserver ${APPLICATION_DNS}\nsearch .\noptions ndots:0\n`
+    : `nameserver ${nameServer}\nsearch ${TASK_DOMAIN}\n`;
 }

@@ -1,108 +1,126 @@
+import * as http from "node:http";
 import type * as net from "node:net";
-import { DNS_DEFAULTS, type DnsConfig } from "../../mesos/dns/config";
-import { answerOverTcp, respond } from "../../mesos/dns/dns-server";
-import { type MesosState, type Records, recordsOf } from "../../mesos/dns/records";
-import { type ClusterState, runningAnywhere, type Task } from "../../mesos/cluster-state";
-import { stateJson } from "../../mesos/http/state-json";
+import { type Cidr, formatAddress, formatCidr, parseCidr } from "../../../stacks/ipv4";
 import type { Machine } from "../machine";
-import type { ApplicationNames } from "./application-names";
-import type { Relay, Ways } from "./relay";
-import { APPLICATION_DNS } from "./resolv-conf";
+import { AgentNetwork, DNS_PORT } from "./agent-network";
+import { installFilters, macOf } from "./agent-program";
+import { addBridge } from "./links";
+import type { MesosDns } from "./mesos-dns";
+import type { Switch } from "./switch";
 
-/** Port on which an agent answers DNS queries. */
-export const DNS_PORT = 53;
+const WEAVE_PORT = 6784;
 
-const CONFIG: DnsConfig = { ...DNS_DEFAULTS, domain: "weave.local", IPSources: ["netinfo"] };
+/** Ports on which the rehearsal listens in a machine whose tasks have a network. */
+export const NETWORK_PORTS = [DNS_PORT, WEAVE_PORT];
 
-/** A task that can be reached. */
-interface Reached {
-  readonly machine: string;
-  readonly address: string;
-  readonly ports: readonly number[];
+const WEAVE_DEFAULT_RANGE = parseCidr("10.32.0.0/12") as Cidr;
+
+/** Options for the network of a cluster's tasks. */
+export interface NetworkOptions {
+  readonly switch: Promise<Switch>;
+  /**
+   * The addresses of tasks.
+   *
+   * @default - that of Weave
+   */
+  readonly range?: string;
+  /**
+   * Folders of this computer in which nft and conntrack are looked for.
+   *
+   * @default - those of its distribution
+   */
+  readonly filterFolders?: readonly string[];
 }
 
-/**
- * The network of a cluster's tasks: each has an address, the same on every agent, and a name.
- *
- * On an agent every address is local, so a task's program can listen at the task's address there. Relays on the other
- * agents forward connections to it.
- */
+/** The network of a cluster's tasks. As with Weave, each has a namespace of its own, and all are on one Ethernet with the agents' bridges. */
 export class TaskNetwork {
-  private readonly relays = new Map<string, Relay>();
-  private state?: ClusterState;
-  private told = "[]";
+  private readonly range: Cidr;
+  /** The addresses of all agents that were ever connected. Their bridges have the last addresses of the range, in this order. */
+  private readonly peers: string[] = [];
+  private readonly connecting = new WeakMap<Machine, Promise<AgentNetwork>>();
+  private readonly links = new WeakMap<Machine, string>();
+  /** By the names of their machines. */
+  private readonly agents = new Map<string, AgentNetwork>();
+  private readonly taken = new Set<string>();
+  /** Answers with the part of Weave's report from which agents know each other's bridges. */
+  private readonly weave = http.createServer((_request, response) => {
+    const report = { Router: { Peers: this.peers.map((address) => ({ Name: macOf(address) })) } };
+    response.setHeader("Connection", "close").end(JSON.stringify(report));
+  });
+  private bridge?: Promise<string>;
+  private turn = 0;
 
-  constructor(public readonly applications: ApplicationNames) {}
-
-  /** Connects an agent. */
-  public connect(machine: Machine, relay: Relay): void {
-    const seenFrom = (address?: string) =>
-      new Map([...this.records(), ...this.applications.seenFrom(address)]);
-    machine.listener(DNS_PORT)?.on("connection", (socket) => {
-      // a simulated image in an application asks at its own address
-      const { localAddress, remoteAddress } = socket;
-      const task = localAddress === APPLICATION_DNS ? remoteAddress : localAddress;
-      answerOverTcp(socket, CONFIG, () => seenFrom(task));
-    });
-    relay.answerDns((query, from) => respond(CONFIG, seenFrom(from), query));
-    this.relays.set(machine.name, relay);
-    this.tellAll();
+  constructor(
+    private readonly options: NetworkOptions,
+    public readonly mesosDns: MesosDns,
+  ) {
+    this.range = parseCidr(options.range ?? "") ?? WEAVE_DEFAULT_RANGE;
   }
 
-  /** Disconnects an agent whose machine is gone. */
-  public disconnect(machine: Machine): void {
-    this.relays.delete(machine.name);
+  /** Lines about what does not work as on a real cluster. */
+  public get advice(): string[] {
+    const agents = [...this.agents.values()];
+    const open = [...new Set(agents.flatMap(({ unprotected }) => [...unprotected]))].sort().join(", ");
+    return [
+      ...agents.flatMap(({ advice }) => advice ?? []),
+      ...(open === ""
+        ? []
+        : [`A rehearsal does not check the connections of tasks with hostPorts: ${open}.`]),
+    ];
   }
 
-  /** Updates the network after a change in the cluster. While there is no leader, the last known tasks remain. */
-  public update(state: ClusterState): void {
-    if (state.leader !== undefined) this.state = state;
-    const reached = JSON.stringify(this.reached());
-    if (reached === this.told) return;
-    this.told = reached;
-    this.tellAll();
+  /** Connects an agent, unless it is connected. */
+  public connect(machine: Machine): Promise<AgentNetwork> {
+    const connecting = this.connecting.get(machine) ?? this.plug(machine);
+    this.connecting.set(machine, connecting);
+    return connecting;
+  }
+
+  /** Disconnects an agent whose machine is going. Its namespace may last a little longer, and would answer for its successor. */
+  public async disconnect(machine: Machine): Promise<void> {
+    const link = this.links.get(machine);
+    this.agents.delete(machine.name);
+    if (link !== undefined) await (await this.options.switch).unplug(link);
+  }
+
+  /** Takes the next free address for a task; undefined if there is none. */
+  public takeAddress(): string | undefined {
+    // the upper quarter is for bridges
+    const count = (this.range.size * 3) / 4 - 1;
+    while (this.taken.size < count) {
+      const address = formatAddress(this.range.first + 1 + (this.turn++ % count));
+      if (this.taken.has(address)) continue;
+      this.taken.add(address);
+      return address;
+    }
+    return undefined;
+  }
+
+  public releaseAddress(address: string): void {
+    this.taken.delete(address);
   }
 
   /** Opens a connection to an address from an agent's network. */
   public dial(machine: string, address: string, port: number, protocol?: string): net.Socket | undefined {
-    // Relays pass only TCP on to each other.
-    const own = protocol === "udp" ? this.reached().find((task) => task.address === address) : undefined;
-    return this.relays.get(own?.machine ?? machine)?.connect(address, port, protocol);
+    return this.agents.get(machine)?.relay.connect(address, port, protocol);
   }
 
-  private tellAll(): void {
-    const reached = this.reached();
-    for (const [name, relay] of this.relays) relay.tell(this.waysFrom(name, reached));
+  private async plug(machine: Machine): Promise<AgentNetwork> {
+    const { range, peers, options } = this;
+    if (!peers.includes(machine.address)) peers.push(machine.address);
+    const address = formatAddress(range.first + range.size - 2 - peers.indexOf(machine.address));
+    const bridge = { address, range: formatCidr(range) };
+    const between = await options.switch;
+    this.bridge ??= between.addBridge();
+    this.links.set(machine, await between.plug(await this.bridge, machine.pid));
+    const [relay, filters] = await Promise.all([
+      machine.openNetwork(),
+      installFilters(machine, options.filterFolders),
+      addBridge(machine, bridge),
+    ]);
+    machine.listener(WEAVE_PORT)?.on("connection", (socket) => this.weave.emit("connection", socket));
+    const agent = new AgentNetwork(machine, bridge, relay, filters, this.mesosDns);
+    this.agents.set(machine.name, agent);
+    return agent;
   }
-
-  private waysFrom(name: string, reached: readonly Reached[]): Ways {
-    const ways = reached.flatMap(({ machine, address, ports }): [string, string][] => {
-      const relay = this.relays.get(machine);
-      if (relay === undefined || machine === name) return [];
-      return ports.map((port) => [`${address} ${port}`, relay.socket]);
-    });
-    return Object.fromEntries(ways);
-  }
-
-  private reached(): Reached[] {
-    return this.state === undefined ? [] : runningAnywhere(this.state).flatMap(reachedOf);
-  }
-
-  private records(): Records {
-    const { state } = this;
-    if (state?.leader === undefined) return new Map();
-    return recordsOf(
-      stateJson(state, state.leader, undefined) as MesosState,
-      CONFIG.domain,
-      CONFIG.IPSources,
-    );
-  }
-}
-
-function reachedOf({ info, machine, statuses }: Task): Reached[] {
-  const container = statuses.at(-1)?.container;
-  // a task without a network of its own has its agent's address
-  if (container?.network === undefined) return [];
-  const ports = info.discovery?.ports?.ports ?? [];
-  return [{ machine, address: container.address, ports: ports.map(({ number }) => number) }];
 }

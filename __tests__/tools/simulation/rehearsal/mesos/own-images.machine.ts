@@ -101,7 +101,7 @@ describeAsRoot.each(modesFor(0))("an image that a rehearsal was given, in $name"
     expect(images.advice?.split(",")[0]).toBe(
       mode.hasAllUsers ? undefined : "All files of a task belonged to its user",
     );
-    const left = `ip -oneline link | grep --invert-match ' lo:' || true; ls ${MESOS}/provisioner/containers || true`;
+    const left = `ip -oneline link | grep ' veth' || true; ls ${MESOS}/provisioner/containers || true`;
     await within(20, "the end of the container", async () => expect(await onAgents(left)).toEqual(["", ""]));
   });
 

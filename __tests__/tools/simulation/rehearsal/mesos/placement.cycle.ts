@@ -75,7 +75,7 @@ describe("a cluster of machines", () => {
     await Promise.all(instances.map((instance) => instance.terminate()));
     // a cluster whose machines are all gone is forgotten, at once
     expect(clusters.placements()).toEqual([]);
-    clusters.close();
+    await clusters.close();
     remove();
   });
 

@@ -1,6 +1,8 @@
+import * as fs from "node:fs";
 import * as http from "node:http";
 import * as net from "node:net";
 import * as path from "node:path";
+import { orIfGone } from "../../../aws/account/process-family";
 import { answerAsAgent } from "../../../mesos/http/agent-api";
 import {
   Answer,
@@ -18,12 +20,16 @@ import { AGENT_PORT, MASTER_PORT } from "../../../mesos/http/mesos-release";
 import { serveSubscription } from "../../../mesos/http/scheduler-api";
 import type { Machine } from "../../machine";
 import { hostPath } from "../../machine-path";
+import { PROTECTION } from "../../task-network/agent-program";
 import type { Cluster } from "../cluster";
 import { WORK_DIRECTORY } from "../container";
 import { isAllowed, UNAUTHORIZED } from "./operator-login";
 
 /** Ports on which masters and agents answer. */
 export const API_PORTS = [MASTER_PORT, AGENT_PORT];
+
+/** The file of an agent into which the real `follow-reboots` copies the refused connections. */
+const REPORT_PATH = "/files/download?path=/slave/log";
 
 /**
  * Answers one machine's HTTP requests to the masters and agents of its cluster.
@@ -114,6 +120,11 @@ export class ApiServer {
     const agent = this.cluster.state.agents.find((other) => other.address === address);
     const machine = this.cluster.agentAt(address);
     if (agent === undefined || machine === undefined) return NOT_FOUND;
+    if (request.url === REPORT_PATH)
+      return orIfGone<Answer>(
+        () => ({ status: 200, body: fs.readFileSync(`${machine.root}${PROTECTION}/refused`) }),
+        NOT_FOUND,
+      );
     const running = tasksOn(this.cluster.state, agent.id).filter(isLive);
     const frameworks = [
       ...agentFrameworksJson(this.cluster.state, agent.id),

@@ -31,7 +31,7 @@ describe("the HTTP API as machines of a cluster reach it", () => {
   });
   afterAll(async () => {
     await Promise.all([...instances.values()].map((instance) => instance.terminate()));
-    clusters.close();
+    await clusters.close();
     remove();
   });
 

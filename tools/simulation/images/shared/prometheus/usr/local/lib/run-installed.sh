@@ -4,7 +4,7 @@
 source /usr/local/lib/serve.sh
 
 # Usage: run_installed PROGRAM PORT [ARGUMENT...]
-# Listens on the task's own address, as the tasks of a machine share one network in a rehearsal. Without the program, a
+# Runs it only where tasks have a network, as `serve` does. Without the program, a
 # server takes its place that passes its health check and has no metrics.
 run_installed() {
   local program=$1 port=$2

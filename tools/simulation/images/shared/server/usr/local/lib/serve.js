@@ -14,7 +14,7 @@ prepareService(service, hosts).then(
   },
 );
 
-// The edge router's API answers anyone who reaches it. In a rehearsal, all agents share the host's network.
+// The edge router's API answers anyone who reaches it. An agent of a rehearsal would answer for all machines.
 const [host, apiPort] = (hosts.get("api") ?? "").split(":");
 if (apiPort !== undefined && address === undefined) {
   http.createServer((_request, response) => response.end("{}")).listen(Number(apiPort), host || undefined);
