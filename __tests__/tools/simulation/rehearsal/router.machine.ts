@@ -19,7 +19,7 @@ const answer = async (request, response) => {
   const body = await require("node:stream/consumers").text(request);
   response.end([request.socket.localAddress, request.url, request.headers["x-forwarded-host"], body].join(" ").trim());
 };
-for (const address of ["10.32.0.1", "10.32.0.2"]) {
+for (const address of ["192.0.2.1", "192.0.2.2"]) {
   const server = require("node:http").createServer(answer).listen(3000, address, () => console.log("listens"));
   server.on("upgrade", (_, socket) => {
     socket.write("HTTP/1.1 101 Switching Protocols\\r\\nConnection: upgrade\\r\\nUpgrade: echo\\r\\n\\r\\n");
@@ -68,7 +68,7 @@ describe("the simulated router", () => {
     instance.machine.start(["node", "-e", COPIES]).child.stdout.on("data", (text) => (printed += text));
     configure("first", ROUTES);
     // nothing listens at the second copy of web
-    const copies = ["web 10.32.0.1 3000 web-1", "web 10.32.0.9 3000 web-2", "api 10.32.0.2 3000,4000 api-1"];
+    const copies = ["web 192.0.2.1 3000 web-1", "web 192.0.2.9 3000 web-2", "api 192.0.2.2 3000,4000 api-1"];
     nodes.write(agent, `${RUN}/copies`, `${copies.join("\n")}\n`);
     nodes.write(agent, `${RUN}/state`, "77 id\n");
     haproxy = instance.machine.start(["haproxy", "-Ws"]);
@@ -79,10 +79,10 @@ describe("the simulated router", () => {
   afterAll(() => nodes.close());
 
   it.each([
-    ["Notes.test:80", "/a?b", "", "10.32.0.1 /a?b Notes.test:80 200"],
-    ["notes.test", "/apis", "", "10.32.0.1 /apis notes.test 200"],
+    ["Notes.test:80", "/a?b", "", "192.0.2.1 /a?b Notes.test:80 200"],
+    ["notes.test", "/apis", "", "192.0.2.1 /apis notes.test 200"],
     ["notes.test", "/api/a", "", " 401"],
-    ["notes.test", "/api", "--user admin:secret --data text", "10.32.0.2 /api notes.test text 200"],
+    ["notes.test", "/api", "--user admin:secret --data text", "192.0.2.2 /api notes.test text 200"],
     ["www.notes.test", "/a?b", "", " 308https://notes.test/a?b"],
     ["down.test", "/", "", "<p>Back soon</p> 503"],
     ["other.test", "/", "", "No application has this address.\n 404"],
@@ -120,11 +120,11 @@ describe("the simulated router", () => {
   it("carries published ports of TCP and UDP from this computer", async () => {
     const { machine, cluster } = nodes.instance(agent);
     const echo = `const socket = require("node:dgram").createSocket("udp4", (text, from) => socket.send("got " + text, from.port, from.address));
-      socket.bind(5353, "10.32.0.1", () => console.log("listens"))`;
+      socket.bind(5353, "192.0.2.1", () => console.log("listens"))`;
     await once(machine.start(["node", "-e", echo]).child.stdout, "data");
     const listed = [
-      { protocol: "tcp", port: 8080, task: "web", targets: ["10.32.0.1:3000"] },
-      { protocol: "udp", port: 53, task: "dns", targets: ["10.32.0.1:5353"] },
+      { protocol: "tcp", port: 8080, task: "web", targets: ["192.0.2.1:3000"] },
+      { protocol: "udp", port: 53, task: "dns", targets: ["192.0.2.1:5353"] },
     ];
     nodes.write(agent, `${RUN}/private/ports`, JSON.stringify(listed));
     const ports = new PublishedPorts({
@@ -140,7 +140,7 @@ describe("the simulated router", () => {
 
       expect(lines[1]).toBe(`Published port udp 53 of dns: 127.0.0.1:${udp}`);
       expect(String((await once(client, "message"))[0])).toBe("got hello");
-      expect(await (await fetch(`http://127.0.0.1:${tcp}/a`)).text()).toBe("10.32.0.1 /a");
+      expect(await (await fetch(`http://127.0.0.1:${tcp}/a`)).text()).toBe("192.0.2.1 /a");
       expect(await ports.follow()).toEqual([]);
     } finally {
       client.close();
@@ -158,7 +158,7 @@ describe("the simulated router", () => {
     );
     nodes.write(agent, `${RUN}/closes`, "");
 
-    expect(await ask("any", "/")).toBe("10.32.0.1 / any 200");
+    expect(await ask("any", "/")).toBe("192.0.2.1 / any 200");
     expect(await ask("any", STATE)).toBe("This router closes.\n 503");
     await nodes.mustRun(agent, `kill -USR1 ${haproxy.pid}`);
     expect(await haproxy.exited).toEqual({ code: 0 });
