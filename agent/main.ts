@@ -2,11 +2,13 @@
 import type { Machine } from "./machine";
 import { followNetwork } from "./network";
 import { REPORTS } from "./reports";
+import { followRoutes } from "./routes";
 import { nodeMachine } from "./system/node-machine";
 
 const UNITS: Readonly<Record<string, (machine: Machine) => unknown>> = {
   network: followNetwork,
   ...REPORTS,
+  routes: followRoutes,
 };
 
 // Node 12 would only warn, and continue in an unknown state.

@@ -22,7 +22,7 @@ describe("install-launcher", () => {
   beforeEach(() => {
     sandbox = new Sandbox();
     sandbox.launcher();
-    sandbox.relocate("launcher/bin/install-launcher", "/opt/cdktf-mesos/lib");
+    sandbox.relocate("launcher/lib/node-js.sh", "/opt/cdktf-mesos/lib");
     root = sandbox.path("root");
     for (const tool of TOOLS) symlinkSync(findProgram(tool), sandbox.path("bin", tool));
     for (const command of ["flock", "jq", "mesos-execute", "systemctl", "sleep"])
@@ -99,7 +99,8 @@ describe("install-launcher", () => {
 
   it("notes the package among those that leave a host of your own with its node", async () => {
     offerPackage("18.19.0", "echo install >>~/noted");
-    for (const library of ["node", "place"]) sandbox.write(`opt/cdktf-mesos/lib/${library}.sh`, "");
+    for (const library of ["node", "place"])
+      sandbox.write(`opt/cdktf-mesos/lib/${library}.sh`, "node_lock() { :; }");
     sandbox.write(
       "opt/cdktf-mesos/lib/inventory.sh",
       "inventory_begin() { echo begin >>~/noted; }; inventory_end() { echo end >>~/noted; }",

@@ -299,12 +299,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
   }
 
   #createRouters(
-    { clusterName, router, image, forget = false }: MesosClusterProps,
+    { clusterName, router, image, artifactMirror, forget = false }: MesosClusterProps,
     { ssh }: ClusterPlan,
   ): Routers {
     const routers = new Routers(this, "Routers", {
       ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.#join },
       environment: { ON_AWS: "yes" },
+      mirror: artifactMirror,
       hasPlainImage: image?._isKnown ?? true,
       scaledGroups: () =>
         this.#groups.flatMap(({ group, maxCount }) =>

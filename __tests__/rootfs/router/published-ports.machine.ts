@@ -3,6 +3,7 @@ import { once } from "node:events";
 import * as http from "node:http";
 import * as net from "node:net";
 import { encrypt, idOf } from "../../../launcher/routes/router";
+import { programText } from "../../../lib/machine/programs";
 import { routeUpload } from "../../../lib/mesos/task-definitions/route-upload";
 import { PortProtocol, type PublishedPort } from "../../../lib/mesos/task-properties/published-port";
 import type { TaskSpec } from "../../../lib/mesos/task-properties/task-rules";
@@ -19,18 +20,11 @@ const cidrs = ["192.0.2.16/28", `${OFFICE}/32`, `${HOME}/32`];
 const DB = { port: 15432, taskPort: 5432, cidrs };
 const DNS = { port: 53, taskPort: 5353, cidrs, protocol: PortProtocol.UDP };
 
-const SYSTEMCTL = `run=$HOME/run/mesos-router
-if [[ $1 == stop ]]; then kill "$(<"$run/pid")"; rm -f "$run/pid"
-elif [[ -e $run/pid ]]; then kill -USR2 "$(<"$run/pid")"
-else haproxy -W -D -p "$run/pid" -f "$run/private/haproxy.cfg" &>/dev/null; fi; true`;
-
 let agent: PrivateNetwork, outside: PrivateNetwork, tasks: PrivateNetwork;
 let machine: RouterMachine;
-/** What the master shares. */
+/** What the master shares, as a launcher without a feed does. */
 const shared: Record<string, string> = { routes: "", copies: "" };
 let time = 1;
-/** The further lines of the index. */
-let rest = "";
 const sockets: net.Socket[] = [];
 
 /** The line that a master makes of the upload of a task. */
@@ -91,7 +85,6 @@ beforeAll(async () => {
   outside = await agent.neighbour("eth1", AGENT, ...[OFFICE, HOME, STRANGER].map((one) => `${one}/24`));
   tasks = await agent.neighbour("weave", ON_WEAVE, `${ONE}/12`, `${TWO}/12`);
   machine = new RouterMachine(agent, {});
-  machine.command("systemctl", SYSTEMCTL);
   machine.write("etc/cdktf-mesos/node.env", `MASTERS=127.0.0.1\nNODE_ADDRESS=${ON_WEAVE}\n`);
   await machine.output(`ip address add ${AGENT}/24 dev eth1; ip address add ${SHARED}/24 dev eth1; ip address add ${ON_WEAVE}/12 dev weave
     ip link set eth1 up; ip link set weave up; echo 1 >/proc/sys/net/ipv4/ip_forward`);
@@ -118,10 +111,13 @@ beforeAll(async () => {
   const master = http.createServer(({ url = "" }, response) => {
     const text = shared[url.replace(/.*\//, "")];
     const ids = [shared.copies, shared.routes].map((one = "") => idOf(SECRET, one));
-    response.end(text === undefined ? `${time} 1 ${ids.join(" ")} -\n${rest}` : encrypt(SECRET, text));
+    response.end(text === undefined ? `${time} 1 ${ids.join(" ")} -\n` : encrypt(SECRET, text));
   });
   await agent.serve(master, "127.0.0.1", 5050);
-  machine.begin("exec follow-routes");
+  const program = machine.write("agent.js", programText("agent"));
+  machine.begin(`exec '${process.execPath}' '${program}' routes`, {
+    CDKTF_MESOS_SYSTEM_FOLDER: machine.directory,
+  });
   await publish([DB], [ONE, TWO]);
 });
 
@@ -209,13 +205,6 @@ describe("published ports, with the real kernel and HAProxy", () => {
     await machine.output("nft flush ruleset");
 
     await becomes(newConnections, [`${ONE}:5432`]);
-  });
-
-  it("follow the replicas from an index that asks for a short pause", async () => {
-    rest = "\n0.2\n";
-    await publish([DB], [TWO]).finally(() => (rest = ""));
-
-    expect(await newConnections()).toEqual([`${TWO}:5432`]);
   });
 
   it("are refused by a master if Terraform gives something else for a network", async () => {

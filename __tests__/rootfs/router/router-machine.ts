@@ -9,6 +9,11 @@ const ROOT = "opt/cdktf-mesos/router";
 const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
 const PATHS = /\/(?:opt\/cdktf-mesos|etc\/cdktf-mesos|var\/lib\/cdktf-mesos|run\/mesos-route)/g;
 
+const SYSTEMCTL = `run=$HOME/run/mesos-router
+if [[ $1 == stop ]]; then kill "$(<"$run/pid")"; rm -f "$run/pid"
+elif [[ -e $run/pid ]]; then kill -USR2 "$(<"$run/pid")"
+else haproxy -W -D -p "$run/pid" -f "$run/private/haproxy.cfg" &>/dev/null; fi; true`;
+
 /** A master or an agent with the scripts of the router, whose files are all in the sandbox. */
 export class RouterMachine extends Sandbox {
   private scripts = 0;
@@ -31,6 +36,7 @@ export class RouterMachine extends Sandbox {
     mkdirSync(this.path("run/mesos-router/private"), { recursive: true });
     this.write("etc/cdktf-mesos/secrets/curl", "");
     this.write("etc/cdktf-mesos/router/secret", "the secret of the cluster\n");
+    this.command("systemctl", SYSTEMCTL);
     this.settings(settings);
   }
 
@@ -45,7 +51,7 @@ export class RouterMachine extends Sandbox {
 
   /** Starts commands in the network, with the router's programs and functions. */
   begin(commands: string, env: Record<string, string> = {}): Running {
-    const libraries = ["router", "certificates", "configuration"].map((name) => `source lib/${name}.sh`);
+    const libraries = ["router", "certificates"].map((name) => `source lib/${name}.sh`);
     const lines = ["set -euo pipefail", `cd '${this.path(ROOT)}'`, "PATH=$PWD/bin:$PATH", ...libraries];
     const script = this.write(`script-${++this.scripts}`, [...lines, commands].join("\n"));
     return this.start(this.write(`${this.scripts}`, `exec ${this.network.enter} bash '${script}'`), [], env);

@@ -1,5 +1,6 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import * as http2 from "node:http2";
 import type { Socket } from "node:net";
 import { RouteCertificate } from "../../../lib/mesos/task-properties/route-certificate";
@@ -300,6 +301,13 @@ describe("other copies", () => {
     expect(await outcomes(URL)).toEqual(expected);
   });
 
+  it("are confirmed while the router closes", async () => {
+    const closes = machine.write("run/mesos-router/closes", "");
+    await use("127.0.2.2 3000,tcp/22").finally(() => rmSync(closes));
+
+    expect(await outcomes(URL)).toEqual(["b"]);
+  });
+
   it("get the requests of a dead one, until it is back", async () => {
     await use("127.0.2.1 3000", "127.0.2.4 3000");
     expect(await outcomes(URL)).toEqual(["a"]);
@@ -334,10 +342,10 @@ describe("a reload", () => {
     for (const socket of webSockets) expect(await echo(socket, "before")).toBe("before");
 
     delete lines.rest;
+    copies.shift();
+    await router.use([...copies, "changing 127.0.2.1 3000 c-1"]);
     await router.serve(allLines());
     await router.use([...copies, "changing 127.0.2.2 3000 c-1"]);
-    // The old process looks at the copies four times a second, and cannot be asked.
-    await new Promise((resolve) => setTimeout(resolve, 1000));
 
     expect(await outcome("http://shop.lan/")).toBe("404");
     expect(await post(kept)).toMatch(/copy: b.*connection: close/s);
@@ -349,9 +357,9 @@ describe("a reload", () => {
     const broken = { host: "a.lan", path: "", port, certificate: "own", pem: "none", pemId: "0" };
 
     await expect(router.serve(`late ${JSON.stringify({ copies: 1, routes: [broken] })}`)).rejects.toThrow(
-      "ALERT",
+      /^HAProxy refuses the current routes: .*own-0.pem/,
     );
-    await machine.output('haproxy -c -f "$CONFIGURATION"');
+    await machine.output('haproxy -c -f "$ROUTER_RUN/private/haproxy.cfg"');
   });
 });
 

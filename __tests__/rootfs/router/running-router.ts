@@ -3,8 +3,14 @@ import { once } from "node:events";
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import * as tls from "node:tls";
+import { askHaproxy } from "../../../agent/routes";
+import { RoutesFollower } from "../../../agent/routes/routes-follower";
+import { nodeMachine } from "../../../agent/system/node-machine";
+import { type Table, Tables } from "../../../launcher/feed/table";
+import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../../launcher/routes/tables";
+import type { Finished } from "../../../launcher/system/ports";
 import type { PrivateNetwork } from "./private-network";
-import { becomes, RouterMachine } from "./router-machine";
+import { RouterMachine } from "./router-machine";
 
 /** How a request is sent; by default a GET from 127.0.0.1 on a new connection. */
 export interface Asking {
@@ -26,11 +32,11 @@ export interface Answer {
 
 export const sha256 = (data: Buffer) => createHash("sha256").update(data).digest("hex");
 
-/** An agent with the real HAProxy. The test takes the part of follow-routes. */
+/** An agent with the real follower and HAProxy. The test takes the part of the feed. */
 export class RunningRouter {
   readonly machine: RouterMachine;
-  private changes = 0;
-  private isStarted = false;
+  private tables = new Tables().with(REPLICAS, new Map());
+  private follower?: RoutesFollower;
 
   constructor(
     private readonly net: PrivateNetwork,
@@ -40,23 +46,34 @@ export class RunningRouter {
   }
 
   /** Starts or reloads HAProxy with lines of routes. */
-  async serve(routes: string, { merges = true } = {}): Promise<void> {
-    this.machine.write("run/mesos-router/private/routes", routes);
-    const id = await this.machine.output(
-      `certificates_load; ${merges ? "certificates_merge </dev/null;" : ""} configuration_write "$(certificates_thumbprint)"`,
-    );
-    if (this.isStarted) await this.machine.output('kill -USR2 "$(<"$ROUTER_RUN/pid")"');
-    else this.machine.begin('exec haproxy -W -db -p "$ROUTER_RUN/pid" -f "$CONFIGURATION"');
-    this.isStarted = true;
-    await becomes(async () => (await this.state())[1], id.trim());
+  serve(routes: string): Promise<void> {
+    return this.apply(ROUTES, routes);
   }
 
-  /** Gives it lines of copies, and waits until it uses them if it runs. */
-  async use(copies: readonly string[]): Promise<void> {
-    const time = String(++this.changes);
-    this.machine.replace("run/mesos-router/copies", `${copies.join("\n")}\n`);
-    this.machine.replace("run/mesos-router/state", `${time} copies-${time}\n`);
-    if (this.isStarted) await becomes(async () => (await this.state())[2], time);
+  /** Gives it lines of copies. */
+  use(copies: readonly string[]): Promise<void> {
+    return this.apply(REPLICAS, copies.join("\n"));
+  }
+
+  /** Gives it lines of certificates. A new follower uses them without a pause. */
+  certify(lines: string): Promise<void> {
+    this.tables = this.tables.with(CERTIFICATES, rowsOfLines(lines));
+    return this.restart();
+  }
+
+  /** Starts another follower, which reads the settings and the stored certificates. */
+  restart(): Promise<void> {
+    const real = nodeMachine(this.machine.directory);
+    const run = (program: string, args: readonly string[]) =>
+      this.machine.begin([program, ...args].join(" ")).ended as Promise<Finished>;
+    const ask = () =>
+      this.net.connect(80).then(
+        (socket) => askHaproxy({ createConnection: () => socket }),
+        () => undefined,
+      );
+    const machine = { ...real, processes: { ...real.processes, run }, log: () => undefined };
+    this.follower = new RoutesFollower(machine, () => undefined, ask);
+    return this.follower.apply(this.tables);
   }
 
   /** Starts a copy. It answers with the checksum of the request's body, and echoes on WebSockets. */
@@ -118,7 +135,8 @@ export class RunningRouter {
     return http.request({ ...options, createConnection: () => connection }).end(body);
   }
 
-  private async state(): Promise<string[]> {
-    return (await this.ask("http://router/.well-known/cdktf-mesos/state")).body.split(" ");
+  private apply(table: Table<string>, lines: string): Promise<void> {
+    this.tables = this.tables.with(table, rowsOfLines(lines));
+    return this.follower?.apply(this.tables) ?? this.restart();
   }
 }

@@ -160,13 +160,17 @@ export class HostCluster extends Construct implements IMesosCluster {
     }
   }
 
-  #createRouters({ router, forget = false, gone = [] }: HostClusterProps, join: Join): Routers {
+  #createRouters(
+    { router, artifactMirror, forget = false, gone = [] }: HostClusterProps,
+    join: Join,
+  ): Routers {
     const { clusterName, masters } = this;
     const { ssh, agents } = this.#plan;
     const routers = new Routers(this, "Routers", {
       ...{ clusterName, ssh, forget, masters, join, options: router },
       environment: { GONE_HOSTS: gone.join(" ") },
       peers: agents.map(({ address }) => address),
+      mirror: artifactMirror,
     });
     const setups = agents.map((agent) => ({ ...agent, setup: this.node.findChild(agent.id) as HostSetup }));
     // If another program has a port, no host gets a router, and no firewall opens the way to that program.

@@ -11,10 +11,12 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../errors";
+import { bundledLibrary } from "../../machine/programs";
 import { scriptDirectory } from "../../machine/script-directory";
 import { resolvedOnce } from "../../private/resolved-once";
 import { TerraformData } from "../../private/terraform-data";
 import type { Join } from "../cluster/join";
+import { nodeJsArguments } from "../node/node-artifacts";
 import { BALANCED_DNS_PORT, DNS_PORT } from "../node/ports";
 import type { RouterOptions } from "../node/router-options";
 import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
@@ -46,6 +48,8 @@ export interface RoutersProps {
    * @default false
    */
   readonly hasPlainImage?: boolean;
+  /** The `artifactMirror` of the cluster, for machines that must download Node. */
+  readonly mirror?: string;
   /** Addresses at which hosts of your own reach each agent, to share an address. */
   readonly peers?: readonly string[];
   /** Gives the resources of Mesos by which agents without a router are known: those of groups that AWS scales. */
@@ -89,6 +93,8 @@ export class Routers extends Construct {
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
   private files?: TerraformAsset;
+  private programs?: TerraformAsset;
+  private libraries?: TerraformAsset;
 
   constructor(
     scope: Construct,
@@ -189,11 +195,15 @@ export class Routers extends Construct {
     const { ssh, masters, join: nodes, clusterName } = this.props;
     const isMaster = masters.includes(machine);
     const settings = Lazy.stringValue({ produce: () => definitionText(this.settings(isMaster)) });
+    this.programs ??= scriptDirectory(this, "Programs", join(bundledLibrary(), "machine/bundles"));
+    this.libraries ??= scriptDirectory(this, "Libraries", join(__dirname, "../launcher/lib"));
     const steps = [
       ...this.upload(),
+      { type: "file", source: `${this.programs.path}/`, destination: UPLOAD },
+      { type: "file", source: `${this.libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
       { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
       { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
-      setUp("install"),
+      setUp(["install", ...nodeJsArguments(this.props.mirror)].join(" ")),
     ] as const;
     const restore = {
       type: "local-exec",
@@ -202,7 +212,12 @@ export class Routers extends Construct {
     } as const;
     const resource = new NullResource(this, id, {
       // A machine joins again when it gets new secrets.
-      triggers: { joined: nodes.resourceOf(machine).id, files: this.scripts().assetHash, settings },
+      triggers: {
+        joined: nodes.resourceOf(machine).id,
+        files: this.scripts().assetHash,
+        programs: this.programs.assetHash,
+        settings,
+      },
       dependsOn: [this.removal, ...after],
       provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],
     });

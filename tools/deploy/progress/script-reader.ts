@@ -14,7 +14,7 @@ export interface Reading {
 
 /** Reports of success, which the steps show too. */
 const ROUTINE =
-  /^(?:ok {2,}\S|install-launcher: install(?:ed in|ing the package) |uninstall-launcher: removed |(?:stop-task|stop-service|remove-job): \S+ is (?:stopped|removed)$|drain-agent: moving the tasks |[\w-]+: ending framework |await-routes: the routers serve |volumes: restarting the Mesos agent |\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR))/;
+  /^(?:ok {2,}\S|(?:install-launcher|set-up-router): install(?:ed in|ing the package) |uninstall-launcher: removed |(?:stop-task|stop-service|remove-job): \S+ is (?:stopped|removed)$|drain-agent: moving the tasks |[\w-]+: ending framework |await-routes: the routers serve |volumes: restarting the Mesos agent |\S+: (?:\d+ of \d+ layers were new|a master has it, |Amazon ECR has it, |pushed to Amazon ECR))/;
 
 /** Lines that only tell the step. `$1` is the pattern's group. */
 const STEPS: readonly (readonly [RegExp, string])[] = [

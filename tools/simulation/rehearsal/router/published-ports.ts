@@ -7,13 +7,13 @@ import { createInterface } from "node:readline";
 import { forwardPort } from "../../project/forward-port";
 import type { Rehearsal } from "../index";
 
-/** The file in which the real `ports.sh` of an agent lists what its kernel forwards. */
+/** The file in which the real program of an agent lists what its kernel forwards. */
 const PORTS = "run/mesos-router/private/ports";
 
 /** Time for which the kernel remembers an idle flow of UDP, in milliseconds. */
 const FLOW_MS = 120_000;
 
-/** A published port, as `ports.jq` lists it. */
+/** A published port, as `agent/routes/port-rules.ts` lists it. */
 interface Listed {
   readonly port: number;
   readonly protocol: string;

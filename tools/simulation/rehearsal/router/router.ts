@@ -12,7 +12,7 @@ import { findRoute, parseRoutes, type Route, type Target, targetsOf } from "./ro
 /** The only port of a simulated router: it has no HTTPS. */
 export const ROUTER_PORT = 80;
 
-/** Folder in which `follow-routes` keeps the files of HAProxy. */
+/** Folder in which `agent routes` keeps the files of HAProxy. */
 const RUN = "run/mesos-router";
 
 const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
@@ -30,7 +30,7 @@ interface Configuration {
   readonly answers: Map<string, number>;
 }
 
-/** Simulates HAProxy on an agent, in this process. It follows the files that the real scripts of the router write. */
+/** Simulates HAProxy on an agent, in this process. It follows the files that the real program of the agent writes. */
 export class Router {
   private readonly server = http.createServer((request, response) => this.serve(request, response));
   private readonly sockets = new Set<Socket>();
@@ -125,12 +125,13 @@ export class Router {
   }
 
   private answerItself(own: string, id: string, response: http.ServerResponse): void {
+    const [time = "0", replicas = "none"] = this.read("state")?.match(/\S+/g) ?? [];
+    response.setHeader("X-Replicas", replicas);
     if (this.read("closes") !== undefined) return plain(response, 503, "This router closes.");
     if (own === "health") {
       this.checked = Date.now();
       return plain(response, 200, "healthy");
     }
-    const time = this.read("state")?.split(" ")[0] || "0";
     plain(response, 200, `router ${id} ${time} ${Math.floor((Date.now() - this.checked) / 1000)}`);
   }
 

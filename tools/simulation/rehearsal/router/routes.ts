@@ -1,4 +1,4 @@
-/** A route as `lib/routes.jq` of the router describes it, with its task. */
+/** A route as `agent/routes/routes.ts` describes it, with its task. */
 export interface Route {
   readonly task: string;
   readonly host?: string | null;

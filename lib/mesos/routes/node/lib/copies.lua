@@ -1,11 +1,15 @@
 -- Part of HAProxy: keeps the servers of each backend equal to the copies that may get requests, without a reload.
 --
--- It also runs in a process that a reload has replaced, whose kept connections may still bring a request. From HAProxy 2.9 on, such
--- a process ignores a new address of a server. So it only gives up servers, and reaches newer copies through the server "direct".
+-- The agent writes the copies to a file and asks for the router's state, which runs the fetch "follow". A process that a reload has
+-- replaced cannot be asked, but its kept connections may still bring a request. So it runs that fetch before each one.
+--
+-- From HAProxy 2.9 on, a replaced process ignores a new address of a server. So it only gives up servers, and reaches newer copies
+-- through the server "direct".
 local RUN = "/run/mesos-router/"
 
 local time, copies_id = 0, nil -- of what was applied last
 local checked = os.time() -- when a load balancer last asked; one may have done so just before this process began
+local tasks = {} -- by name: its "backends" with the port of each, the set of those "ports", and the "copies" that they have, as text
 local slots = {} -- by backend: the "ADDRESS:PORT" of each server in use, when each other one became free, and the copies without one
 
 local function read(name)
@@ -16,23 +20,20 @@ local function read(name)
   return text
 end
 
--- The ports that the routes of each task name.
-local function routed_ports()
-  local ports = {}
+local function find_tasks()
   for name in pairs(core.backends) do
-    local task, port = name:match("^(.+):(%d+):%d+$")
+    local task, port = name:match("^(.+):([1-9]%d*):%d+$")
     if task then
-      ports[task] = ports[task] or {}
-      ports[task][port] = true
+      tasks[task] = tasks[task] or { backends = {}, ports = {}, copies = "" }
+      tasks[task].backends[name], tasks[task].ports[port] = port, true
     end
   end
-  return ports
 end
 
 -- The targets of a backend. While an update changes the only port of a task, each copy gets requests at its own.
 local function targets(copies, port, routed)
   local found = {}
-  for address, ports in pairs(copies or {}) do
+  for address, ports in copies:gmatch("(%S+) ([%d,]*%d)%S*") do -- without published ports
     if ("," .. ports .. ","):find("," .. port .. ",", 1, true) then
       found[address .. ":" .. port] = true
     elseif ports:match("^[1-9]%d*$") and not routed[ports] then
@@ -77,34 +78,40 @@ local function follow(name, servers, wanted, is_replaced)
   for _, id in ipairs(gone) do free(id) end
 end
 
+local function follow_changed(is_replaced)
+  local lines = {}
+  for name, copy in (read("copies") or ""):gmatch("(%S+) (%S+ %S+) %S+\n") do
+    lines[name] = lines[name] or {}
+    table.insert(lines[name], copy)
+  end
+  for name, task in pairs(tasks) do
+    local copies = table.concat(lines[name] or {}, "\n")
+    if copies ~= task.copies then
+      for backend, port in pairs(task.backends) do
+        follow(backend, core.backends[backend].servers, targets(copies, port, task.ports), is_replaced)
+      end
+      task.copies = copies
+    end
+  end
+end
+
 local function follow_all(has_started)
   local its_time, id = (read("state") or ""):match("^(%d+) (%S+)\n")
   if not id then return end
-  if id ~= copies_id then
-    local copies, routed = {}, routed_ports()
-    for task, address, ports in (read("copies") or ""):gmatch("(%S+) (%S+) (%S+) %S+\n") do
-      copies[task] = copies[task] or {}
-      copies[task][address] = ports:gsub(",%a+/%d+", "") -- without published ports
-    end
-    local is_replaced = has_started and core.get_info().Stopping == 1
-    for name, backend in pairs(core.backends) do
-      local task, port = name:match("^(.+):([1-9]%d*):%d+$")
-      if task then follow(name, backend.servers, targets(copies[task], port, routed[task]), is_replaced) end
-    end
-  end
+  if id ~= copies_id then follow_changed(has_started and core.get_info().Stopping == 1) end
   time, copies_id = its_time, id
 end
 
-core.register_init(follow_all) -- before the first request
-
-core.register_task(function()
-  while true do
-    core.msleep(250)
-    local ok, problem = pcall(follow_all, true)
-    if not ok then core.Alert("copies.lua: " .. tostring(problem)) end
-  end
+core.register_init(function() -- before the first request
+  find_tasks()
+  follow_all(false)
 end)
 
+-- Unlike a task or an action, a fetch is never interrupted by another one.
+core.register_fetches("follow", function()
+  follow_all(true)
+  return copies_id or "none"
+end)
 core.register_fetches("copy", function(txn)
   local others = (slots[txn.f:be_name()] or {}).others or {}
   return #others > 0 and others[math.random(#others)] or "none"

@@ -10,7 +10,7 @@
 #                 While an update is about to bring a replica, a third line may have a pause of less than a second, to use instead of PERIOD
 #   copies        SERVICE ADDRESS PORTS REPLICA, for each replica that may get requests; SERVICE alone if it has replicas that may not.
 #                 PORTS has commas between those of its routes, or 0, and its published ones, like tcp/5432
-#   routes        SERVICE JSON, see routes.jq and ports.jq
+#   routes        SERVICE JSON, see agent/routes/routes.ts
 #   certificates  see certificates.sh
 #   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line
 #
@@ -73,7 +73,8 @@ router_fetch() {
 }
 
 # Prints "router CONFIGURATION TIME CHECKED" if a router answers: the id of its configuration, the TIME of the last index that it has
-# applied, and how many seconds ago a load balancer checked it. Fails while it closes: router_ask ADDRESS
+# applied (with a feed, the time of the last change), and how many seconds ago a load balancer checked it.
+# Fails while it closes: router_ask ADDRESS
 router_ask() {
   curl --fail --silent --noproxy '*' --max-time 2 "http://$1$ROUTER_STATE_PATH"
 }

@@ -1,12 +1,4 @@
-# Functions for lines "SERVICE JSON" of routes. The JSON has "copies", and "routes" with these members:
-#
-#   host                 a name, "*.NAME", or none for all others
-#   path                 without a final slash, so "" for all paths
-#   port or redirectTo   where requests go
-#   cidrs, page          who may ask, and what is shown while no replica serves
-#   login                SHA-256 of the credentials of basic authentication
-#   certificate          "automatic", "own" with "pem" and "pemId", or "none"
-#   isPublic             whether Let's Encrypt would accept the host name
+# Functions for lines "SERVICE JSON" of routes. agent/routes/routes.ts describes the JSON, and must order routes in the same way.
 
 # The kind of certificate that a route gets with the settings of the cluster.
 def certificate($router):

@@ -1,0 +1,215 @@
+/**
+ * The configuration of HAProxy: https://docs.haproxy.org/2.6/configuration.html. It also works with 2.4, which Ubuntu 22.04 has.
+ *
+ * The synth has checked all values. Only a page is free text.
+ */
+import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
+import { backendName, type Route, titleOf } from "./routes";
+
+/** All that a configuration depends on, apart from the routes. */
+export interface Surroundings {
+  /** HAProxy answers with it at `STATE_PATH`. */
+  readonly id: string;
+  readonly paths: RouterPaths;
+  readonly trustedProxies: readonly string[];
+  /** Of the account with which the masters order certificates. */
+  readonly thumbprint: string;
+  /** The hosts that have a certificate. */
+  readonly certified: ReadonlySet<string | undefined>;
+}
+
+/** A line has at most 64 words. */
+const VALUES_PER_LINE = 50;
+
+const NAME_REPLICAS = "hdr X-Replicas %[var(proc.replicas)]";
+
+const FORWARDED = `  http-request del-header Forwarded
+  http-request set-header X-Forwarded-For %[var(txn.client)]
+  http-request set-header X-Real-IP %[var(txn.client)]
+  http-request set-header X-Forwarded-Proto %[var(txn.scheme)]
+  http-request set-header X-Forwarded-Host %[req.hdr(host)]
+  http-request set-header X-Forwarded-Port %[var(txn.scheme),regsub(https,443),regsub(http,80)]`;
+
+const NO_ROUTE = `  default_backend none
+
+backend none
+  http-request return status 404 content-type text/plain string "No application has this address.\\n"`;
+
+/** Mesos checks the health. With all routers asking all replicas, a large cluster would be busy with checks. */
+const CHECKS =
+  "check inter 10m fastinter 1s downinter 1s rise 1 fall 1 observe layer4 error-limit 3 on-error mark-down";
+
+/** For a process that a reload has replaced, once all replicas that it knew are gone; see `copies.lua`. */
+const DIRECT = `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsrv eq 0 }
+  acl direct var(txn.copy) -m sub :
+  http-request set-dst var(txn.copy),field(1,:) if direct
+  http-request set-dst-port var(txn.copy),field(2,:) if direct
+  use-server direct if direct
+  server direct 0.0.0.0 weight 0`;
+
+/** @param routes in the order in which they are tried */
+export function haproxyConfiguration(routes: readonly Route[], around: Surroundings): string {
+  return [
+    general(around.paths),
+    frontend(around),
+    ...proxies(around.trustedProxies),
+    FORWARDED,
+    ...challenges(routes, around.thumbprint),
+    ...ambiguousPaths(routes),
+    ...routes.map((route, index) => `  use_backend ${backendName(route, index)} if ${requestTest(route)}`),
+    NO_ROUTE,
+    ...routes.flatMap((route, index) => [
+      `\nbackend ${backendName(route, index)}`,
+      ...guards(route, around.certified.has(route.host)),
+      ...answers(route),
+    ]),
+    "",
+  ].join("\n");
+}
+
+function general(paths: RouterPaths): string {
+  return `global
+  user haproxy
+  group haproxy
+  # a reload passes its sockets on, and no other program may share them
+  stats socket ${paths.private}/admin.sock mode 600 level admin expose-fd listeners
+  noreuseport
+  hard-stop-after 1h
+  ssl-default-bind-options ssl-min-ver TLSv1.2
+  # for 64 KiB of headers, as logins with large cookies have, and those that are added to them
+  tune.bufsize 69632
+  tune.maxrewrite 4096
+  # with the default, uploads over HTTP/2 are several times slower
+  tune.h2.initial-window-size 1048576
+  lua-load ${paths.lua}
+
+defaults
+  mode http
+  timeout connect 1s
+  # longer than the 60 seconds for which an application load balancer keeps idle connections
+  timeout client 75s
+  timeout http-keep-alive 75s
+  timeout http-request 10s
+  timeout server 5m
+  timeout tunnel 1h
+  retries 5
+  option redispatch 1
+  retry-on conn-failure empty-response
+  # an application may close an idle connection just when the next request comes
+  option http-server-close
+  option idle-close-on-response
+
+frontend statistics
+  bind unix@${paths.private}/statistics.sock mode 600
+  stats uri /`;
+}
+
+function frontend({ id, paths }: Surroundings): string {
+  return `
+frontend web
+  bind :80
+  bind :443 ssl crt-list ${paths.certificateList} alpn h2,http/1.1
+  acl closes lua.closes -m str yes
+  acl own path ${HEALTH_PATH} ${STATE_PATH}
+  # the replicas may have changed while this process started, so its first request looks too
+  http-request set-var(proc.replicas) lua.follow if !{ var(proc.replicas) -m found } || { stopping } || { path ${STATE_PATH} }
+  http-request return status 503 content-type text/plain string "This router closes.\\n" ${NAME_REPLICAS} if own closes
+  http-request return status 200 content-type text/plain lf-string "%[lua.checked]\\n" if { path ${HEALTH_PATH} }
+  http-request return status 200 content-type text/plain lf-string "router ${id} %[lua.state]\\n" ${NAME_REPLICAS} if { path ${STATE_PATH} }
+  # an application might read another name in it than the router does
+  http-request deny deny_status 400 if { req.fhdr(host) -m sub , @ / }
+  http-request disable-l7-retry unless METH_GET or METH_HEAD
+  http-request set-var(txn.host) req.hdr(host),field(1,:),lower,regsub('[.]$','')
+  http-request set-var(txn.wildcard) var(txn.host),regsub('^[^.]+','*')
+  http-request set-var(txn.path) path
+  http-request set-var(txn.path) path,url_dec,regsub('/+','/',g)
+  http-request set-var(txn.client) src
+  http-request set-var(txn.scheme) ssl_fc,iif(https,http)`;
+}
+
+function proxies(trusted: readonly string[]): string[] {
+  if (trusted.length === 0) return [];
+  return [
+    ...acl("proxy src", trusted),
+    "  http-request set-var(txn.client) req.hdr_ip(x-forwarded-for,-1) if proxy",
+    "  http-request set-var(txn.scheme) str(https) if proxy { req.hdr(x-forwarded-proto) -i https }",
+  ];
+}
+
+/** Any router can answer any challenge of our account: https://github.com/acmesh-official/acme.sh/wiki/Stateless-Mode */
+function challenges(routes: readonly Route[], thumbprint: string): string[] {
+  const hosts = routes
+    .filter(({ certificate }) => certificate === "automatic")
+    .map(({ host }) => host as string);
+  if (hosts.length === 0) return [];
+  return [
+    ...acl("ordered var(txn.host) -m str", unique(hosts)),
+    `  http-request return status 200 content-type text/plain lf-string %[path,field(4,/)].${thumbprint}` +
+      " if ordered { path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$ }",
+  ];
+}
+
+/** An application would read /public/../admin as /admin, and so would get a request that the router has not guarded. */
+function ambiguousPaths(routes: readonly Route[]): string[] {
+  const tests = [
+    "{ var(txn.path) -m reg '(/[.][.]?(/|;|$)|\\\\|;.*/)' }",
+    "!{ path,url_dec -m found }",
+    "{ path -m sub %00 '#' }",
+  ];
+  return unique(routes.filter((route) => isGuarded(route) && route.path !== "").map(hostTest)).map(
+    (host) => `  http-request deny deny_status 400 if ${tests.map((test) => host + test).join(" || ")}`,
+  );
+}
+
+function hostTest({ host }: Route): string {
+  return host === undefined
+    ? ""
+    : `{ var(txn.${host.startsWith("*") ? "wildcard" : "host"}) -m str ${host} } `;
+}
+
+function requestTest(route: Route): string {
+  const { path } = route;
+  if (path === "") return `${hostTest(route)}TRUE`;
+  // Many applications ignore the case of a path, and what follows a semicolon.
+  const tests = isGuarded(route)
+    ? [`-i -m str ${path}`, `-i -m beg ${path}/ ${path};`]
+    : [`-m str ${path}`, `-m beg ${path}/`];
+  return tests.map((test) => `${hostTest(route)}{ var(txn.path) ${test} }`).join(" || ");
+}
+
+function* guards(route: Route, isCertified: boolean): Iterable<string> {
+  const { cidrs, certificate, login, redirectTo } = route;
+  if (cidrs !== undefined)
+    yield* [...acl("allowed var(txn.client) -m ip", cidrs), "  http-request deny unless allowed"];
+  // Before the certificate has come, visitors would see a warning. But a password must not be sent in clear text even then.
+  if (certificate !== "none" && (login !== undefined || (isCertified && redirectTo === undefined)))
+    yield "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }";
+  if (login === undefined) return;
+  const isLoggedIn = `{ req.fhdr(authorization),word(2,' '),sha2(256),hex -i ${login} }`;
+  yield `  http-request auth realm ${quoted(titleOf(route))} unless ${isLoggedIn}`;
+}
+
+function* answers({ page, redirectTo, copies, port }: Route): Iterable<string> {
+  if (page !== undefined)
+    yield `  http-error status 503 content-type "text/html; charset=utf-8" hdr Cache-Control no-store string ${quoted(page)}`;
+  if (redirectTo !== undefined) yield `  http-request redirect prefix ${redirectTo} code 308`;
+  else yield* [`  server-template copy ${2 * copies + 2} 0.0.0.0:${port} disabled ${CHECKS}`, DIRECT];
+}
+
+function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> {
+  for (let from = 0; from < values.length; from += VALUES_PER_LINE)
+    yield `  acl ${nameAndTest} ${values.slice(from, from + VALUES_PER_LINE).join(" ")}`;
+}
+
+function isGuarded({ cidrs, login }: Route): boolean {
+  return cidrs !== undefined || login !== undefined;
+}
+
+function quoted(text: string): string {
+  // The buffer replaces half a surrogate pair, which the encoding would refuse.
+  return `"${encodeURIComponent(Buffer.from(text).toString()).replace(/%/g, "\\x")}"`;
+}
+
+function unique(texts: readonly string[]): string[] {
+  return [...new Set(texts)].sort();
+}

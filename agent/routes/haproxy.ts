@@ -1,0 +1,99 @@
+import { ConfigurationFiles, type Wanted } from "./configuration-files";
+import { outputOf, type Router } from "./router";
+
+/** The ids of what HAProxy uses. */
+export interface HaproxyState {
+  /** Undefined while it closes. */
+  readonly configuration?: string;
+  /** Undefined if it has the configuration of an earlier release. */
+  readonly replicas?: string;
+}
+
+/** Asks HAProxy at `STATE_PATH`, which also makes it read the replicas. Undefined if it does not answer. */
+export type AskHaproxy = () => Promise<HaproxyState | undefined>;
+
+const UNIT = "mesos-router.service";
+const RELOAD_SEC = 10;
+const ASK_AGAIN_SEC = 0.05;
+/** The pause after a failure, and between two reloads for certificates or packages, which come in bursts. */
+const PAUSE_SEC = 10;
+/** Processes of earlier releases read the replicas four times a second, and live for up to an hour after a reload. */
+const EARLIER = { readSec: 0.3, lifeSec: 3600 };
+
+/** HAProxy's unit. It runs only while there are routes or published ports. */
+export class Haproxy {
+  private readonly configuration: ConfigurationFiles;
+  private last?: { readonly wanted: Wanted; readonly at: number; readonly failure?: Error };
+  private cancelPause?: () => void;
+  /** The id of the replicas that it is known to use. */
+  private replicas?: string;
+  private earlierEndsAt = -Infinity;
+
+  constructor(
+    private readonly router: Router,
+    private readonly askHaproxy: AskHaproxy,
+    private readonly wake: () => void,
+  ) {
+    this.configuration = new ConfigurationFiles(router);
+  }
+
+  /** Has it read the replicas with this id. Returns whether no new request goes to any others. */
+  public async use(replicas: string): Promise<boolean> {
+    const { clock } = this.router;
+    if (replicas === this.replicas) return true;
+    const state = await this.ask();
+    if (state === undefined || (state.replicas ?? replicas) !== replicas) {
+      this.replicas = undefined;
+      return false;
+    }
+    if (clock.elapsed() < this.earlierEndsAt) await clock.sleep(EARLIER.readSec);
+    this.replicas = replicas;
+    return true;
+  }
+
+  /** Starts, reloads or stops it, unless `wanted` is the same object as before. */
+  public async serve(wanted: Wanted): Promise<void> {
+    const { clock, files, paths } = this.router;
+    const { last } = this;
+    if (wanted === last?.wanted && last.failure === undefined) return;
+    const pauseSec = wanted.lines === last?.wanted.lines ? last.at + PAUSE_SEC - clock.elapsed() : 0;
+    this.cancelPause?.();
+    if (pauseSec > 0) {
+      this.cancelPause = clock.after(pauseSec, this.wake);
+    } else {
+      if (files.exists(paths.closes)) throw new Error("HAProxy gets no new configuration while it closes");
+      const failure = await this.configure(wanted).then(
+        () => undefined,
+        (error: Error) => error,
+      );
+      this.last = { wanted, failure, at: clock.elapsed() };
+    }
+    if (this.last?.failure !== undefined) throw this.last.failure;
+  }
+
+  private async configure(wanted: Wanted): Promise<void> {
+    const { router } = this;
+    if (wanted.services.length === 0) {
+      router.files.remove(router.paths.applied);
+      await outputOf(router, `systemctl stop ${UNIT}`);
+      return;
+    }
+    const id = await this.configuration.write(wanted);
+    if ((await this.ask())?.configuration === id) return;
+    await outputOf(router, `systemctl reload-or-restart ${UNIT}`);
+    const end = router.clock.elapsed() + RELOAD_SEC;
+    for (let pauseSec = ASK_AGAIN_SEC; (await this.ask())?.configuration !== id; pauseSec *= 1.2) {
+      if (router.clock.elapsed() >= end)
+        throw new Error(`HAProxy does not serve the current routes ${RELOAD_SEC}s after its reload`);
+      await router.clock.sleep(pauseSec);
+    }
+    router.log(`HAProxy serves the routes of ${wanted.services.length} services`);
+  }
+
+  private async ask(): Promise<HaproxyState | undefined> {
+    const state = await this.askHaproxy();
+    if (state !== undefined && state.replicas === undefined)
+      this.earlierEndsAt = this.router.clock.elapsed() + EARLIER.lifeSec;
+    return state;
+  }
+}

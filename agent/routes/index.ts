@@ -1,0 +1,36 @@
+import { get, type RequestOptions } from "http";
+import { followFeed } from "../feed/follow";
+import type { Machine } from "../machine";
+import type { HaproxyState } from "./haproxy";
+import { STATE_PATH } from "./paths";
+import { RoutesFollower } from "./routes-follower";
+
+const ANSWER_MS = 2000;
+
+/** The main process of `mesos-router-follow.service`. */
+export function followRoutes(machine: Machine): void {
+  // A kept connection would stay with a process that a reload has replaced.
+  const ask = () => askHaproxy({ host: "127.0.0.1", agent: false });
+  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)]);
+}
+
+/** Undefined if nothing answers, or another program does. */
+export function askHaproxy(connection: RequestOptions): Promise<HaproxyState | undefined> {
+  return new Promise((done) => {
+    const finish = (state?: HaproxyState): void => {
+      clearTimeout(timer);
+      request.destroy();
+      done(state);
+    };
+    const timer = setTimeout(finish, ANSWER_MS);
+    const request = get({ ...connection, path: STATE_PATH }, (response) => {
+      let body = "";
+      response.on("data", (part) => (body += part)).on("error", () => finish());
+      response.on("end", () => {
+        const configuration = /^router (\S+) /.exec(body)?.[1];
+        const replicas = response.headers["x-replicas"] as string | undefined;
+        finish(configuration || replicas ? { configuration, replicas } : undefined);
+      });
+    }).on("error", () => finish());
+  });
+}

@@ -1,0 +1,61 @@
+import { type ForwardedPort, portRules, staleFlows, TABLE } from "./port-rules";
+import { outputOf, type Router } from "./router";
+
+/** While ports are published, this often it is checked that no reload of the host's firewall has removed their rules. */
+const CHECK_SEC = 10;
+
+/** Has the kernel forward the published ports to their replicas. */
+export class PublishedPorts {
+  /** The ports that the kernel has, as JSON. */
+  private loaded?: string;
+  private isCheckDue = false;
+  private cancelCheck?: () => void;
+
+  constructor(
+    private readonly router: Router,
+    private readonly wake: () => void,
+  ) {}
+
+  public async forward(ports: readonly ForwardedPort[]): Promise<void> {
+    const { files, paths, clock } = this.router;
+    if (ports.length === 0 && !files.exists(paths.ports)) return;
+    const text = JSON.stringify(ports);
+    if (text === this.loaded && !this.isCheckDue) return;
+    if (text !== this.loaded || !(await this.hasRules())) {
+      this.loaded = undefined;
+      await outputOf(this.router, "nft --file -", portRules(ports));
+      files.write(paths.ports, `${text}\n`);
+      await this.forgetFlows(ports);
+      this.loaded = text;
+    }
+    this.isCheckDue = false;
+    this.cancelCheck?.();
+    if (ports.length === 0) return;
+    this.cancelCheck = clock.after(CHECK_SEC, () => {
+      this.isCheckDue = true;
+      this.wake();
+    });
+  }
+
+  private async hasRules(): Promise<boolean> {
+    return (await this.router.processes.run("nft", ["list", "chain", "ip", TABLE, "leaving"])).code === 0;
+  }
+
+  /**
+   * The kernel sends a flow to the same place for as long as its packets come. So it must forget those whose replica no longer serves:
+   * all of UDP, and those of TCP that are not open yet.
+   */
+  private async forgetFlows(ports: readonly ForwardedPort[]): Promise<void> {
+    const { router } = this;
+    const addresses = await outputOf(router, "ip -oneline -4 address");
+    for (const protocol of new Set(ports.map((one) => one.protocol))) {
+      const flows = await outputOf(
+        router,
+        `conntrack --dump --proto ${protocol}${protocol === "tcp" ? " --state SYN_SENT" : ""}`,
+      );
+      // It fails for flows that have ended meanwhile.
+      for (const options of staleFlows(ports, flows, addresses))
+        await router.processes.run("conntrack", ["--delete", ...options]);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+import type { Rows, Tables } from "../../launcher/feed/table";
+import { idOf } from "../../launcher/routes/router";
+import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "../../launcher/routes/tables";
+import type { Follower } from "../follower";
+import type { Machine } from "../machine";
+import { storeCertificates } from "./certificate-files";
+import type { Wanted } from "./configuration-files";
+import { type AskHaproxy, Haproxy } from "./haproxy";
+import { type ForwardedPort, forwardedPorts } from "./port-rules";
+import { PublishedPorts } from "./published-ports";
+import { openRouter, type Router } from "./router";
+import { keptRoutes, parseServices, textOfRows } from "./routes";
+import { SharedFiles } from "./shared-files";
+
+/** HAProxy reads these files as a user of its own. */
+const READABLE = 0o644;
+/** dpkg rewrites its list many times in one run, so that must have stayed the same for this long. */
+const PACKAGES_SEC = 5;
+
+/**
+ * Keeps the router of this agent as the masters describe it. New replicas only change a file, see `copies.lua`; routes and certificates
+ * reload HAProxy. The kernel forwards published ports.
+ */
+export class RoutesFollower implements Follower {
+  private readonly router: Router;
+  private readonly haproxy: Haproxy;
+  private readonly kernel: PublishedPorts;
+  private readonly shared: SharedFiles;
+  /** The tables from which the fields below were made. */
+  private tables?: Tables;
+  private routes: Rows<string>;
+  private wanted: Wanted;
+  private ports: readonly ForwardedPort[] = [];
+  private replicasId = "";
+  /** The time in the file `state`. */
+  private appliedAt = 0;
+
+  constructor(
+    machine: Machine,
+    private readonly wake: () => void,
+    ask: AskHaproxy,
+  ) {
+    const router = (this.router = openRouter(machine));
+    this.haproxy = new Haproxy(router, ask, wake);
+    this.kernel = new PublishedPorts(router, wake);
+    this.shared = new SharedFiles(router);
+    this.routes = rowsOfLines(router.files.read(router.paths.routes) ?? "");
+    this.wanted = { lines: "", services: [], certificates: storeCertificates(router, ""), packages: "" };
+    this.followPackages();
+  }
+
+  public async apply(tables: Tables): Promise<void> {
+    const [routes, replicas] = [tables.get(ROUTES), tables.get(REPLICAS)];
+    if (routes === undefined || replicas === undefined) return;
+    this.shared.note(tables);
+    const { time } = this.shared;
+    if (replicas !== this.tables?.get(REPLICAS)) this.writeReplicas(replicas);
+    // This comes first, so that neither a slow reload nor a failure keeps requests going to a replica that ends.
+    if (this.routes.size > 0) await this.haproxy.use(this.replicasId);
+    if (tables !== this.tables) this.takeRoutes(routes, replicas);
+    this.takeCertificates(tables.get(CERTIFICATES));
+    this.tables = tables;
+    await this.kernel.forward(this.ports).finally(() => this.haproxy.serve(this.wanted));
+    if (this.routes.size > 0 && !(await this.haproxy.use(this.replicasId)))
+      throw new Error("HAProxy does not confirm the current replicas at port 80");
+    if (time !== this.appliedAt) this.writeState(time);
+  }
+
+  public async withoutFeed(tables: Tables): Promise<Tables> {
+    const before = this.shared.time;
+    const news = await this.shared.follow(tables);
+    if (news === tables && this.shared.time !== before) this.wake();
+    return news;
+  }
+
+  private writeReplicas(replicas: Rows<string>): void {
+    const { files, paths, secret } = this.router;
+    const text = textOfRows(replicas);
+    files.write(paths.replicas, text, READABLE);
+    this.replicasId = idOf(secret, text);
+    this.writeState(this.appliedAt);
+  }
+
+  private writeState(time: number): void {
+    const { files, paths } = this.router;
+    files.write(paths.state, `${time} ${this.replicasId}\n`, READABLE);
+    this.appliedAt = time;
+  }
+
+  private takeRoutes(published: Rows<string>, replicas: Rows<string>): void {
+    const { files, paths, options } = this.router;
+    const routes = keptRoutes(published, this.routes, replicas);
+    const lines = textOfRows(routes);
+    if (lines !== this.wanted.lines || this.tables === undefined) {
+      const services = parseServices(lines);
+      files.write(paths.routes, lines);
+      this.wanted = { ...this.wanted, lines, services };
+    }
+    this.routes = routes;
+    this.ports = forwardedPorts(this.wanted.services, replicas, options);
+  }
+
+  private takeCertificates(rows?: Rows<string>): void {
+    if (rows === undefined || rows === this.tables?.get(CERTIFICATES)) return;
+    this.wanted = { ...this.wanted, certificates: storeCertificates(this.router, textOfRows(rows)) };
+  }
+
+  private followPackages(): void {
+    const { files, clock, root, secret } = this.router;
+    const folder = `${root}/var/lib/dpkg`;
+    if (!files.exists(folder)) return;
+    const read = (): void => {
+      this.wanted = { ...this.wanted, packages: idOf(secret, files.read(`${folder}/status`) ?? "") };
+    };
+    let cancel: (() => void) | undefined;
+    this.router.watch(folder, (name) => {
+      if (name !== "status") return;
+      cancel?.();
+      cancel = clock.after(PACKAGES_SEC, () => {
+        read();
+        this.wake();
+      });
+    });
+    read();
+  }
+}

@@ -1,0 +1,108 @@
+/** The routes and published ports of services. The masters read the same lines with the router's `lib/routes.jq`. */
+import type { Rows } from "../../launcher/feed/table";
+
+/** The router's `settings.json` on an agent. */
+export interface RouterSettings {
+  /** Whether a load balancer ends HTTPS. */
+  readonly behindHttps?: boolean;
+  readonly trustedProxies?: readonly string[];
+  readonly acmeServer?: string;
+  readonly keyVersion?: string;
+  /** The port to which a load balancer sends what it gets at port 53. */
+  readonly dnsPort?: number;
+}
+
+export interface DeclaredRoute {
+  /** A name, `*.NAME`, or none for all others. */
+  readonly host?: string;
+  /** Without a final slash, so it is empty for all paths. */
+  readonly path: string;
+  readonly port?: number;
+  readonly redirectTo?: string;
+  readonly cidrs?: readonly string[];
+  /** Shown while no replica serves. */
+  readonly page?: string;
+  /** SHA-256 of the credentials of basic authentication. */
+  readonly login?: string;
+  readonly certificate: "automatic" | "own" | "none";
+  /** The chain and the key of your own certificate. */
+  readonly pem?: string;
+  readonly pemId?: string;
+  /** Whether Let's Encrypt would accept the host name. */
+  readonly isPublic?: boolean;
+}
+
+export interface DeclaredPort {
+  readonly port: number;
+  readonly protocol: string;
+  readonly taskPort: number;
+  readonly cidrs: readonly string[];
+}
+
+export interface Service {
+  readonly task: string;
+  /** The declared number of replicas. */
+  readonly copies: number;
+  readonly routes: readonly DeclaredRoute[];
+  readonly ports?: readonly DeclaredPort[];
+}
+
+/** Its `certificate` is the kind that it gets with the settings of the cluster. */
+export type Route = DeclaredRoute & Pick<Service, "task" | "copies">;
+
+/** Reads lines `SERVICE JSON`. */
+export function parseServices(text: string): Service[] {
+  return (text.match(/[^\n]+/g) ?? []).map((line) => {
+    const task = line.split(" ", 1)[0] as string;
+    try {
+      return { ...JSON.parse(line.slice(task.length), (_, value) => value ?? undefined), task };
+    } catch {
+      // The parser's message quotes the line, which may have a private key.
+      throw new Error(`the routes of ${task} are not valid JSON`);
+    }
+  });
+}
+
+/** A master that was replaced has no routes until the next deploy. So a service keeps those that it had, as long as it has replicas. */
+export function keptRoutes(
+  published: Rows<string>,
+  earlier: Rows<string>,
+  replicas: Rows<string>,
+): Rows<string> {
+  return new Map([...[...earlier].filter(([service]) => replicas.has(service)), ...published]);
+}
+
+/** The rows as a file. They are sorted, so the order in which they came causes no reload. */
+export function textOfRows(rows: Rows<string>): string {
+  return [...rows.keys()]
+    .sort()
+    .map((key) => `${rows.get(key)}\n`)
+    .join("");
+}
+
+/** All routes, in the order in which the router tries them. */
+export function orderedRoutes(services: readonly Service[], settings: RouterSettings): Route[] {
+  const routes = services.flatMap(({ task, copies, routes: own }) =>
+    own.map((route) => ({ ...route, task, copies, certificate: certificateOf(route, settings) })),
+  );
+  const rank = ({ host }: Route) => (host === undefined ? "2" : `${host.startsWith("*") ? 1 : 0}${host}`);
+  return routes.sort((one, other) => {
+    if (one.host === other.host) return other.path.length - one.path.length;
+    return rank(one) < rank(other) ? -1 : 1;
+  });
+}
+
+function certificateOf(route: DeclaredRoute, settings: RouterSettings): Route["certificate"] {
+  if (settings.behindHttps || route.host === undefined) return "none";
+  const canBeOrdered = route.isPublic || settings.acmeServer !== undefined;
+  return route.certificate === "automatic" && !canBeOrdered ? "none" : route.certificate;
+}
+
+export function titleOf({ host = "*", path }: Route): string {
+  return host + path;
+}
+
+/** `copies.lua` reads the task and the port from it. The index is that in `orderedRoutes`. */
+export function backendName({ task, port = 0 }: Route, index: number): string {
+  return `${task}:${port}:${index}`;
+}
