@@ -1,0 +1,52 @@
+import { cpSync, readdirSync, readlinkSync } from "node:fs";
+import { Sandbox, shipped } from "../sandbox";
+
+const ROOT = "opt/cdktf-mesos/router";
+const NODE_LIBRARY = "opt/cdktf-mesos/lib/node.sh";
+const PATHS = /\/(?:(?:opt|etc|run)\/cdktf-mesos|etc\/systemd)/g;
+const EARLIER = ["bin/follow-routes", "lib/copies.lua", "lib/haproxy.jq"];
+
+describe("set-up-router on an agent with the router of an earlier release", () => {
+  let box: Sandbox;
+  const install = () => box.run(box.path("upload/bin/set-up-router"), ["install"]);
+  const installed = () =>
+    ["bin", "lib"].flatMap((folder) =>
+      readdirSync(box.path(ROOT, folder)).map((name) => `${folder}/${name}`),
+    );
+
+  beforeEach(() => {
+    box = new Sandbox();
+    cpSync(shipped("mesos/routes/node"), box.path("upload"), { recursive: true });
+    cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), box.path(NODE_LIBRARY));
+    for (const file of ["upload/bin/set-up-router", "upload/lib/router.sh", NODE_LIBRARY])
+      box.write(file, box.read(file).replace(PATHS, `${box.directory}$&`), 0o755);
+    for (const file of ["agent.js", "settings.json", "secrets.json"]) box.write(`upload/${file}`, "{}");
+    for (const file of EARLIER) box.write(`${ROOT}/${file}`, "earlier");
+    for (const file of ["etc/systemd/system/mesos-router.service", "run/mesos-router/state"])
+      box.write(file, "");
+    box.write("etc/cdktf-mesos/node.env", "NODE_ROLE=agent\n");
+    for (const command of ["ss", "haproxy", "sync"]) box.command(command, "");
+    box.command("systemctl", `echo "$* $(head -c 7 ~/${ROOT}/lib/copies.lua)" >>~/steps`);
+  });
+  afterEach(() => box.remove());
+
+  it("installs Node, replaces the follower and its files, and leaves HAProxy running", async () => {
+    box.write("upload/node-js.sh", "find_node() { false; }; install_node() { echo /usr/bin/nodejs; }");
+
+    expect(await install()).toMatchObject({ code: 0, stderr: "" });
+    expect(readlinkSync(box.path(ROOT, "bin/node"))).toBe("/usr/bin/nodejs");
+    expect(installed()).toContain("lib/agent.js");
+    expect(installed().filter((file) => EARLIER.includes(file))).toEqual(["lib/copies.lua"]);
+    expect(box.read("steps").match(/.*(?:stop|start).*/g)).toEqual([
+      "stop mesos-router-follow.service earlier",
+      "start mesos-router-follow.service -- Part",
+    ]);
+  });
+
+  it("changes nothing if it cannot get Node", async () => {
+    box.write("upload/node-js.sh", "find_node() { false; }; install_node() { false; }");
+
+    expect(await install()).toMatchObject({ code: 1 });
+    expect([installed(), box.calls("systemctl")]).toEqual([EARLIER, []]);
+  });
+});
