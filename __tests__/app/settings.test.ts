@@ -14,6 +14,7 @@ const DEFAULTS = {
   agentMemoryMiB: 0,
   defaultsVersion: 0,
   protection: "default",
+  fixedAddresses: false,
   shopVolumes: false,
   shopRoutes: false,
   copies: 1,
@@ -48,6 +49,7 @@ const OTHERS = {
   agentMemoryMiB: 12000,
   defaultsVersion: 2,
   protection: "report",
+  fixedAddresses: true,
   shopVolumes: true,
   shopRoutes: true,
   copies: 2,
@@ -134,6 +136,7 @@ describe("readSettings", () => {
         CDKTF_MESOS_FORGET_CLUSTER: "true",
         CDKTF_MESOS_ALLOW_SAME_NAME: "true",
         CDKTF_MESOS_PROTECTION: "report",
+        CDKTF_MESOS_FIXED_ADDRESSES: "true",
       }),
     ).toEqual({ ...OTHERS, given: Object.keys(OTHERS) });
   });

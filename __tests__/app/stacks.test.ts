@@ -54,6 +54,7 @@ const VARIABLES = {
   agent_memory_mib: 0,
   defaults_version: 0,
   protection: "default",
+  fixed_addresses: false,
   shop_volumes: false,
   shop_routes: false,
   copies: 1,
@@ -559,6 +560,7 @@ describe("the stack sock-shop", () => {
       CDKTF_MESOS_DEFAULTS_VERSION: "3",
       CDKTF_MESOS_SHOP_ROUTES: "true",
       CDKTF_MESOS_PROTECTION: "enforce",
+      CDKTF_MESOS_FIXED_ADDRESSES: "true",
     });
 
     expect(resourcesOf(switched.sockShop, NullResource)).toEqual(resourcesOf(sockShop, NullResource));

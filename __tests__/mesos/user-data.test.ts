@@ -144,7 +144,8 @@ describe("user-data", () => {
     expect(settings(agent)).toEqual({
       ...common,
       NODE_ROLE: "agent",
-      MESOS_RESOURCES: "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1",
+      MESOS_RESOURCES:
+        "cpus:2;mem:6144;ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1",
     });
   });
 

@@ -9,6 +9,9 @@
  * Of TCP, only the first packet is checked, so no change ends an open connection. Packets are dropped, not rejected: a rule that comes
  * late then only delays a connection.
  *
+ * The fixed address of a service has been translated before these rules see a packet. If it leads to the same network, `oifname` is still
+ * that of the first route, and not `lo`.
+ *
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
 import { createHash } from "crypto";
@@ -34,9 +37,13 @@ const RECONNECT_SEC = 10;
  */
 const [MARK_BITS, ALWAYS_MARKED] = [0x7f003fff, 0x40000000];
 
+/** Matches the packets that stay in the agent's own network: directly, and by a fixed address. */
+const TO_AGENT = ['oifname "lo"', "ip daddr $agent"];
+
 const NOT_NEW = [
   "tcp flags & (syn | ack) != syn accept",
-  "ct state established,related accept",
+  // A task that gets a used address must not inherit a tracked connection.
+  "meta l4proto != tcp ct state established,related accept",
   // Errors, such as that a packet is too large.
   "icmp type != echo-request accept",
 ];
@@ -73,11 +80,11 @@ function onWeave(member: Member, permissions: Permissions, addresses: Addresses)
   // Weave gives tasks no addresses of IPv6, but they have link-local ones.
   const noIpv6 = isEnforced ? ["meta nfproto ipv6 drop"] : [];
   const untracked = {
-    // The names of applications need tracked connections on `lo`.
+    // The names of applications need tracked connections on `lo`. The rules for fixed addresses come first, and have all tracked.
     untracked_in: [hook("prerouting", -300), 'iifname != "lo" meta l4proto tcp notrack'],
     untracked_out: [hook("output", -300), 'oifname != "lo" meta l4proto tcp notrack'],
   };
-  const output = [hook("output"), ...NOT_NEW, 'oifname "lo" accept'];
+  const output = [hook("output"), ...NOT_NEW, 'oifname "lo" accept', `ip daddr ${member.address} accept`];
   if (permissions.policy.mode === undefined)
     return { ...untracked, leaving: [...output, ...unprotected(member, permissions, addresses)] };
   return {
@@ -103,8 +110,8 @@ function onAgent(member: Member, permissions: Permissions, addresses: Addresses)
   const { mode } = permissions.policy;
   const isOwn = `socket cgroupv2 level 2 "mesos/${member.container}"`;
   // A task can send from a port that another program of the agent has just used, and would inherit its tracked flow.
-  const localUdp = `oifname "lo" meta l4proto udp ct direction original ${isOwn} goto leaving`;
-  const checkOwn = [localUdp, ...NOT_NEW, `${isOwn} jump leaving`];
+  const localUdp = TO_AGENT.map((to) => `${to} meta l4proto udp ct direction original ${isOwn} goto leaving`);
+  const checkOwn = [...localUdp, ...NOT_NEW, `${isOwn} jump leaving`];
   if (mode === undefined) {
     const leaving = unprotected(member, permissions, addresses);
     return { leaving, arriving: [], input: [], output: [hook("output"), ...checkOwn] };
@@ -138,6 +145,7 @@ function onAgent(member: Member, permissions: Permissions, addresses: Addresses)
       // Weave's fast data path wraps a packet in one to another machine, which passes here again and still belongs to the task.
       `meta mark & ${MARK_BITS} == ${mark} accept`,
       `oifname "weave" ${isOwn} meta mark set ${mark}`,
+      `ip daddr $agent meta mark ${mark} meta mark set 0`,
       ...checkOwn,
     ],
   };
@@ -214,7 +222,7 @@ function closedHostPorts(member: Member, { protectedPorts, enforcedPorts }: Addr
     );
   };
   return [
-    ...among('oifname "lo" th dport', (member.hostPorts ?? []).map(String), "accept"),
+    ...TO_AGENT.flatMap((to) => among(`${to} th dport`, (member.hostPorts ?? []).map(String), "accept")),
     ...at(protectedPorts, record("to_machine", "daddr")),
     ...at(enforcedPorts, "drop"),
   ];

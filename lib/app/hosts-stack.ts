@@ -58,6 +58,7 @@ export class HostsStack extends TerraformStack {
       ...artifacts,
       defaultsVersion,
       protection: protectionOf(settings),
+      fixedAddresses: settings.fixedAddresses || undefined,
       router: hasShopRoutes(settings, defaultsVersion) ? SHOP_ROUTER : undefined,
       rebootHours: settings.rebootHours || undefined,
       agentResources: agentResources(settings),

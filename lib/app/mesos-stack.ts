@@ -165,6 +165,7 @@ export class MesosStack extends TerraformStack {
       // `refuseSecondCluster` checks this earlier
       allowSameName: true,
       protection: protectionOf(settings),
+      fixedAddresses: settings.fixedAddresses || undefined,
       masterType: defaultSettings(settings).includes("masterType") ? undefined : settings.masterType,
       image: machineImageOf(settings.machineSystem, settings.machineImage),
       agentResources: agentResources(settings),

@@ -65,6 +65,7 @@ export class SockShopStack extends TerraformStack {
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
       repair: variables.repair,
       protection: protectionOf(settings),
+      fixedAddresses: settings.fixedAddresses || undefined,
       forget: settings.forgetCluster,
     });
     warnOfOldDefaults(cluster, settings);

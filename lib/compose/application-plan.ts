@@ -75,6 +75,7 @@ const OF_TASKS = [
   "healthCheck",
   "agentGroup",
   "replicas",
+  "fixedAddress",
   "spread",
   "updateStrategy",
 ] as const;

@@ -34,8 +34,8 @@ export class AgentCheck {
     const places = spec.volumes.map(({ volume }) => volume._place);
     const groups = spec.agentGroup === undefined ? [] : [groupResource(spec.agentGroup)];
     const where = [...new Set([...groups, ...places.map((place) => place.resource)])];
-    for (const { property, level } of [...agentNeeds(spec, info), ...laterNeeds(spec)]) {
-      const use = { property, resource: levelResource(level), where };
+    for (const { property, level, isForAll } of [...agentNeeds(spec, info), ...laterNeeds(spec)]) {
+      const use = { property, resource: levelResource(level), where: isForAll ? [] : where };
       const tasks = this.uses.get(JSON.stringify(use))?.tasks ?? [];
       this.uses.set(JSON.stringify(use), { ...use, tasks: [...new Set([...tasks, spec.taskName])] });
       this.check ??= this.createCheck();

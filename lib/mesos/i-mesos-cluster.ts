@@ -36,6 +36,7 @@ export interface IMesosCluster extends IConstruct {
 export interface ClusterLauncher {
   readonly defaultsVersion: DefaultsVersion;
   readonly protection?: Protection;
+  readonly fixedAddresses?: boolean;
   readonly agents: AgentPool;
   imageName(task: IConstruct, image: string): string;
 }

@@ -70,6 +70,13 @@ export interface LauncherOptions {
    */
   readonly protection?: Protection;
   /**
+   * Whether the services of this stack have fixed addresses, unless they set `fixedAddress` themselves. Agents of earlier releases must be
+   * renewed first. A change restarts no task, except the Prometheus of a `Monitoring`.
+   *
+   * @default - true since `DefaultsVersion.V9`, and false before
+   */
+  readonly fixedAddresses?: boolean;
+  /**
    * Whether the masters are gone for good. If so, a destroy contacts no machines.
    *
    * @default false
@@ -121,6 +128,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly defaultsVersion: DefaultsVersion;
   /** Protection of tasks that set none, if the cluster has one. */
   public readonly protection?: Protection;
+  /** The `fixedAddress` of tasks that set none, if the cluster has one. */
+  public readonly fixedAddresses?: boolean;
   /** The agents, which run the tasks. */
   public readonly agents: AgentPool;
   /** ARN of the masters' IAM role, if known. */
@@ -153,12 +162,13 @@ export class Launcher extends Construct implements ClusterLauncher {
   ) {
     super(scope, id);
     const { directory = "/opt/cdktf-mesos", repair = "", forget = false } = props.options;
-    const { defaultsVersion = DefaultsVersion.V1, protection } = props.options;
+    const { defaultsVersion = DefaultsVersion.V1, protection, fixedAddresses } = props.options;
     validateDirectory(this, directory);
     validatePlainText(this, "repair", repair);
     validateDefaultsVersion(this, defaultsVersion);
     if (protection !== undefined) validateProtection(this, "protection", protection);
     this.protection = protection;
+    this.fixedAddresses = fixedAddresses;
     this.ssh = props.ssh;
     this.hosts = props.hosts;
     this.root = `${directory}/launcher`;

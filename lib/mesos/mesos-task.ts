@@ -102,7 +102,7 @@ export class MesosTask extends Construct {
 }
 
 export interface MesosTask {
-  /** Name in DNS under which other tasks reach all replicas: `<taskName>.mesos-executeinstance.weave.local`. */
+  /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
   readonly hostName: string;
 }
 

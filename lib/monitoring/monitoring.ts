@@ -10,9 +10,11 @@ import {
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/hosts/host-cluster";
+import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
 import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
+import { defaultFixedAddress } from "../mesos/task-properties/task-rules";
 import { REDEFINE } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
@@ -64,7 +66,7 @@ export class Monitoring extends Construct {
     const own = watchedOwnTasks(props);
     const tasks = [...(props.tasks ?? services.map((taskName) => ({ taskName }))), ...own];
     validateTasks(this, tasks);
-    const watched = watchedTasks(tasks, specs);
+    const watched = watchedTasks(withAddresses(cluster, tasks), specs);
     const prometheus = this.#prometheus(watched);
 
     this.#runPrometheus(prometheus, historyGiB);
@@ -90,7 +92,7 @@ export class Monitoring extends Construct {
     const specs = launcher.specs.filter((spec) => !own.some(({ taskName }) => taskName === spec.taskName));
     const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
     if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
-    const watched = watchedTasks([...tasks, ...own], specs);
+    const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
     if (isDeepStrictEqual(watched, before)) return;
     try {
       this.#redefine(this.#prometheus(watched));
@@ -142,6 +144,18 @@ export class Monitoring extends Construct {
     this.#running.set(started, props);
     return started;
   }
+}
+
+/** Marks the tasks that have a fixed address. */
+function withAddresses(cluster: IMesosCluster, tasks: readonly MonitoredTask[]): MonitoredTask[] {
+  const launcher = Launcher.of(cluster);
+  const specs = [...launcher.inOtherStacks, launcher].flatMap((one) => one.specs);
+  const declared = new Map(specs.map(({ taskName, fixedAddress }) => [taskName, fixedAddress]));
+  return tasks.map((task) =>
+    (task.fixedAddress ?? declared.get(task.taskName) ?? defaultFixedAddress({ cluster }))
+      ? { ...task, fixedAddress: true }
+      : task,
+  );
 }
 
 /** Those stacks are deployed on their own, so alerts for their tasks would be false in between. */

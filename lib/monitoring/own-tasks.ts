@@ -45,6 +45,9 @@ const ALERTMANAGER = "prom/alertmanager-linux-amd64:v0.28.1";
 /** Port at which the replicas of Alertmanager talk to each other. */
 const GOSSIP_PORT = 9094;
 
+/** Commands ask each replica of such a task, and find them by its name. */
+const SPREAD = { spread: true, fixedAddress: false };
+
 /** The tasks of the monitoring, which it watches like the others. */
 export function watchedOwnTasks({ cluster, alerts }: MonitoringProps): MonitoredTask[] {
   const { agentCount } = Launcher.of(cluster);
@@ -119,13 +122,13 @@ function startPrometheus(files: Readonly<Record<string, string>>): string {
 /** Further replicas of a Prometheus, with just enough history for the alerts. */
 export function standbyTask(prometheus: OwnTask, replicas: number): OwnTask {
   const environment = { ...prometheus.environment, KEEP_TIME: "1d", KEEP_SIZE: "1GB" };
-  return { ...prometheus, taskName: STANDBY_TASK, environment, cpus: 0.1, replicas, spread: true };
+  return { ...prometheus, taskName: STANDBY_TASK, environment, cpus: 0.1, replicas, ...SPREAD };
 }
 
 /** The node exporter, on each agent. */
 export function exporterTask(replicas: number): OwnTask {
   return {
-    ...{ taskName: AGENT_TASK, image: NODE_EXPORTER, cpus: 0.05, memoryMiB: 64, replicas, spread: true },
+    ...{ taskName: AGENT_TASK, image: NODE_EXPORTER, cpus: 0.05, memoryMiB: 64, replicas, ...SPREAD },
     shellCommand: shippedText("start/node-exporter"),
     environment: { METRICS_PORT: `${METRICS_PORT}` },
     ports: [NODE_EXPORTER_PORT],
@@ -145,6 +148,7 @@ export function alertsTask(options: AlertOptions, replicas: number): OwnTask {
       memoryMiB: 128,
       replicas,
       spread: replicas > 1,
+      fixedAddress: false,
     },
     shellCommand: shippedText("start/alertmanager"),
     environment: {

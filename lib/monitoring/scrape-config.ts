@@ -6,7 +6,7 @@ import { ALERTMANAGER_PORT, ALERTS_TASK, MASTERS_JOB, PAGE_TASK, PROMETHEUS_PORT
 const UNUSED_PORT = 1;
 
 /**
- * Configuration of Prometheus: a job for each task, which finds all running replicas by the task's name in DNS. The script
+ * Configuration of Prometheus: a job for each task, which finds all running replicas in DNS. The script
  * `start/prometheus` writes the files that it names.
  *
  * @param labels labels of all alerts that go to Alertmanager; without them, there is no Alertmanager
@@ -47,14 +47,14 @@ export function prometheusConfig(tasks: readonly MonitoredTask[], labels?: Recor
 }
 
 /** Prometheus counts the replicas that it finds, even if it drops them because they have no metrics. */
-function scrapeConfig({ taskName, metricsPort }: MonitoredTask): object {
+function scrapeConfig({ taskName, metricsPort, fixedAddress }: MonitoredTask): object {
   return {
     job_name: taskName,
-    dns_sd_configs: lookUp(taskName, metricsPort ?? UNUSED_PORT),
+    dns_sd_configs: lookUp(fixedAddress ? `tasks.${taskName}` : taskName, metricsPort ?? UNUSED_PORT),
     ...(metricsPort === undefined && { relabel_configs: [{ action: "drop" }] }),
   };
 }
 
-function lookUp(taskName: string, port: number): object[] {
-  return [{ names: [`${taskName}.${TASK_DOMAIN}`], type: "A", port, refresh_interval: "5s" }];
+function lookUp(name: string, port: number): object[] {
+  return [{ names: [`${name}.${TASK_DOMAIN}`], type: "A", port, refresh_interval: "5s" }];
 }

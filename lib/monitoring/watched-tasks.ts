@@ -30,8 +30,8 @@ export function watchedTasks(
   const linked = (name: string) => links.get(name) ?? [];
   const reached = new Map(names.map((name) => [name, reachedFrom(name, linked)]));
   const reaches = (from: string, to: string) => reached.get(from)?.has(to) === true;
-  return tasks.map(({ taskName, copies, metricsPort }) => ({
-    ...{ taskName, metricsPort },
+  return tasks.map(({ taskName, copies, metricsPort, fixedAddress }) => ({
+    ...{ taskName, metricsPort, fixedAddress },
     copies: copies ?? specOf.get(taskName)?.replicas ?? 1,
     // Tasks that need each other would each explain the other's failure, and none would be reported.
     needs: linked(taskName).filter((other) => !reaches(other, taskName)),

@@ -50,7 +50,7 @@ const records = (set: string, side = "daddr"): string =>
   `meta l4proto { tcp, udp } update @${set} { ip ${side} . meta l4proto . th dport }`;
 const NOT_NEW = [
   "tcp flags & (syn | ack) != syn accept",
-  "ct state established,related accept",
+  "meta l4proto != tcp ct state established,related accept",
   "icmp type != echo-request accept",
 ];
 const RECONNECT = "tcp dport >= 32768 update @reconnecting { meta l4proto }";
@@ -85,7 +85,7 @@ describe("a task on Weave's network", () => {
     untracked_out: [hook("output", -300), 'oifname != "lo" meta l4proto tcp notrack'],
   };
   const INPUT = [hook("input"), ...NOT_NEW, 'iifname "lo" accept'];
-  const OUTPUT = [hook("output"), ...NOT_NEW, 'oifname "lo" accept'];
+  const OUTPUT = [hook("output"), ...NOT_NEW, 'oifname "lo" accept', "ip daddr 10.32.0.2 accept"];
   const ARRIVING = [`ether saddr $agent_mac ${RECONNECT}`, ...LETS_PEERS_IN, RECORDS_ARRIVAL];
   const NO_IPV6 = "meta nfproto ipv6 drop";
 
@@ -116,6 +116,7 @@ describe("a task on its agent's network", () => {
   const MARK = 0x500031ca;
   const CHECKS_OWN = [
     `oifname "lo" meta l4proto udp ct direction original ${OWN} goto leaving`,
+    `ip daddr $agent meta l4proto udp ct direction original ${OWN} goto leaving`,
     ...NOT_NEW,
     `${OWN} jump leaving`,
   ];
@@ -130,6 +131,7 @@ describe("a task on its agent's network", () => {
     hook("output"),
     `meta mark & ${0x7f003fff} == ${MARK} accept`,
     `oifname "weave" ${OWN} meta mark set ${MARK}`,
+    `ip daddr $agent meta mark ${MARK} meta mark set 0`,
     ...CHECKS_OWN,
   ];
   const input = (...atLocalPorts: string[]): string[] => [
@@ -227,7 +229,7 @@ describe("on the cluster's machines, a task", () => {
     ["gains nothing by an unknown kind of access", withAccess("later"), []],
     ["needs no rule for its own host port while none is protected", { ...ON_HOST, hostPorts: [83] }, []],
     ["reaches its own host port, and no protected one of its agent", { ...ON_HOST, ...HOST_PORTS, hostPorts: [83] },
-      [`${LOCAL} th dport { 83 } accept`, at(MACHINES, "81, 82", records("to_machine")), at(LOCAL, "81, 82", records("to_machine")), at(MACHINES, "81", "drop"), at(LOCAL, "81", "drop")]],
+      [`${LOCAL} th dport { 83 } accept`, "ip daddr $agent th dport { 83 } accept", at(MACHINES, "81, 82", records("to_machine")), at(LOCAL, "81, 82", records("to_machine")), at(MACHINES, "81", "drop"), at(LOCAL, "81", "drop")]],
     ["is not refused at a host port where an unprotected task has it", { protectedPorts: { ports: ["81"], except: ["10.0.0.6 . 81", "10.0.0.7 . 81"] } },
       [at(MACHINES, "81", `ip daddr . th dport != { 10.0.0.6 . 81, 10.0.0.7 . 81 } ${records("to_machine")}`)]],
   ])("%s", (_, scene, expected) => {

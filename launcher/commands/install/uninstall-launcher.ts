@@ -1,3 +1,4 @@
+import { ADDRESSES_ASSET } from "../../addresses/address-files";
 import { readServices } from "../../model/declared";
 import { NAMES_ASSET } from "../../names/name-table";
 import { RULES_ASSET } from "../../protection/rule-files";
@@ -67,7 +68,7 @@ async function remove(context: Context): Promise<void> {
   // First, or the process would publish routes again.
   await removeUnits(context);
   await uninstallRoutes(context);
-  for (const asset of [NAMES_ASSET, RULES_ASSET]) await unlinkAsset(context, asset);
+  for (const asset of [NAMES_ASSET, RULES_ASSET, ADDRESSES_ASSET]) await unlinkAsset(context, asset);
   if (files.exists(`${paths.root}/images`)) await runInstalled(context, "keep-images", "remove");
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));

@@ -1,3 +1,4 @@
+import { readFixedAddress } from "../../addresses/address-files";
 import { isPaused, jobFile, jobNames, readJob } from "../../jobs/job-files";
 import { readDefinition, readServices, type Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
@@ -39,6 +40,7 @@ function ofService(host: Host, { name, wanted, installed, isPaused }: Service) {
     replicas: wanted.length,
     hash: first.hash,
     isUpdating: installed.some(({ id }) => !ids.has(id)),
+    address: readFixedAddress(host, name),
     routes: routesOf(host, name),
   };
 }

@@ -1,3 +1,9 @@
+import {
+  ADDRESSES_ASSET,
+  assignmentsFile,
+  readFixedAddress,
+  servedFile,
+} from "../../addresses/address-files";
 import { readDefinition, readService } from "../../model/declared";
 import { keepFormerSharers } from "../../model/sharers";
 import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
@@ -33,6 +39,7 @@ export const amendServices: Command = {
         await changing(context, name, () => amendService(context, name, text, stack));
     }
     await servePolicies(context);
+    await serveAddresses(context);
   },
 };
 
@@ -62,6 +69,18 @@ async function servePolicies(context: Context): Promise<void> {
   if (isUsed && !(await linkAsset(context, RULES_ASSET, rulesFolder(context.paths))))
     throw new Failure(
       "the Mesos master on this host cannot serve the rules of tasks; deploy again when it runs",
+    );
+}
+
+/** Has the launcher's process read which services have a fixed address, and Mesos serve its list to the other masters. */
+async function serveAddresses(context: Context): Promise<void> {
+  const { files, paths } = context;
+  const isUsed = amendedNames(context).some((name) => readFixedAddress(context, name) !== undefined);
+  if (!isUsed && !files.exists(assignmentsFile(paths))) return;
+  await context.launcher.reload(ALL_POLICIES);
+  if (context.mesos.masters().length > 1 && !(await linkAsset(context, ADDRESSES_ASSET, servedFile(paths))))
+    throw new Failure(
+      "the Mesos master on this host cannot serve the addresses of services; deploy again when it runs",
     );
 }
 

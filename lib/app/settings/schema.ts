@@ -116,6 +116,12 @@ const SETTINGS = {
     description:
       "Whether tasks accept only declared connections: off, report, enforce, or default for that of defaultsVersion",
   },
+  fixedAddresses: {
+    name: "fixed_addresses",
+    kind: TRUE_OR_FALSE,
+    default: false,
+    description: "true gives each service a fixed address also with defaults before version 9",
+  },
   shopVolumes: {
     name: "shop_volumes",
     kind: TRUE_OR_FALSE,

@@ -14,6 +14,7 @@ type LaterSetting =
   | "clusterTags"
   | "clusterZones"
   | "defaultsVersion"
+  | "fixedAddresses"
   | "machineSystem"
   | "protection"
   | "rebootHours"

@@ -183,6 +183,12 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly replicas?: number;
   /**
+   * Whether its names resolve to one address that never changes, and not to those of its replicas.
+   *
+   * @default - false with `deploy.endpoint_mode: dnsrr`, and else as for `MesosTask`
+   */
+  readonly fixedAddress?: boolean;
+  /**
    * Whether the replicas run on different agents.
    *
    * @default false

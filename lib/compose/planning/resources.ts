@@ -60,7 +60,7 @@ export function replicasOf({ keys }: ComposeService): number {
 
 /** The replicas of a task, and how they are updated. */
 export function scalingOf(service: ComposeService): Properties {
-  const { mode, update_config } = service.keys.deploy ?? {};
+  const { mode, update_config, endpoint_mode } = service.keys.deploy ?? {};
   if (mode === "global")
     service.report(
       "decided",
@@ -70,6 +70,7 @@ export function scalingOf(service: ComposeService): Properties {
   const order = update_config?.order;
   return {
     replicas: replicasOf(service),
+    fixedAddress: endpoint_mode === "dnsrr" ? false : undefined,
     updateStrategy:
       order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),
   };

@@ -123,6 +123,7 @@ export interface Healthcheck {
 export interface Deploy {
   readonly replicas?: number;
   readonly mode?: string;
+  readonly endpoint_mode?: string;
   readonly update_config?: { readonly order?: "start-first" | "stop-first" };
   readonly resources?: {
     readonly limits?: { readonly memory?: number };

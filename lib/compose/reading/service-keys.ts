@@ -219,7 +219,8 @@ const deploy = object({
   ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
   ...idle("restart_policy", "a task that ends always starts again"),
   ...idle("placement", "use the properties agentGroup and spread"),
-  ...idle("endpoint_mode labels", "only Swarm reads it"),
+  endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
+  ...idle("labels", "only Swarm reads it"),
 });
 
 const network = object({

@@ -63,7 +63,7 @@ export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
   wholeNumber(1, 7 * 86400)(scope, "timeLimitSec", timeLimitSec);
   wholeNumber(1, 100)(scope, "tries", tries);
   wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);
-  const task = withMounts(scope, taskSpec(scope, { ...props, taskName: jobName }));
+  const task = withMounts(scope, taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }));
   if (task.links.some(({ restartAfter }) => restartAfter)) {
     throw new ValidationError(
       scope,

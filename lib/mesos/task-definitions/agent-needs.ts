@@ -1,6 +1,7 @@
 /** The one place that says which properties of a task need an agent that a later release has set up. */
 import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
+import { ADDRESS_LEVEL } from "./address-format";
 import { needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
 import { PROTECTION_LEVEL } from "./policy-format";
 import { volumeInfo } from "./volume-info";
@@ -9,6 +10,8 @@ import { volumeInfo } from "./volume-info";
 export interface AgentNeed {
   readonly property: string;
   readonly level: number;
+  /** Whether agents that cannot run the task need that level too. */
+  readonly isForAll?: boolean;
 }
 
 /** Start of the names of the variables that tell an agent how to start a task. */
@@ -48,9 +51,13 @@ export function agentNeeds(spec: TaskSpec, { command }: Pick<TaskInfo, "command"
   return needs.filter(({ level }) => level > 0);
 }
 
-/** The needs that are no part of a definition, so that they restart no task. The launcher adds their level at each start. */
-export function laterNeeds({ protection }: TaskSpec): AgentNeed[] {
-  return protection === Protection.OFF ? [] : [{ property: "protection", level: PROTECTION_LEVEL }];
+/** The needs that are no part of a definition, so that they restart no task. The launcher adds the level of `protection` at each start. */
+export function laterNeeds({ protection, fixedAddress }: TaskSpec): AgentNeed[] {
+  return [
+    ...(protection === Protection.OFF ? [] : [{ property: "protection", level: PROTECTION_LEVEL }]),
+    // The agents of its clients translate the address.
+    ...(fixedAddress ? [{ property: "fixedAddress", level: ADDRESS_LEVEL, isForAll: true }] : []),
+  ];
 }
 
 function needOfVariable(name: string): AgentNeed {

@@ -1,5 +1,6 @@
 import { sha256 } from "../../private/hash";
 import type { TaskSpec } from "../task-properties/task-rules";
+import { type FixedAddress, MESOS_GRACE_SEC } from "./address-format";
 import { definitionText } from "./task-definition";
 import type { Sharers } from "./definition-format";
 import type { Policy } from "./policy-format";
@@ -70,7 +71,13 @@ export class Amendments {
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
       policy: this.policies.of(taskName),
+      address: this.addressOf(taskName),
     });
+  }
+
+  private addressOf(taskName: string): FixedAddress | undefined {
+    const spec = this.declared().specs.find((one) => one.taskName === taskName);
+    return spec?.fixedAddress ? { graceSec: spec.killGraceSec ?? MESOS_GRACE_SEC } : undefined;
   }
 
   private restartedAfter(taskName: string): string[] {

@@ -26,6 +26,8 @@ export enum DefaultsVersion {
   V7 = 7,
   /** As `V7`, and tasks have `Protection.ENFORCE`: they accept only declared connections. The step from `V7` restarts no task. */
   V8 = 8,
+  /** As `V8`, and each service has a fixed address: see `fixedAddresses`. Agents of earlier releases must be renewed first. */
+  V9 = 9,
 }
 
 /** Defaults that differ between versions. */
@@ -52,10 +54,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
   [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
   [DefaultsVersion.V8]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V9]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V8;
+export const NEWEST_DEFAULTS = DefaultsVersion.V9;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

@@ -67,6 +67,15 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly replicas?: number;
   /**
+   * Whether the task's name and `aliases` resolve to one address that never changes, and that forwards TCP and UDP to a healthy replica.
+   * `tasks.<hostName>` lists the replicas. Set it to false if clients or the replicas themselves must find all replicas by the task's name.
+   *
+   * A change does not restart the task. Clients that keep an address must be restarted to get the other one.
+   *
+   * @default - the cluster's `fixedAddresses`; else true if the task or its cluster has `DefaultsVersion.V9` or later
+   */
+  readonly fixedAddress?: boolean;
+  /**
    * Whether the replicas run on different agents. There must then be at least as many agents as replicas.
    *
    * Agents made before version 0.2 cannot run such a task: renew them first.

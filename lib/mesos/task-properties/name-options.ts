@@ -13,9 +13,9 @@ export interface NameOptions {
   /**
    * Short names of the task in its `application`, like `db`, `my_db` or `xmpp.meet.jitsi`. Case does not matter. At most 32.
    *
-   * An alias has the addresses of all running replicas and jobs of the application that declare it, and follows a change within about
-   * 7 seconds. While none runs, it has no address, even if a task or a host outside the application has that name. A change restarts
-   * this task only.
+   * An alias has the addresses of all tasks and jobs of the application that declare it: the fixed address of each one that has it, and
+   * else those of its running replicas. It never finds a task or a host of that name outside the application. A change restarts this task
+   * only.
    *
    * @default - none
    */

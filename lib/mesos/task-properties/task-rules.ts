@@ -126,6 +126,7 @@ export const TASK_RULES = {
   },
   defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
   replicas: { kind: "number", check: wholeNumber(1, 1000), default: () => 1 },
+  fixedAddress: { kind: "flag", default: defaultFixedAddress },
   spread: { kind: "flag", default: () => false },
   agentGroup: { kind: "text", check: validateGroupName },
   updateStrategy: {
@@ -147,15 +148,24 @@ export function versionedDefaults({ cluster, defaultsVersion }: MesosTaskProps):
   return TASK_DEFAULTS[version in TASK_DEFAULTS ? version : DefaultsVersion.V1];
 }
 
-/** A task that keeps an earlier version, so as not to restart, is still protected on a cluster with a later one. */
-export function defaultProtection({
-  cluster: { _launcher },
-  defaultsVersion,
-}: Pick<MesosTaskProps, "cluster" | "defaultsVersion">): Protection {
-  const isNew = [defaultsVersion, _launcher.defaultsVersion].some(
-    (one) => one !== undefined && one >= DefaultsVersion.V8,
+type Versioned = Pick<MesosTaskProps, "cluster" | "defaultsVersion">;
+
+/** A task that keeps an earlier version, so as not to restart, still gets those defaults of its cluster that restart nothing. */
+function hasVersion({ cluster, defaultsVersion }: Versioned, least: DefaultsVersion): boolean {
+  return [defaultsVersion, cluster._launcher.defaultsVersion].some(
+    (one) => one !== undefined && one >= least,
   );
-  return _launcher.protection ?? (isNew ? Protection.ENFORCE : Protection.OFF);
+}
+
+/** The protection of a task that names none. */
+export function defaultProtection(task: Versioned): Protection {
+  const byVersion = hasVersion(task, DefaultsVersion.V8) ? Protection.ENFORCE : Protection.OFF;
+  return task.cluster._launcher.protection ?? byVersion;
+}
+
+/** Whether a task without `fixedAddress` has one. */
+export function defaultFixedAddress(task: Versioned): boolean {
+  return task.cluster._launcher.fixedAddresses ?? hasVersion(task, DefaultsVersion.V9);
 }
 
 type Rules = typeof TASK_RULES;

@@ -1,13 +1,14 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
 import type { Policy } from "../../../lib/mesos/task-definitions/policy-format";
-import { uploadsAmendments } from "./amendments";
+import { type Amendment, uploadsAmendments } from "./amendments";
 import { byName, type Change, isTainted, type Texts, triggersOf } from "./changes";
+import type { Declaration } from "./declarations";
 import type { Summary } from "./summary";
 import { addressesOf, changedTriggers, type Tasks } from "./tasks";
 
 type Policies = ReadonlyMap<string, Policy>;
 
-/** Lists the services and jobs that stay, and whose protection, links, networks or `clusterAccess` change. */
+/** Lists the services and jobs that stay, and whose fixed address, protection, links, networks or `clusterAccess` change. */
 export function accessItems(changes: readonly Change[], tasks: Tasks): Summary["access"] {
   const clusters = new Set(changes.filter(uploadsAmendments).map(({ cluster }) => cluster));
   return [...clusters].flatMap((cluster) => itemsOf(cluster, changes, tasks)).sort(byName);
@@ -48,10 +49,17 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
       );
     return isUploaded && now.mode ? [`protection ${now.mode} afterwards; the state lacks the old one`] : [];
   };
-  return own.flatMap(({ name }) => {
-    const detail = partsOf(name).join("; ");
+  return own.flatMap(({ name, amendment }) => {
+    const declared = isUploaded ? tasks.declaredOn(cluster)?.get(name) : undefined;
+    const detail = [...partsOf(name), ...addressParts(declared, amendment)].join("; ");
     return detail === "" ? [] : ({ name, cluster, action: "change", detail, addresses } as const);
   });
+}
+
+/** Only the masters know whether a service has a fixed address now. */
+function addressParts(old: Declaration | undefined, now: Amendment): string[] {
+  if (old === undefined || (old.address === undefined) === (now.address === undefined)) return [];
+  return [now.address ? "gets a fixed address" : "loses its fixed address"];
 }
 
 /** @param hasLinks whether the links of both are known; a stack without policies records none */

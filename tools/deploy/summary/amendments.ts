@@ -11,6 +11,8 @@ export interface Amendment {
   readonly user?: string;
   /** The services that restart each time this one has started, with spaces between. */
   readonly restarts?: string;
+  /** Present if it has a fixed address. */
+  readonly address?: object;
 }
 
 /** Whether a resource uploads the amendments to a master. */

@@ -28,6 +28,8 @@ export interface Declaration {
   readonly hash?: string;
   /** Whether replicas may still run another version. */
   readonly isUpdating?: boolean;
+  /** Present if it has a fixed address. */
+  readonly address?: object;
   readonly routes?: Routes;
 }
 

@@ -19,7 +19,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   network: new Network(stack, "Network", { networkName: "my-app" }),
   agentType: "t3.medium",
   agentCount: 2,
-  defaultsVersion: DefaultsVersion.V8,
+  defaultsVersion: DefaultsVersion.V9,
 });
 new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
 

@@ -1,0 +1,57 @@
+import { Testing } from "cdktf";
+import { MesosJob } from "../../lib/mesos/jobs/mesos-job";
+import { Launcher } from "../../lib/mesos/launcher";
+import { MesosTask } from "../../lib/mesos/mesos-task";
+import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { DefaultsVersion } from "../../lib/mesos/task-properties/defaults-version";
+import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
+import { Monitoring } from "../../lib/monitoring/monitoring";
+import { importedCluster, testStack } from "../support/stacks";
+import { testTask } from "../support/task-spec";
+
+const { V1, V8, V9 } = DefaultsVersion;
+
+function declare(web: Partial<MesosTaskProps>, options: Parameters<typeof importedCluster>[1]) {
+  const stack = testStack();
+  const cluster = importedCluster(stack, options);
+  new MesosTask(stack, "Web", { cluster, taskName: "web", image: "nginx", ...web });
+  new MesosJob(stack, "Job", { cluster, jobName: "job", image: "nginx" });
+  return { stack, cluster, synth: () => Testing.synth(stack).replace(/\\/g, "") };
+}
+
+describe("a fixed address", () => {
+  it.each([
+    [{}, { defaultsVersion: V9 }, ['"graceSec":10']],
+    [{ defaultsVersion: V1 }, { defaultsVersion: V9 }, ['"graceSec":3']],
+    [{ killGraceSec: 60 }, { fixedAddresses: true }, ['"graceSec":60']],
+    [{ fixedAddress: true }, { fixedAddresses: false }, ['"graceSec":3']],
+    [{}, { defaultsVersion: V8 }, null],
+    [{}, { defaultsVersion: V9, fixedAddresses: false }, null],
+    [{ fixedAddress: false }, { defaultsVersion: V9 }, null],
+  ])("of a task with %j on a cluster with %j is %j", (web, options, expected) => {
+    const { amendments } = Launcher.of(declare(web, options).cluster);
+
+    expect(amendments.text().match(/"graceSec":\d+/g)).toEqual(expected);
+  });
+
+  it("is no part of a definition", () => {
+    expect(taskInfo(testTask({ fixedAddress: true }), "web-1")).toEqual(taskInfo(testTask(), "web-1"));
+  });
+
+  it("needs all agents renewed, also those that cannot run the task", () => {
+    expect(declare({ agentGroup: "Big" }, { fixedAddresses: true }).synth()).toContain(
+      '{"property":"fixedAddress","resource":"level-3","where":[],"tasks":["web"]}',
+    );
+  });
+
+  it.each([
+    [false, ["web", "marked"]],
+    [true, ["web", "marked", "foreign", "monitoring"]],
+  ])("has Prometheus look up the replicas, with fixedAddresses %s", (fixedAddresses, names) => {
+    const { stack, cluster, synth } = declare({ fixedAddress: true }, { fixedAddresses, agentCount: 3 });
+    const tasks = [{ taskName: "web" }, { taskName: "marked", fixedAddress: true }, { taskName: "foreign" }];
+    new Monitoring(stack, "Monitoring", { cluster, tasks });
+
+    expect(synth().match(/(?<=tasks\.)[\w-]+(?=\.mesos)/g)).toEqual(names);
+  });
+});

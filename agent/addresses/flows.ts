@@ -1,0 +1,69 @@
+/** The kernel sends a flow to the same replica for as long as its packets come. This finds the flows whose replica has ended. */
+import { ADDRESS_RANGE, type ServiceAddress } from "../../launcher/addresses/table";
+import type { Services } from "./rules";
+
+type Words = readonly [string, ...string[]];
+
+export const LIST_FLOWS: Words = ["conntrack", "--dump", "--family", "ipv4", "--orig-dst", ADDRESS_RANGE];
+
+/** Ends the sockets that a filter on standard input selects. Those that the replica has closed may have unread data, and stay. */
+export const END_SOCKETS: Words = [
+  "ss",
+  "--kill",
+  "--tcp",
+  "--numeric",
+  "--filter=-",
+  "state",
+  "established",
+];
+
+/** The kernel takes filters of at most 64 KiB. */
+const SOCKETS_PER_FILTER = 200;
+
+/** The protocol, the state of TCP, the fixed address, both ports, and the replica. Connections that are closing end by themselves. */
+const FLOW =
+  /^(tcp|udp) +\d+ \d+ (?:(ESTABLISHED|SYN_SENT) )?src=\S+ dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+)/gm;
+
+/** The replicas with which an open connection of TCP may stay, or any other flow. */
+function keptBy(service: ServiceAddress | undefined, isOpen: boolean): readonly string[] {
+  const { targets = [], draining = [], stopping = [] } = service ?? {};
+  return [...targets, ...draining, ...(isOpen ? stopping : [])];
+}
+
+/** Whether a change can leave flows without their replica. */
+export function endsReplicas(before: Services, after: Services): boolean {
+  const loses = (name: string, isOpen: boolean): boolean => {
+    const kept = new Set(keptBy(after.get(name), isOpen));
+    return keptBy(before.get(name), isOpen).some((replica) => !kept.has(replica));
+  };
+  return [...after].some(
+    ([name, one]) => one !== before.get(name) && (loses(name, true) || loses(name, false)),
+  );
+}
+
+export interface StaleFlows {
+  /** For `END_SOCKETS`. A client that only waits for an answer would never notice that its replica's machine is gone. */
+  readonly filters: readonly string[];
+  /** The commands that make the kernel forget them. A datagram, or a connection that is not open yet, then gets another replica. */
+  readonly deletions: readonly Words[];
+}
+
+/** @param listing the output of `LIST_FLOWS` */
+export function staleFlows(listing: string, services: Services): StaleFlows {
+  if (listing === "") return { filters: [], deletions: [] };
+  const byAddress = new Map([...services.values()].map((one) => [one.address, one]));
+  const isKept = new Map<string, boolean>();
+  const sockets: string[] = [];
+  for (const [, protocol, state, address = "", ownPort, port, replica = ""] of listing.matchAll(FLOW)) {
+    const [service, isOpen] = [byAddress.get(address), state === "ESTABLISHED"];
+    if (service === undefined) continue;
+    const options = `--proto ${protocol} --orig-dst ${address} --reply-src ${replica}${state ? ` --state ${state}` : ""}`;
+    if (!isKept.has(options)) isKept.set(options, keptBy(service, isOpen).includes(replica));
+    if (isOpen && !isKept.get(options)) sockets.push(`( dst ${address}:${port} and sport = :${ownPort} )`);
+  }
+  const filters: string[] = [];
+  // `ss` reads lines of at most 1,023 characters.
+  while (sockets.length > 0) filters.push(`${sockets.splice(-SOCKETS_PER_FILTER).join(" or\n")}\n`);
+  const stale = [...isKept].filter(([, kept]) => !kept);
+  return { filters, deletions: stale.map(([options]) => ["conntrack", "--delete", ...options.split(" ")]) };
+}

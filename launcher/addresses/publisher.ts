@@ -1,0 +1,90 @@
+/** Publishes the fixed address of each service, with the replicas behind it. */
+import type { Launcher, Part, Update } from "../daemon/part";
+import type { Outlet } from "../feed/outlet";
+import { isName } from "../model/ids";
+import { groupBy, type Task } from "../model/view";
+import { leavingFrameworks } from "../routes/marks";
+import { AddressBook } from "./address-book";
+import type { Assignment } from "./assignments";
+import { type Replica, Replicas } from "./replicas";
+import { ADDRESSES, type ServiceAddress } from "./table";
+import { targetsOf } from "./targets";
+
+const NO_ROWS = new Map<string, ServiceAddress>();
+
+/** The states from which no task returns. One that is lost or unreachable may. */
+const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
+
+/** The share of `STABLE_SEC` after which a task without a health check gets connections: it must serve before its predecessor is ended. */
+const STEADY_SHARE = 0.9;
+
+/** It must take its step before the part that ends tasks, which asks which ones serve. */
+export function addressesPart(launcher: Launcher, outlet: Outlet): Part {
+  return new Publisher(launcher, outlet);
+}
+
+class Publisher implements Part {
+  private readonly book: AddressBook;
+  private readonly replicas: Replicas;
+  private rows = NO_ROWS;
+
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly outlet: Outlet,
+  ) {
+    this.book = new AddressBook(launcher);
+    this.replicas = new Replicas(launcher.host, (service) => this.book.graceSecOf(service));
+  }
+
+  public reload(name?: string): void {
+    // A reload of all amendments has a name that no service can have.
+    this.book.reload(name !== undefined && isName(name) ? name : undefined);
+  }
+
+  public update({ service, framework, state }: Update): void {
+    if (!this.rows.has(service)) return;
+    if (ENDS.includes(state)) this.replicas.noteEnd(framework);
+    else if (state !== "TASK_STARTING") void this.launcher.refresh();
+  }
+
+  public ending({ service, framework }: Task): void {
+    if (!this.rows.has(service)) return;
+    this.replicas.noteStop(framework);
+    this.launcher.wake();
+  }
+
+  public step(): undefined {
+    const { outlet, replicas } = this;
+    const assignments = this.book.step(outlet.isWanted);
+    // Standbys follow too: a new leader needs the tasks of the agents that it lacks.
+    if (assignments?.length !== 0) replicas.follow(this.launcher.view);
+    const live = !outlet.isWanted ? undefined : assignments?.length === 0 ? [] : replicas.live;
+    if (assignments === undefined || live === undefined) outlet.set(ADDRESSES, undefined);
+    else this.publish(assignments, live);
+    return undefined;
+  }
+
+  private publish(assignments: readonly Assignment[], live: readonly Replica[]): void {
+    const { host } = this.launcher;
+    const leaving = new Set(live.length === 0 ? [] : [...this.outlet.leaving, ...leavingFrameworks(host)]);
+    const liveOf = groupBy(live, ({ service }) => service);
+    const stoppingOf = groupBy(this.replicas.stopping, ({ service }) => service);
+    const served = new Set<string>();
+    const rows = assignments.map(({ name, address }): [string, ServiceAddress] => {
+      const own = liveOf.get(name) ?? [];
+      const targets = targetsOf(own, leaving, host.clock.now(), STEADY_SHARE * host.periods.STABLE_SEC);
+      for (const { framework } of targets) served.add(framework);
+      const draining = addressesOf(own.filter(({ framework }) => !served.has(framework)));
+      const stopping = addressesOf(stoppingOf.get(name) ?? []);
+      return [name, { address, targets: addressesOf(targets) ?? [], draining, stopping }];
+    });
+    this.rows = rows.length === 0 ? NO_ROWS : new Map(rows);
+    this.outlet.set(ADDRESSES, this.rows);
+    this.outlet.setServed(served);
+  }
+}
+
+/** Undefined if there are none, so that most rows are short. */
+function addressesOf(replicas: readonly Replica[]): string[] | undefined {
+  return replicas.length === 0 ? undefined : [...new Set(replicas.map(({ address }) => address))].sort();
+}

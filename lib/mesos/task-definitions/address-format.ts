@@ -1,0 +1,11 @@
+/** The part of an amendment that gives a service its fixed address. The launcher reads it. */
+export interface FixedAddress {
+  /** Seconds for which a replica that is being stopped may still use its open connections. */
+  readonly graceSec: number;
+}
+
+/** Seconds that Mesos gives a task without a kill policy. */
+export const MESOS_GRACE_SEC = 3;
+
+/** The level of the agents that translate fixed addresses. */
+export const ADDRESS_LEVEL = 3;
