@@ -99,7 +99,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(30);
+    expect(Object.keys(env)).toHaveLength(31);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 

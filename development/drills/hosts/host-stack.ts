@@ -18,7 +18,10 @@ export interface HostAddresses {
 export function addHostCluster(
   app: App,
   addresses: HostAddresses,
-  props: Pick<HostClusterProps, "clusterName" | "router" | "agentResources" | "defaultsVersion">,
+  props: Pick<
+    HostClusterProps,
+    "clusterName" | "router" | "agentResources" | "defaultsVersion" | "fixedAddresses"
+  >,
 ): HostCluster {
   const stack = new TerraformStack(app, "mesos");
   const hostOf = (host: string) => ({ host, instanceId: host === addresses.renewed ? "renewed" : undefined });

@@ -21,7 +21,7 @@ declare -A copy_counted=() copy_placed=()
 # Whether this host has a rule that could block something.
 copy_is_needed() {
   {
-    nft list ruleset | sed -E '/^table (inet|ip) cdktf_mesos /,/^}/d'
+    nft list ruleset | sed -E '/^table (inet|ip) cdktf_mesos(_addresses)? /,/^}/d'
     if copy_has_legacy; then iptables-legacy-save; fi
   } 2>&1 | grep -Ei 'drop|reject' >/dev/null
 }
@@ -84,7 +84,7 @@ copy_firewall() {
   COPY_IPTABLES=(iptables-nft)
   if command -v ipset >/dev/null; then copy_load "$(ipset save)" ipset restore || return; fi
   while read -r _ family table; do
-    [[ $family =~ ^(ip|inet)$ && $table != cdktf_mesos ]] || continue
+    [[ $family =~ ^(ip|inet)$ && ! $table =~ ^cdktf_mesos(_addresses)?$ ]] || continue
     if [[ $family == ip && $table =~ ^(filter|nat|mangle|raw|security)$ ]] \
       && text=$(iptables-nft-save --table "$table" 2>&1) && [[ $text != *incompatible* ]]; then
       copy_load "$(grep -v '^#' <<<"$text")" iptables-nft-restore || return
