@@ -1,241 +1,174 @@
-import { existsSync, rmSync, utimesSync } from "node:fs";
-import { MOVING_LABEL, MOVING_NAME } from "../../launcher/model/framework-info";
+/** The scripts of reboots, and their bundle as a process. `__tests__/launcher/reboots` tests the rules. */
+import { once } from "node:events";
+import { utimesSync } from "node:fs";
+import { createServer, type Server } from "node:http";
+import { programText } from "../../lib/machine/programs";
+import { agentJson, masterState } from "../launcher/support/mesos-state";
+import { fromConda } from "../support/conda";
 import { NodeSandbox } from "./node-sandbox";
+import { testWith } from "./test-with";
 
-const MASTERS = ["10.0.0.4", "10.0.0.20", "10.0.0.36"] as const;
-const AGENTS = ["10.0.1.7", "10.0.1.10"] as const;
-const [[FIRST, SECOND], [AGENT, OTHER]] = [MASTERS, AGENTS];
+const [FIRST, AGENT, OTHER] = ["10.0.0.4", "10.0.1.7", "10.0.1.10"];
 const PLAN = "etc/cdktf-mesos/reboots";
-const STATE = "var/lib/cdktf-mesos/reboots";
-const TURN = `${STATE}/turn`;
-const JOB = { name: "backup", labels: [{ key: "cdktf-mesos:job" }] };
+const PUBLIC = "run/mesos-reboots/state";
 
 let sandbox: NodeSandbox;
 
 afterEach(() => sandbox.remove());
 
-/** Writes a file that was changed so many minutes ago. */
-function write(file: string, text: string, minutes = 0): void {
-  const time = new Date(Date.now() - minutes * 60_000);
-  utimesSync(sandbox.write(file, text), time, time);
-}
-
-/** Replaces functions of a library of the node. */
-function replace(library: string, functions: string): void {
-  const file = `opt/cdktf-mesos/lib/${library}.sh`;
-  sandbox.write(file, `${sandbox.read(file)}\n${functions}\n`);
+/** Runs so many ticks of `follow-reboots` without its pauses, and returns what it has published. */
+async function followFor(ticks: number): Promise<string> {
+  const library = "opt/cdktf-mesos/lib/node.sh";
+  const read = `read() { if [[ $2 != -t ]]; then builtin read "$@"; elif ((++ticks == ${ticks})); then exit 0; fi; }`;
+  sandbox.write(library, `${sandbox.read(library)}\n${read}; ticks=0\n`);
+  sandbox.write(PUBLIC, "");
+  expect(await sandbox.node("follow-reboots")).toMatchObject({ code: 0 });
+  return sandbox.read(PUBLIC);
 }
 
 describe("the first master", () => {
-  /** Sets the reports of the machines: those that are named need a reboot. */
-  function report(needing: readonly string[], boot = "b1"): void {
-    for (const address of [...MASTERS, ...AGENTS])
-      write(`says/${address}`, `${needing.includes(address) ? "needs" : "fine"} ${address} ${boot} host\n`);
-  }
+  /** Mesos' ports are fixed, so each process of the tests has loopback addresses of its own. */
+  const loopback = (last: number) => `127.${1 + ((process.pid >> 8) % 250)}.${process.pid % 256}.${last}`;
+  const [master, agent] = [loopback(201), loopback(202)];
+  const servers: Server[] = [];
 
-  /** Sets the leader's state, with a task on the first agent if one is given. */
-  function runs(task?: object, framework: object = {}): void {
-    const slaves = AGENTS.map((hostname) => ({ id: hostname, hostname, active: true }));
-    const tasks = task === undefined ? [] : [{ state: "TASK_RUNNING", slave_id: AGENT, ...task }];
-    write(
-      "state",
-      JSON.stringify({
-        leader: `master@${FIRST}:5050`,
-        slaves,
-        frameworks: [{ name: "mesos-execute instance", ...framework, tasks }],
-      }),
+  async function serve(address: string, port: number, answers: Record<string, string>): Promise<void> {
+    const server = createServer(({ url = "", headers }, response) =>
+      response.end(headers.authorization === `Basic ${btoa("operator:secret")}` ? answers[url] : ""),
     );
+    servers.push(server);
+    await once(server.listen(port, address), "listening");
   }
 
-  const step = async () => {
-    const { code, stdout, stderr } = await sandbox.node("order-reboots");
-    if (code !== 0) throw new Error(stderr);
-    return stdout;
-  };
-  const status = async () => (await sandbox.node("reboot-status")).stdout;
-  const launched = () => sandbox.read("launched").split("\n").slice(0, -1);
-  const hasTurn = () => existsSync(sandbox.path(TURN));
+  /** Lets the scripts find only the Nodes in the sandbox: one that is too old, and the launcher's. */
+  function provideNode(node?: string): void {
+    const script = "opt/cdktf-mesos/bin/order-reboots";
+    sandbox.write(script, sandbox.read(script).replace("type -ap", `PATH=${sandbox.path("bin")} type -ap`));
+    sandbox.command("node", "echo v12.21.0");
+    if (node === undefined) return;
+    sandbox.write(
+      "etc/systemd/system/mesos-task@.service",
+      `ExecStart=${sandbox.path("launcher/bin/run-task")} %i\n`,
+    );
+    sandbox.program("launcher/node", `CDKTF_MESOS_SYSTEM_FOLDER=${sandbox.directory} exec ${node} "$@"`);
+    sandbox.write("opt/cdktf-mesos/lib/reboots.js", programText("reboots"));
+  }
 
   beforeEach(() => {
     sandbox = new NodeSandbox("master");
-    sandbox.settings({ NODE_ADDRESS: FIRST });
-    const at = sandbox.directory;
-    write(PLAN, "2 3 00:00-24:00 UTC\n", 120);
-    write(`${STATE}/tried/none`, "");
-    replace("reboots", `reboots_ask() { cd ${at}/says; cat "$@" 2>/dev/null || true; }`);
-    const check = (name: string) => `${name}() { echo details; [[ ! -e ${at}/fails/${name} ]]; }`;
-    const checks = ["cluster_masters", "cluster_agents", "cluster_mesh", "zookeeper_mode"].map(check);
-    replace("zookeeper", [...checks, `cluster_ask_leader() { echo "$(<${at}/state)"; }`].join("\n"));
-    write("etc/systemd/system/mesos-task@.service", `ExecStart=${at}/launcher/bin/run-task %i\n`);
-    write("copies", JSON.stringify([{ task: "old-1-20260101000000", unit: "inactive", mesos: [] }]));
-    write("launched", "");
-    sandbox.program("launcher/bin/status", `cat ${at}/copies`);
-    for (const script of ["relieve-agent", "reuse-agent"])
-      sandbox.program(
-        `launcher/bin/${script}`,
-        `echo "${script} $1" >>${at}/launched; [[ ! -e ${at}/meanwhile ]] || source ${at}/meanwhile`,
+    sandbox.settings({ MASTERS: master, NODE_ADDRESS: master });
+    sandbox.command("curl", "exit 7");
+  });
+
+  afterEach(() => servers.splice(0).forEach((server) => server.close()));
+
+  testWith(
+    "micromamba",
+    "drains an agent and publishes its order at the time of a zone, on the oldest Node",
+    async () => {
+      provideNode(fromConda("node-12", "nodejs=12.22", "node"));
+      const inTokyo = (hours: number) =>
+        new Date(Date.now() + (9 + hours) * 3_600_000).toISOString().slice(11, 16);
+      const plan = (zone: string) =>
+        utimesSync(sandbox.write(PLAN, `1 1 ${inTokyo(-1)}-${inTokyo(1)} ${zone}\n`), 1, 1);
+      // A rule instead of a name, so that `date` needs no tzdata here.
+      sandbox.write("usr/share/zoneinfo/JST-9", "");
+      sandbox.write("etc/cdktf-mesos/secrets/curl", 'user = "operator:secret"\n');
+      sandbox.program("launcher/bin/status", "echo []");
+      sandbox.program("launcher/bin/relieve-agent", `echo "$1" >${sandbox.path("relieved")}`);
+      const slaves = [agentJson(1, { hostname: agent })];
+      const state = JSON.stringify(masterState([], { leader: `master@${master}:5050`, slaves }));
+      await serve(master, 5050, { "/state": state });
+      await serve(agent, 5051, { "/files/download?path=/slave/log": `needs ${agent} b1 host\n` });
+      const peer = (Name: string, other: string) => ({
+        Name,
+        NickName: Name,
+        Connections: [{ Name: other, Established: true }],
+      });
+      const weave = JSON.stringify({ Router: { Peers: [peer("m", "a"), peer("a", "m")] } });
+
+      plan("UTC");
+      expect(await sandbox.node("order-reboots")).toEqual({
+        code: 0,
+        stdout: expect.stringMatching(/^rest [1-9]\d*\n$/),
+        stderr: "",
+      });
+      plan("JST-9");
+      expect((await sandbox.node("order-reboots")).stderr).toContain(
+        `a master was missing (no answer from ${master})`,
       );
-    sandbox.command("sync", "");
-    report([...MASTERS, ...AGENTS]);
-    runs();
-  });
+      sandbox.command("curl", `case $* in */slaves) echo '${state}' ;; */report) echo '${weave}' ;; esac`);
 
-  it("drains an agent, orders its reboot, and gives the next one its turn only when it is back", async () => {
-    expect(await step()).toBe(`reboot ${AGENT} b1\n`);
-    expect(launched()).toEqual([`relieve-agent ${AGENT}`]);
-    expect(await status()).toBe(`${AGENT} is being rebooted for updates\n`);
-    expect(await sandbox.node("hold-reboots")).toMatchObject({ code: 3 });
-    rmSync(sandbox.path(STATE, "held"));
+      expect(await followFor(2)).toContain(`\nreboot ${agent} b1\n`);
+      expect(sandbox.read("relieved")).toBe(`${agent}\n`);
+      expect((await sandbox.node("reboot-status")).stdout).toBe(`${agent} is being rebooted for updates\n`);
+      expect(await sandbox.node("hold-reboots")).toEqual({ code: 3, stdout: "", stderr: "" });
+      expect(await sandbox.node("order-reboots", "now")).toMatchObject({ code: 2, stdout: "" });
+    },
+  );
 
-    // it still has the flag, and gets no second turn that night
-    report(AGENTS, "b2");
-    expect(await step()).toBe("");
-    expect(await step()).toBe(`reboot ${OTHER} b2\n`);
-  });
+  it("reports that it has no Node that is recent enough", async () => {
+    provideNode();
 
-  it("waits until a network load balancer uses an agent that is back", async () => {
-    write("etc/cdktf-mesos/router/settings.json", '{"networkBalancer":true}');
-    await step();
-    report(AGENTS, "b2");
-
-    expect([await step(), await step(), hasTurn()]).toEqual(["", "", true]);
-    write(TURN, sandbox.read(TURN), 4);
-    expect([await step(), await step()]).toEqual(["", `reboot ${OTHER} b2\n`]);
-  });
-
-  it("reboots the leading master last, and drains none", async () => {
-    report([FIRST, SECOND]);
-
-    expect(await step()).toBe(`reboot ${SECOND} b1\n`);
-    expect(launched()).toEqual([]);
-  });
-
-  it("waits for a machine that does not come back, until a deploy has changed the machines", async () => {
-    write(TURN, `ordered ${AGENT} b1 host\n`, 60);
-    rmSync(sandbox.path("says", AGENT));
-
-    expect(await step()).toBe("");
-    expect(await status()).toMatch(
-      /^10\.0\.1\.7 has not come back .* UTC, so no other machine reboots; start or replace it\n$/,
+    expect((await sandbox.node("reboot-status")).stdout).toContain(
+      "the first master lacks Node 12.22 or newer",
     );
-    expect(await sandbox.node("hold-reboots")).toMatchObject({ code: 0 });
-    write(PLAN, sandbox.read(PLAN));
-    await step();
-    expect(hasTurn()).toBe(false);
+  });
+
+  it("checks ZooKeeper, and takes no machine for gone while AWS does not answer", async () => {
+    sandbox.command("timeout", `[[ $5 == ${master} ]] && echo 'Mode: leader'`);
+
+    expect(await sandbox.node("cluster-check", "zookeeper", master)).toMatchObject({ code: 0 });
+    expect(await sandbox.node("cluster-check", "zookeeper", agent)).toMatchObject({ code: 1 });
+    expect((await sandbox.node("cluster-check", "gone", "ip-10-0-1-7")).code).not.toBe(0);
+    expect(sandbox.calls("curl")).not.toEqual([]);
   });
 
   it.each([
-    ["a drain was interrupted", "draining", 1, () => undefined],
-    ["the order was not obeyed", "ordered", 6, () => undefined],
-    ["reboots are turned off", "ordered", 0, () => rmSync(sandbox.path(PLAN))],
-  ])("takes an agent into use again if %s", async (_, phase, minutes, happen) => {
-    write(TURN, `${phase} ${AGENT} b1 host\n`, minutes);
-    happen();
+    [1, "a step asks for a long rest", "echo rest 3600"],
+    [3, "each asks for a minute", "echo rest 60"],
+    [3, "they fail", "false"],
+    [9, "they ask for no rest", "echo rest 0"],
+    [2, "the plan changes during a rest", `echo 1 1 03:00-04:00 >~/${PLAN}; echo rest 3600`],
+    [1, "reboots are turned off", `rm ~/${PLAN}; echo reboot ${AGENT} b1`],
+  ])("takes %i steps in two minutes if %s", async (count, _, body) => {
+    sandbox.write(PLAN, "1 1 02:00-05:00\n");
+    sandbox.command("step", body);
+    sandbox.program("opt/cdktf-mesos/bin/order-reboots", "step taken");
 
-    expect(await step()).toBe("");
-    expect(launched()).toEqual([`reuse-agent ${AGENT}`]);
-    expect(hasTurn()).toBe(false);
-  });
-
-  it("orders no reboot if renew has begun during the drain", async () => {
-    write("meanwhile", `touch ${sandbox.path(STATE, "held")}`);
-
-    expect(await step()).toBe("");
-    expect(launched()).toEqual([`relieve-agent ${AGENT}`, `reuse-agent ${AGENT}`]);
-  });
-
-  it("passes over an agent that runs a job", async () => {
-    runs(JOB);
-
-    expect(await step()).toBe(`reboot ${OTHER} b1\n`);
-  });
-
-  const SICK = [{ task: "web-1-20260101000000", unit: "active", mesos: [{ well: false }] }];
-
-  it.each([
-    [
-      "a deploy or a command had just changed the cluster",
-      () => write("run/cdktf-mesos/web.service.lock", ""),
-    ],
-    ["an agent was missing (details)", () => write("fails/cluster_agents", "")],
-    [`ZooKeeper on ${FIRST} did not serve`, () => write("fails/zookeeper_mode", "")],
-    ["not healthy: web-1", () => write("copies", JSON.stringify(SICK))],
-    ["the job backup was running", () => runs(JOB)],
-    ["web had no healthy successor", () => runs({ name: "web" }, { labels: [{ key: MOVING_LABEL }] })],
-    ["old had no healthy successor", () => runs({ name: "old" }, { name: MOVING_NAME })],
-  ])("reports that a reboot was postponed: %s", async (reason, happen) => {
-    report([SECOND]);
-    happen();
-
-    expect(await step()).toBe("");
-    expect(await status()).toBe(`the reboot of ${SECOND} for updates was postponed: ${reason}\n`);
-  });
-
-  it("orders nothing outside the hours, and forgets machines that no longer wait", async () => {
-    replace("reboot-hours", "hours_include() { false; }");
-    write(`${STATE}/waits`, "postponed\n");
-
-    expect(await step()).toBe("");
-    report([]);
-    await step();
-    expect(await status()).toBe("");
-  });
-
-  it("orders nothing in a time zone that it does not know", async () => {
-    write(PLAN, "2 3 00:00-24:00 Europe/Kyiv\n", 120);
-
-    expect(await step()).toBe("");
-    expect(await status()).toContain("does not know the time zone Europe/Kyiv");
-  });
-
-  it("reads the hours on the clocks of a zone, by default that of its region", async () => {
-    const berlin = "CET-1CEST,M3.5.0,M10.5.0/3";
-    const cases = [
-      ["02:00-05:00", "2026-01-15T01:00Z", "yes"],
-      ["02:00-05:00", "2026-01-15T00:59Z", "no"],
-      ["02:00-05:00", "2026-07-15T03:00Z", "no"],
-      ["02:00-05:00", "2026-03-29T01:00Z", "yes"],
-      ["22:00-08:09", "2026-01-15T07:08Z", "yes"],
-      ["22:00-08:09", "2026-01-15T12:00Z", "no"],
-    ] as const;
-    const lines = cases.map(
-      ([hours, time]) => `hours_include ${hours} ${berlin} ${Date.parse(time) / 1000} && echo yes || echo no`,
-    );
-    const zones = ["us-west-2a", "eu-west-1b", "none"].map((zone) => `NODE_ZONE=${zone} hours_zone`);
-    const { stdout } = await sandbox.shell(["reboot-hours"], [...lines, ...zones].join("\n"));
-
-    expect(stdout.trim().split("\n")).toEqual([
-      ...cases.map(([, , is]) => is),
-      "America/Los_Angeles",
-      "Europe/London",
-    ]);
+    expect(await followFor(9)).toMatch(/^fine .*\n$/);
+    expect(sandbox.calls("step")).toHaveLength(count);
   });
 });
 
 describe("an agent", () => {
-  /** Runs two steps of its unit, while the first master publishes an order; BOOT stands for the id of the current boot. */
-  async function follow(order: string, systemctl = ""): Promise<string[]> {
+  beforeEach(() => {
     sandbox = new NodeSandbox("agent");
     sandbox.settings();
-    write("run/reboot-required", "");
-    write("run/mesos-reboots/state", "");
+  });
+
+  /** Runs two steps of its unit, while the first master publishes an order; BOOT stands for the id of the current boot. */
+  async function follow(order: string, systemctl = ""): Promise<string[]> {
+    sandbox.write("run/reboot-required", "");
     sandbox.command(
       "curl",
       `echo "fine ${FIRST} b1 host"; echo "${order.replace("BOOT", `$(<${sandbox.path("run/mesos-reboots/boot")})`)}"`,
     );
     sandbox.command("systemctl", systemctl);
     sandbox.program("opt/cdktf-mesos/bin/leave-cluster", "systemctl left");
-    replace(
-      "node",
-      'read() { if [[ $2 != -t ]]; then builtin read "$@"; elif ((ticks++)); then exit; fi; }; ticks=0',
-    );
-    await sandbox.node("follow-reboots");
+    await followFor(2);
     return sandbox.calls("systemctl").map((call) => call.join(" "));
   }
 
   it("reports that it needs a reboot, and on its order leaves the cluster and reboots, once", async () => {
     expect(await follow(`reboot ${AGENT} BOOT`)).toEqual(["left", "reboot"]);
     expect(sandbox.read("run/mesos-reboots/state")).toMatch(/^needs 10\.0\.1\.7 [0-9a-f-]{36} \S+\n$/);
+  });
+
+  it("publishes the connections that it has refused", async () => {
+    sandbox.write("run/cdktf-mesos-protection/refused", "refused:one\nrefused:two\n");
+
+    expect(await followFor(1)).toMatch(/^fine .*\nrefused:one\nrefused:two\n$/);
   });
 
   it.each([`reboot ${OTHER} BOOT`, `reboot ${AGENT} b0`])("ignores the order %s", async (order) => {
