@@ -36,8 +36,8 @@ class Protection implements Follower {
   private listed?: { readonly source: readonly unknown[]; readonly rules: Rows<ContainerRules> };
   private wanted: Rows<ContainerRules> = new Map();
   private definitions?: string;
-  /** The agents for which those were looked up, while that is recent. */
-  private lookedUp?: { readonly agents: unknown; readonly cancel: () => void };
+  /** The agents for which those were looked up, while they are kept up to date. */
+  private lookedUp?: { readonly agents?: Rows<true> };
   /** When the current time without a feed began, and when it was last noticed, by `Clock.elapsed`. */
   private unfed = { since: 0, at: -Infinity };
 
@@ -55,6 +55,7 @@ class Protection implements Follower {
     this.wanted = new Map([...this.wanted, ...this.listedIn(tables)].filter(([id]) => containers.has(id)));
     const queue = [...this.wanted];
     if (queue.some(([, { rules }]) => rules !== "")) await this.define(tables.get(AGENTS));
+    else this.lookedUp = undefined;
     const problems: string[] = [];
     const loadNext = async (): Promise<void> => {
       for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
@@ -104,14 +105,20 @@ class Protection implements Follower {
 
   private async define(agents: Rows<true> | undefined): Promise<void> {
     if (this.lookedUp !== undefined && this.lookedUp.agents === agents) return;
-    const definitions = await lookUpDefinitions(this.machine, [...(agents?.keys() ?? [])]);
-    this.definitions = definitions ?? this.definitions;
-    if (this.definitions === undefined) return;
-    this.lookedUp?.cancel();
-    const cancel = this.machine.clock.after(MACHINES_SEC, () => {
-      this.lookedUp = undefined;
+    const lookUp = (): Promise<string | undefined> =>
+      lookUpDefinitions(this.machine, [...(agents?.keys() ?? [])]);
+    this.definitions = (await lookUp()) ?? this.definitions;
+    if (this.definitions !== undefined) void this.keepDefined((this.lookedUp = { agents }), lookUp);
+  }
+
+  /** It runs in the background, so that a slow Weave delays no change. */
+  private async keepDefined(own: object, lookUp: () => Promise<string | undefined>): Promise<void> {
+    const { clock } = this.machine;
+    for (await clock.sleep(MACHINES_SEC); this.lookedUp === own; await clock.sleep(MACHINES_SEC)) {
+      const definitions = (await lookUp()) ?? this.definitions;
+      if (this.lookedUp !== own || definitions === this.definitions) continue;
+      this.definitions = definitions;
       this.wake();
-    });
-    this.lookedUp = { agents, cancel };
+    }
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Context } from "../commands/command";
 import { askLeader } from "../feed/call";
-import type { Wait } from "../feed/messages";
+import { secretOf, type Wait } from "../feed/messages";
 import { groupBy, type Task, type View } from "../model/view";
 import type { Host } from "../system/ports";
 import { changeMarks, readMarks, timesOfMarks } from "./marks";
@@ -16,6 +16,7 @@ const ASK_SEC = 0.5;
 /** Marks these tasks as leaving, and waits until they may end. */
 export async function leaveRoutes(context: Context, isLeaving: (task: Task) => boolean): Promise<void> {
   const { clock } = context;
+  if (lagOf(context) === undefined && secretOf(context, "network") === undefined) return;
   const view = await context.launcher.view(1);
   const tasks = view.tasks.filter((task) => task.isLive && isLeaving(task));
   if (tasks.length === 0) return;

@@ -49,7 +49,7 @@ describe("leave-routes", () => {
     expect(host.clock.elapsed()).toBe(seconds);
   });
 
-  it("does not even ask Mesos without routes", async () => {
+  it("does not even ask Mesos without routes or a feed", async () => {
     host.removeRouter();
     const state = jest.spyOn(host.mesos, "state");
 
