@@ -1,3 +1,4 @@
+import { followAddresses } from "../addresses/follower";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import { withProtection } from "../protection/follower";
@@ -5,5 +6,5 @@ import { stateFolder } from "../protection/own-rules";
 
 /** Keeps the rules, the addresses of services and the names on this agent as the feed describes them. */
 export function followNetwork(machine: Machine): void {
-  followFeed(machine, "network", withProtection([]), `${stateFolder(machine)}/tables`);
+  followFeed(machine, "network", withProtection([followAddresses]), `${stateFolder(machine)}/tables`);
 }

@@ -35,6 +35,14 @@ export const RULE_FILES: readonly RuleFile[] = [
   { file: "jobs/listed-runs.ts", test: "jobs/run-once.test.ts" },
   { file: "jobs/follower.ts", test: "jobs/run-once.test.ts" },
   { file: "jobs/starter.ts", test: "jobs/run-once.test.ts" },
+  // addresses, certificates and reboots
+  { file: "addresses/assignments.ts", test: "addresses/assignments.test.ts" },
+  { file: "addresses/targets.ts", test: "addresses/publisher.test.ts" },
+  { file: "certificates/rules.ts", test: "certificates/keeper.test.ts" },
+  { file: "certificates/store.ts", test: "certificates/store.test.ts" },
+  { file: "reboots/hours.ts", test: "reboots/hours.test.ts" },
+  { file: "reboots/turn-rules.ts", test: "reboots/order.test.ts" },
+  { file: "reboots/obstacles.ts", test: "reboots/order.test.ts" },
   // permissions
   { file: "protection/members.ts", test: "protection/permissions.test.ts", isCritical: true },
   { file: "protection/policies.ts", test: "protection/permissions.test.ts", isCritical: true },

@@ -1,3 +1,4 @@
+import { addressesPart } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
@@ -23,6 +24,7 @@ export function startLauncher(host: Host): LauncherClient {
   const services = new ServiceRunner(launcher, feed.departures);
   launcher.start([
     pinsPart(launcher),
+    addressesPart(launcher, network),
     services,
     jobsPart(launcher),
     routesPart(launcher, routes),

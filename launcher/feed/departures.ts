@@ -53,8 +53,9 @@ export class Departures {
 
   /** Without another replica behind the service's address, a wait would only make the outage longer. */
   private hasSubstitute({ service, framework: own }: Task): boolean {
-    const serves = ({ framework }: Task): boolean =>
-      framework !== own && this.topics.network.served.has(framework) && !this.leaving.has(framework);
+    // One that is not served yet takes over as soon as this one leaves.
+    const serves = ({ framework, state }: Task): boolean =>
+      framework !== own && state === "TASK_RUNNING" && !this.leaving.has(framework);
     return this.launcher.view.tasks.some((one) => one.service === service && serves(one));
   }
 

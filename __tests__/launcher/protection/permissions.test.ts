@@ -8,6 +8,7 @@ import {
 } from "../../../launcher/protection/permissions";
 import {
   amendedNames,
+  isAnyProtected,
   keepFormerLinks,
   type Policy,
   type PolicyLink,
@@ -198,4 +199,11 @@ describe("the policy of web on a master", () => {
 
     expect(withProtection(host, "web", text)).toBe(expected);
   });
+});
+
+test("a cluster needs rules as soon as one task is protected", () => {
+  const open: [string, Policy] = ["web", {}];
+
+  expect(isAnyProtected(new Map([open]))).toBe(false);
+  expect(isAnyProtected(new Map([open, ["db", { mode: "report" }]]))).toBe(true);
 });

@@ -151,16 +151,11 @@ function note(name: string): FileCase {
   };
 }
 
-/** The files of an agent's service that is not needed for its health: the script, its unit, and the link that starts it. */
-const extra = (
-  name: string,
-  script: string,
-  { check, words }: Pick<FileCase, "check" | "words">,
-): FileCase[] => {
+/** The files of an agent's service that is not needed for its health: its unit, and the link that starts it. */
+const extra = (name: string, { check, words }: Pick<FileCase, "check" | "words">): FileCase[] => {
   const change = `systemctl stop ${name}; rm "$FILE"`;
   const rest = { read: start(name), check, words };
   return [
-    { file: `${OPT}/bin/${script}`, ...rest },
     { file: `${SYSTEMD}/${name}.service`, change, ...rest },
     { file: `${SYSTEMD}/cdktf-mesos.target.wants/${name}.service`, change, ...rest },
   ];
@@ -245,18 +240,23 @@ const AGENT: readonly FileCase[] = [
   ),
   unit(`${ETC}/image-gc.json`, "mesos-agent"),
   rules("mesos-agent"),
-  ...extra("mesos-logs", "keep-logs", {
+  ...extra("mesos-logs", {
     check: "systemctl is-active mesos-logs",
     words: "^(inactive|activating|failed)",
   }),
-  ...extra("mesos-protection", "follow-protection", {
-    check: "systemctl is-active mesos-protection",
+  ...extra("mesos-network", {
+    check: "systemctl is-active mesos-network",
     words: "^(inactive|activating|failed)",
   }),
-  ...extra("mesos-metrics", "tell-metrics", {
+  ...extra("mesos-metrics", {
     check: `source ${ETC}/facts.env && curl --fail --silent --show-error --max-time 10 "http://$NODE_ADDRESS:6781/agent"`,
     words: "Empty reply|Couldn't connect|Connection refused",
   }),
+  ...["bin/agent", "lib/agent.js"].map((file) => ({
+    file: `${OPT}/${file}`,
+    check: "agent; (($? == 2))",
+    words: "agent: command not found|Cannot find module",
+  })),
   { file: `${OPT}/bin/kept-logs`, check: "kept-logs payment 0 1", words: "kept-logs: command not found" },
   ...["mesos-dns", "mesos-agent"].flatMap((name) => [
     wanted(`${SYSTEMD}/${name}.service`, name),
@@ -396,7 +396,6 @@ const forReboots = (...files: string[]) =>
 const ANSWERS = {
   ...forReboots(
     `${OPT}/bin/follow-reboots`,
-    `${OPT}/lib/reboots.sh`,
     `${SYSTEMD}/mesos-reboots.service`,
     `${SYSTEMD}/cdktf-mesos.target.wants/mesos-reboots.service`,
   ),
@@ -420,8 +419,10 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     [`${OPT}/bin/close-early-clients`]:
       "only helps clients that connect in the moment in which ZooKeeper starts",
     ...forReboots(
-      ...["hold-reboots", "order-reboots", "reboot-status"].map((name) => `${OPT}/bin/${name}`),
-      ...["hours", "obstacles", "turn"].map((name) => `${OPT}/lib/reboot-${name}.sh`),
+      ...["cluster-check", "hold-reboots", "order-reboots", "reboot-status"].map(
+        (name) => `${OPT}/bin/${name}`,
+      ),
+      `${OPT}/lib/reboots.js`,
     ),
     [`${SECRETS}/tls.pem`]: "is empty, because this cluster has no TLS",
     "/opt/cni/bin/weave-net": "Weave puts its plugin on every machine, and only agents call it",
@@ -464,12 +465,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         ...["mesos-aliases", "mesos-aliases@"].map((name) => `${SYSTEMD}/${name}.service`),
       ].map((file) => [file, "is only needed by tasks of an application, and this drill has none"]),
     ),
-    ...Object.fromEntries(
-      ["bin/await-rules", "lib/protection.sh"].map((file) => [
-        `${OPT}/${file}`,
-        "is only needed by protected tasks, and this drill has none",
-      ]),
-    ),
+    [`${OPT}/bin/await-rules`]: "is only needed by protected tasks, and this drill has none",
     [`${OPT}/lib/extra-hosts.sh`]:
       "is only needed by tasks that the launcher starts, and this drill starts its own",
     "/etc/systemd/journald@mesos-tasks.conf": "sets limits of a journal that works without them",
@@ -477,7 +473,6 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
       "is for executors of an agent that uses TLS, and this cluster has none",
     ...Object.fromEntries(
       [
-        `${OPT}/bin/heed-notices`,
         `${OPT}/bin/join-by-role`,
         `${OPT}/bin/leave-cluster`,
         `${OPT}/lib/aws.sh`,
@@ -485,10 +480,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         `${SYSTEMD}/mesos-notices.service`,
       ].map((file) => [file, "is for machines that AWS may end, which the changes of the lab test"]),
     ),
-    ...Object.fromEntries(
-      [`${OPT}/bin/send-logs`, `${OPT}/lib/log-batches.jq`, `${SYSTEMD}/mesos-cloudwatch.service`].map(
-        (file) => [file, "is for clusters with `taskLogDays`, which the changes of the lab test"],
-      ),
-    ),
+    [`${SYSTEMD}/mesos-cloudwatch.service`]:
+      "is for clusters with `taskLogDays`, which the changes of the lab test",
   },
 };
