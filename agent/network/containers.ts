@@ -5,6 +5,9 @@ import type { Machine } from "../machine";
 /** How often the folder of containers is looked for until it exists, in seconds. */
 const FOLDER_SEC = 1;
 
+/** Loads rules from standard input. Node makes that a socket, and some versions of nft accept only a file or a pipe there. */
+export const LOAD_RULES = ["sh", "-c", "cat | nft --file -"] as const;
+
 /** Has a control group for each container. */
 const groupsFolder = ({ root }: Machine): string => `${root}/sys/fs/cgroup/mesos`;
 

@@ -1,7 +1,7 @@
 import type { ContainerRules } from "../../launcher/protection/rule-files";
 import type { Finished } from "../../launcher/system/ports";
 import type { Machine } from "../machine";
-import { hasOwnNetwork, runIn } from "../network/containers";
+import { hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
 import { stateFolder } from "./own-rules";
 import { refusalLines, RefusalReport } from "./refusal-report";
@@ -93,9 +93,7 @@ export class LoadedRules {
 
   /** Rules for a network of its own never go to that of the agent, which they would close. */
   private nft(container: string, { isOnHost }: ContainerRules, input: string): Promise<Finished> {
-    // Node gives a process a socket as its input, which nft cannot open by name.
-    const command = ["sh", "-c", "cat | nft --file -"] as const;
-    return runIn(this.machine, isOnHost ? undefined : container, command, `${input}\n`);
+    return runIn(this.machine, isOnHost ? undefined : container, LOAD_RULES, `${input}\n`);
   }
 
   private async refusalsOf(container: string): Promise<string[] | undefined> {
