@@ -22,6 +22,7 @@ import { ownProps, warnOfUnknownProperties } from "../private/unknown-properties
 import type { AlertOptions } from "./alert-options";
 import { addHistoryVolume, copyHistory, DEFAULT_HISTORY_GIB, HISTORY_PATH } from "./history";
 import { openMailPort } from "./mail-port";
+import type { MonitoredTask } from "./monitored-task";
 import type { MonitoringProps } from "./monitoring-props";
 import { AGENT_TASK, ALERTS_TASK, PAGE_TASK, STANDBY_TASK } from "./names";
 import {
