@@ -43,14 +43,16 @@ function told(artifacts: unknown, mirror?: unknown) {
 
 describe("readArtifacts", () => {
   it("takes sources as machines read them, and leaves the rest as it is", () => {
-    const { mesosDns, ...given } = told(ROUTES);
-
-    expect(given).toEqual({ ...ROUTES, docker: undefined, weave: undefined });
-    expect(mesosDns).toEqual(told(undefined).mesosDns);
+    expect(told({ ...ROUTES, mesosDns: ROUTES.weave })).toEqual({
+      ...ROUTES,
+      docker: undefined,
+      weave: undefined,
+    });
+    expect(told({ mesos: ROUTES.mesos }).zooKeeper).toEqual(told(undefined).zooKeeper);
   });
 
   it("takes a mirror", () => {
-    expect(told({ mesosDns: ROUTES.weave }, "http://10.0.0.9/files").mesosDns[0].url).toBe(
+    expect(told({ mesos: ROUTES.weave }, "http://10.0.0.9/files").mesos[0].url).toBe(
       "http://10.0.0.9/files/10.0.0.2/weave",
     );
   });
@@ -61,8 +63,8 @@ describe("readArtifacts", () => {
   });
 
   it("leaves values to the cluster", () => {
-    expect(() => told({ mesosDns: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
-      "mesos/Cluster: 'artifacts.mesosDns[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
+    expect(() => told({ mesos: [{ kind: "download", url: "http://10.0.0.2/weave" }] })).toThrow(
+      "mesos/Cluster: 'artifacts.mesos[0]' must have a sha256 to come over plain HTTP, where anyone in between may " +
         'change it, got "http://10.0.0.2/weave"; give its sha256, or set allowUnverified',
     );
   });

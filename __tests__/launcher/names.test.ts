@@ -1,10 +1,13 @@
 import { declareAliases } from "../../launcher/commands/declare-aliases";
 import type { Launcher, Part } from "../../launcher/daemon/part";
+import type { Outlet } from "../../launcher/feed/outlet";
+import type { Rows } from "../../launcher/feed/table";
 import { readServices } from "../../launcher/model/declared";
 import { LABELS } from "../../launcher/model/definition";
 import { viewOf } from "../../launcher/model/view";
 import { applicationsFolder, tableFile } from "../../launcher/names/name-files";
 import { namesPart } from "../../launcher/names/publisher";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
 import { definitionOf, frameworkJson, masterState, taskJson } from "./support/mesos-state";
 import { TestHost } from "./support/test-host";
 
@@ -18,6 +21,7 @@ function task(replica: string, address: string, names?: string, state = "TASK_RU
 describe("the table of names", () => {
   let host: TestHost;
   let part: Part;
+  let fed: Map<string, Rows<unknown> | undefined>;
 
   beforeEach(() => {
     host = new TestHost();
@@ -27,11 +31,16 @@ describe("the table of names", () => {
       get view() {
         return viewOf(host.state, 100.5);
       },
+      get state() {
+        return host.state;
+      },
       get services() {
         return readServices(host);
       },
     };
-    part = namesPart(launcher as Partial<Launcher> as Launcher);
+    fed = new Map();
+    const outlet: Partial<Outlet> = { isWanted: true, set: (table, rows) => void fed.set(table, rows) };
+    part = namesPart(launcher as Partial<Launcher> as Launcher, outlet as Outlet);
   });
 
   function declare(application: string, aliases: string): void {
@@ -79,6 +88,10 @@ describe("the table of names", () => {
     declare("blog", "db");
 
     expect(lines()).toEqual(["100", "blog", "blog cache", "blog db", "."]);
+    expect(fed.get(APPLICATIONS)?.get("blog")).toEqual({
+      aliases: ["cache", "db"],
+      services: [["blog-cache", "cache"]],
+    });
   });
 
   it("stays as it is while no master leads", () => {
@@ -88,6 +101,28 @@ describe("the table of names", () => {
     part.step();
 
     expect(lines()).toContain("blog db 10.32.0.2");
+    expect([...fed.values()]).toEqual([undefined, undefined, undefined]);
+  });
+
+  it("is fed to agents without any application too, and computed once for each view", () => {
+    host.state = masterState([task("web-1", "10.32.0.2")]);
+    part.step();
+    const rows = fed.get(NAMED_TASKS);
+    part.step();
+
+    expect([...(rows?.values() ?? [])]).toMatchObject([{ service: "web", addresses: ["10.32.0.2"] }]);
+    expect(fed.get(NAMED_TASKS)).toBe(rows);
+  });
+
+  it.each([
+    [0, true],
+    [90, false],
+  ])("reports %s s after an election that the leader still waits for agents: %s", (seconds, lacksAgents) => {
+    const awaited = [{ id: "S9", hostname: "10.0.1.9" }];
+    host.state = { ...masterState(), elected_time: host.clock.now() - seconds, recovered_slaves: awaited };
+    part.step();
+
+    expect(fed.get(NAMED_PROCESSES)?.get("leader")).toMatchObject({ lacksAgents });
   });
 });
 

@@ -9,7 +9,7 @@ const routes: { name: ArtifactName; route: ArtifactRoute }[] = artifacts.flatMap
 
 describe("the table of artifacts", () => {
   it("holds what a node needs", () => {
-    expect(artifacts.map(([name]) => name)).toEqual(["mesos", "mesosDns", "weaveImages", "zooKeeper"]);
+    expect(artifacts.map(([name]) => name)).toEqual(["mesos", "weaveImages", "zooKeeper"]);
   });
 
   it.each(artifacts)(

@@ -248,8 +248,8 @@ describe("validateStartTimeout", () => {
 
 describe("artifactsFile", () => {
   it("fails by the path of the cluster", () => {
-    expect(refusal({ artifacts: { mesosDns: [] } })).toBe(
-      "test/Cluster: 'artifacts.mesosDns' must hold at least one source, got []; leave it out for the default",
+    expect(refusal({ artifacts: { mesos: [] } })).toBe(
+      "test/Cluster: 'artifacts.mesos' must hold at least one source, got []; leave it out for the default",
     );
     expect(refusal({ artifactMirror: "mirror" })).toBe(
       `test/Cluster: 'artifactMirror' must be a literal URL like "https://mirror.example.com/files", got "mirror"`,

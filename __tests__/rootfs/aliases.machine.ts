@@ -1,50 +1,28 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { Resolver } from "node:dns/promises";
-import { existsSync, readdirSync } from "node:fs";
-import { within } from "../../tools/simulation/lab/within";
-import { freePort } from "../support/free-port";
+import { readdirSync } from "node:fs";
 import { NodeSandbox } from "./node-sandbox";
 import { eventually } from "./sandbox";
-import { testWith } from "./test-with";
 
 const ALIASES = "run/cdktf-mesos-aliases";
-const OWN = `${ALIASES}/containers/c1`;
 
-const LINES = [
-  ...["blog", "blog app", "blog db", "blog my_db.example", "blog my_db.example 10.32.0.3"],
-  ...["blog web", "blog web 10.32.0.9", "blog web 10.32.0.4", "wiki", "wiki db", "wiki db 10.32.0.5"],
-  ...["* db 10.32.0.6", "* other 10.32.0.7"],
-];
+let sandbox: NodeSandbox;
 
-const table = (time: number, lines = LINES) => [time, ...lines, ".\n"].join("\n");
+beforeEach(() => {
+  sandbox = new NodeSandbox("agent");
+  sandbox.settings();
+});
+afterEach(() => sandbox.remove());
 
 describe("the network of tasks in an application", () => {
-  let sandbox: NodeSandbox;
-  const servers: ChildProcess[] = [];
-
   beforeEach(() => {
-    sandbox = new NodeSandbox("agent");
-    sandbox.settings();
     sandbox.write("etc/cdktf-mesos/cni/weave.conf", "{}");
     sandbox.command("nsenter", "");
-    sandbox.command(
-      "curl",
-      `output=\${*: -2:1}; cp ${sandbox.path("served")}/*.table "\${output%/*}" 2>/dev/null`,
-    );
+    // The names arrive while the plugin waits.
+    sandbox.command("sleep", `touch ${sandbox.path(ALIASES)}/containers/$CNI_CONTAINERID/application/hosts`);
     sandbox.program(
       "opt/cni/bin/weave-net",
       `echo "$CNI_COMMAND" >>${sandbox.path("weave")}; echo '{"ip4":{"ip":"10.32.0.9/12"},"dns":{"search":["x"]}}'`,
     );
-    serve("10.0.0.4", table(100));
   });
-  afterEach(() => {
-    for (const server of servers.splice(0)) server.kill();
-    sandbox.remove();
-  });
-
-  const serve = (master: string, text: string) => sandbox.write(`served/${master}.table`, text);
-  const hosts = () => sandbox.read(`${OWN}/application/hosts`);
-  const signals = () => sandbox.calls("systemctl").filter(([verb]) => verb === "kill").length;
 
   function plugin(command: string, value = "blog web", container = "c1") {
     const labels = { labels: [{ key: "cdktf-mesos:names", value }] };
@@ -54,28 +32,6 @@ describe("the network of tasks in an application", () => {
     );
     const variables = `CNI_COMMAND=${command} CNI_CONTAINERID=${container} CNI_NETNS=/namespace`;
     return sandbox.shell([], `${variables} bash "$ROOT/bin/weave-aliases" <${input}`);
-  }
-
-  const follow = () =>
-    sandbox.shell(
-      ["node", "services", "aliases"],
-      'node_settings; aliases_fetch "$ALIASES"; aliases_locked aliases_apply "$ALIASES"',
-    );
-
-  /** Starts dnsmasq, and returns a function that asks it for addresses. */
-  async function dnsmasq(options: (port: number) => string[]) {
-    const port = await freePort();
-    servers.push(spawn("dnsmasq", ["--no-daemon", ...options(port)], { stdio: "ignore" }));
-    const resolver = new Resolver();
-    const server = options(port).join(" ").includes("127.0.0.11") ? "127.0.0.11" : "127.0.0.1";
-    resolver.setServers([`${server}:${port}`]);
-    await within(20, "the start of dnsmasq", () => resolver.resolve4("ready.test"));
-    const ask = (name: string, type: "A" | "AAAA" = "A") =>
-      (resolver.resolve(name, type) as Promise<string[]>).then(
-        (addresses) => addresses.sort().join(),
-        ({ code }: { code: string }) => code,
-      );
-    return { port, ask };
   }
 
   it("has a name server and no search domain before the task starts", async () => {
@@ -89,76 +45,29 @@ describe("the network of tasks in an application", () => {
       },
     ]);
     expect(sandbox.calls("systemctl").at(-1)).toEqual(["start", "mesos-aliases@c1.service"]);
-  });
-
-  testWith("dnsmasq", "answers aliases and names of tasks, and passes on all others", async () => {
-    await plugin("ADD", "blog web early");
-    const outside = await dnsmasq((port) => [
-      ...["--conf-file=/dev/null", "--no-resolv", "--bind-interfaces", "--listen-address=127.0.0.1"],
-      ...[`--port=${port}`, "--address=/#/192.0.2.1", "--address=/#/2001:db8::1"],
-    ]);
-    const unit = sandbox.read("etc/systemd/system/mesos-aliases@.service").replaceAll("\\\n", "");
-    const { ask } = await dnsmasq((port) =>
-      (/^ExecStart=\S+ (.*)$/m.exec(unit)?.[1] ?? "")
-        .replaceAll(`/${ALIASES}/containers/%i`, sandbox.path(OWN))
-        .replace("${NODE_ADDRESS}", `127.0.0.1#${outside.port}`)
-        .replace("61053", `${port}`)
-        .split(/\s+/),
-    );
-
-    const expected = {
-      ...{ web: "10.32.0.4,10.32.0.9", "My_DB.example": "10.32.0.3", early: "10.32.0.9", other: "10.32.0.7" },
-      ...{ db: "ENOTFOUND", app: "ENOTFOUND", "example.app": "192.0.2.1", example: "192.0.2.1" },
-    };
-    for (const [name, answer] of Object.entries(expected))
-      expect([name, await ask(name)]).toEqual([name, answer]);
-    expect([await ask("web", "AAAA"), await ask("other", "AAAA")]).toEqual(["ENODATA", "ENODATA"]);
-  });
-
-  it("follows the newest whole table, and signals the servers only of changes", async () => {
-    await plugin("ADD");
-    const before = signals();
-    serve("10.0.0.20", table(102));
-    await follow();
-    expect(signals()).toBe(before);
-
-    serve("10.0.0.20", table(104, ["blog", "blog db 10.32.0.8"]));
-    serve("10.0.0.36", "105\nblog\nblog db 10.3");
-    await follow();
-    expect([hosts(), signals()]).toEqual(["10.32.0.8 db\n", before + 1]);
-
-    serve("10.0.0.20", "");
-    await follow();
-    expect(hosts()).toBe("10.32.0.8 db\n");
-  });
-
-  it("gives up a table from a clock that was ahead", async () => {
-    serve("10.0.0.4", table(9_999_999_999));
-    await plugin("ADD");
-    serve("10.0.0.4", table(100, ["blog"]));
-    await follow();
-
-    expect(hosts()).toBe("");
+    expect(sandbox.read(`${ALIASES}/tasks/c1`)).toBe("blog 10.32.0.9 web\n");
   });
 
   it("starts no task whose application the masters do not know", async () => {
+    const library = "opt/cdktf-mesos/lib/node.sh";
+    sandbox.write(library, `${sandbox.read(library)}\nsleep() { :; }\n`);
     const { code, stderr } = await plugin("ADD", "shop");
 
-    expect([code, existsSync(sandbox.path("weave"))]).toEqual([1, false]);
+    expect([code, sandbox.calls("systemctl")]).toEqual([1, []]);
     expect(stderr).toContain("no master serves the aliases of 'shop'");
     expect((await plugin("ADD", "../x")).stderr).toContain("is for tasks with an application, got '../x'");
   });
 
-  it("removes an application's files with its last container, and gives each address back later", async () => {
-    sandbox.command("sleep", `until [[ -e ${sandbox.path("later")} ]]; do /bin/sleep 0.05; done`);
-    const applications = () => readdirSync(sandbox.path(ALIASES, "applications"));
+  it("removes a container's files, and gives each address back later", async () => {
+    const left = () => ["tasks", "containers"].flatMap((name) => readdirSync(sandbox.path(ALIASES, name)));
     await plugin("ADD");
     await plugin("ADD", "blog", "c2");
+    sandbox.command("sleep", `until [[ -e ${sandbox.path("later")} ]]; do /bin/sleep 0.05; done`);
 
     await plugin("DEL", "", "c2");
-    expect(applications()).toEqual(["blog"]);
+    expect(left()).toEqual(["c1", "c1"]);
     await plugin("DEL");
-    expect(applications()).toEqual([]);
+    expect(left()).toEqual([]);
     expect(sandbox.calls("systemctl").at(-1)).toEqual(["stop", "mesos-aliases@c1.service"]);
     expect((await plugin("DEL")).code).toBe(0);
     expect(sandbox.read("weave")).toBe("ADD\nADD\n");
@@ -166,3 +75,24 @@ describe("the network of tasks in an application", () => {
     await eventually(() => sandbox.read("weave") === "ADD\nADD\nDEL\nDEL\nDEL\n");
   });
 });
+
+const OWN = "10.32.0.9 my-db my-db.mesos-executeinstance.weave.local\n";
+
+it.each([
+  ["my-db-2", "", OWN],
+  ["my-db-2", "192.0.2.1 a,192.0.2.2 b", `192.0.2.1 a\n192.0.2.2 b\n${OWN}`],
+  ["db-1", "192.0.2.1 a", "192.0.2.1 a\n"],
+])(
+  "/etc/hosts has the own names of %s only if its service has a fixed address: %j",
+  async (replica, extra, added) => {
+    const folder = `executors/${replica}-20260101000000/runs/c1`;
+    sandbox.write(`${folder}/stdout`, "");
+    sandbox.write("hosts", "127.0.0.1 localhost");
+    sandbox.write("run/cdktf-mesos-names/fixed", "my-db 240.0.0.1\n");
+    sandbox.command("ip", 'echo "$4 via 10.32.0.1 dev eth0 src 10.32.0.9 uid 0"');
+    sandbox.command("mount", 'cat "$3"');
+    const script = `open_in_root() { hosts=~/hosts; }; declare -A settings=([EXTRA_HOSTS]='${extra}'); root=''; cd ~/${folder}; add_extra_hosts`;
+
+    expect((await sandbox.shell(["extra-hosts"], script)).stdout).toBe(`127.0.0.1 localhost\n${added}`);
+  },
+);

@@ -12,8 +12,7 @@ describe("boot-node", () => {
     sandbox = new NodeSandbox("agent");
     sandbox.settings();
     for (const name of STEPS) step(name, `echo ${name} >>'${sandbox.path("order")}'`);
-    for (const name of ["weaveImages", "mesosDns", "mesos"])
-      sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
+    for (const name of ["weaveImages", "mesos"]) sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
   });
 
   afterEach(() => sandbox.remove());
@@ -36,7 +35,7 @@ describe("boot-node", () => {
       "ok check-image went well",
       "ok install-node went well",
       "ok configure-node went well",
-      "ok artifacts weaveImages by onImage;mesosDns by onImage;mesos by onImage",
+      "ok artifacts weaveImages by onImage;mesos by onImage",
       "waiting secrets not handed over yet; Terraform does it, by join-node",
       "",
     ]);

@@ -60,7 +60,7 @@ describe("configure-node", () => {
     expect(sandbox.calls("systemctl")).toEqual([["try-restart", "systemd-resolved.service"]]);
   });
 
-  it("describes Weave to an agent's Mesos: in the format it reads, with the agent's own Mesos-DNS", async () => {
+  it("describes Weave to an agent's Mesos: in the format it reads, with the agent's own name server", async () => {
     machine("agent");
     await configure();
 
@@ -78,7 +78,7 @@ describe("configure-node", () => {
     expect(sandbox.mode("opt/cni/bin")).toBe("755");
   });
 
-  it("has an agent's own resolver ask Mesos-DNS for the names of tasks", async () => {
+  it("has an agent's own resolver ask its name server for the names of tasks", async () => {
     machine("agent");
     await configure();
 

@@ -82,7 +82,7 @@ describe("forget-identity", () => {
     expect(sandbox.calls("systemctl")).toEqual([
       ["kill", "--signal=SIGKILL", "mesos-agent.service"],
       ["disable", "--quiet", "--now", "mesos-launcher.service"],
-      ["stop", ...units, "*@mesos-tasks.*", "mesos-aliases*"],
+      ["stop", ...units, "*@mesos-tasks.*", "mesos-aliases*", "mesos-dns@*"],
       ["disable", "--quiet", ...units],
     ]);
   });

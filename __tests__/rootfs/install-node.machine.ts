@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 
 import { NodeSandbox } from "./node-sandbox";
-import { shipped } from "./sandbox";
 
 const NOTES = "var/lib/cdktf-mesos/artifacts";
 const FINGERPRINT = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
@@ -14,7 +13,7 @@ const APT = {
   keyUrl: "https://repo.example.com/key.asc",
   keyFingerprint: FINGERPRINT,
 };
-const DOWNLOAD = { kind: "download", url: "https://example.com/dns" };
+const DOWNLOAD = { kind: "download", url: "https://example.com/mesos.deb" };
 const UNPACK = "opt/cdktf-mesos/bin/unpack-image";
 const UNPACKS = 'install -D /bin/true "$2/home/weave/weaver"';
 const ROUTES = {
@@ -22,12 +21,11 @@ const ROUTES = {
     { kind: "image", image: "avhost/weavedb:3.0.2" },
     { kind: "image", image: "avhost/weave:3.0.2" },
   ],
-  mesosDns: [{ kind: "distribution", package: "mesos-dns" }],
   mesos: [{ kind: "distribution", package: "mesos" }],
   zooKeeper: [{ kind: "distribution", package: "zookeeper" }],
 };
 
-const EXTRAS = ["zstd", "dnsmasq-base", "nftables"];
+const EXTRAS = ["zstd", "dnsmasq-base", "nftables", "conntrack"];
 
 describe("install-node", () => {
   let sandbox: NodeSandbox;
@@ -38,6 +36,8 @@ describe("install-node", () => {
     sandbox.write("etc/apt/sources.list.d/ubuntu.sources", "");
     sandbox.write("lib/systemd/system/systemd-resolved.service", "");
     sandbox.write("usr/local/bin/x", "");
+    sandbox.write("usr/sbin/dnsmasq", "");
+    sandbox.command("node", "echo v18.19.0");
     routes({});
     serve(DOWNLOAD.url, "#!/bin/sh\n");
     sandbox.program(UNPACK, UNPACKS);
@@ -45,7 +45,7 @@ describe("install-node", () => {
     sandbox.command("apt-get", "");
     sandbox.command("sync", "");
     sandbox.command("curl", downloads());
-    for (const command of ["docker", "mesos-agent", "mesos-dns"]) sandbox.command(command, "");
+    for (const command of ["docker", "mesos-agent"]) sandbox.command(command, "");
     sandbox.command("ldd", "echo 'libc.so.6 => /lib/libc.so.6 (0x0)'");
   });
 
@@ -97,7 +97,7 @@ describe("install-node", () => {
     expect(existsSync(sandbox.path("etc/cdktf-mesos/node.env"))).toBe(false);
     expect(await sandbox.node("install-node")).toEqual({ code: 0, stdout: "", stderr: "" });
 
-    expect(installed()).toEqual([["--yes", "--no-install-recommends", "mesos", "mesos-dns", ...EXTRAS]]);
+    expect(installed()).toEqual([["--yes", "--no-install-recommends", "mesos", ...EXTRAS]]);
     expect(note("mesos")).toBe("distribution mesos\n");
     expect(note("weaveImages")).toBe("image avhost/weave:3.0.2\n");
     expect(existsSync(sandbox.path(NOTES, "zooKeeper"))).toBe(false);
@@ -193,7 +193,7 @@ describe("install-node", () => {
 
       expect(installed()[0]).toEqual([
         ...["--yes", "--no-install-recommends", "libsvn1"],
-        ...["mesos", "mesos-dns", ...EXTRAS],
+        ...["mesos", ...EXTRAS],
       ]);
     });
 
@@ -206,7 +206,7 @@ describe("install-node", () => {
       expect(installed()[0]).toEqual([
         ...["--yes", "--no-install-recommends", "curl", "jq", "ca-certificates", "iptables"],
         ...["libapr1", "libcurl4", "libsasl2-modules", "libsvn1", "libunwind8", "systemd-resolved"],
-        ...["unattended-upgrades", "mesos", "mesos-dns", ...EXTRAS],
+        ...["unattended-upgrades", "mesos", ...EXTRAS],
       ]);
     });
 
@@ -228,13 +228,15 @@ describe("install-node", () => {
 
     it("do not include those that only some tasks need, which an image of an earlier release lacks", async () => {
       await sandbox.node("install-node");
-      sandbox.command("dpkg-query", `[[ $* == *nftables* ]] && exit 1; printf 'install ok installed '`);
+      sandbox.command("dpkg-query", `[[ $* == *conntrack* ]] && exit 1; printf 'install ok installed '`);
       sandbox.command("apt-get", "echo 'E: no repository'; exit 100");
 
       const { code, stdout, stderr } = await sandbox.node("install-node");
 
       expect(code).toBe(0);
-      expect(stdout + stderr).toContain("cannot install zstd dnsmasq-base nftables: E: no repository");
+      expect(stdout + stderr).toContain(
+        "cannot install zstd dnsmasq-base nftables conntrack: E: no repository",
+      );
     });
 
     it("are tried again until DNS is back", async () => {
@@ -254,14 +256,14 @@ describe("install-node", () => {
 
     it("stops the boot when it is not, though another route would do", async () => {
       const wanted = "0".repeat(64);
-      routes({ mesosDns: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
+      routes({ mesos: [{ ...DOWNLOAD, sha256: wanted }, DOWNLOAD] });
 
       expect(await refusal()).toBe(
-        "install-node: 'artifacts.mesosDns' must be what its sha256 says, got another file from https://example.com/dns; " +
+        "install-node: 'artifacts.mesos' must be what its sha256 says, got another file from https://example.com/mesos.deb; " +
           `wanted ${wanted}, got ${sha256}`,
       );
-      expect(existsSync(sandbox.path("usr/local/bin/mesos-dns"))).toBe(false);
-      expect(existsSync(sandbox.path(NOTES, "mesosDns"))).toBe(false);
+      expect(installed()).toEqual([]);
+      expect(existsSync(sandbox.path(NOTES, "mesos"))).toBe(false);
     });
 
     test.each([
@@ -270,8 +272,8 @@ describe("install-node", () => {
     ])(
       "over %s that is what its checksum says is taken; it may redirect to %s only, and must go on",
       async (scheme, redirects) => {
-        const url = `${scheme}://example.com/dns`;
-        routes({ mesosDns: [{ ...DOWNLOAD, url, sha256 }] });
+        const url = `${scheme}://example.com/mesos.deb`;
+        routes({ mesos: [{ ...DOWNLOAD, url, sha256 }] });
         serve(url, content);
 
         expect((await sandbox.node("install-node")).code).toBe(0);
@@ -283,19 +285,19 @@ describe("install-node", () => {
     );
 
     it("over plain HTTP without a checksum is not even asked for", async () => {
-      routes({ mesosDns: [{ ...DOWNLOAD, url: "http://example.com/dns" }] });
-      serve("http://example.com/dns", content);
+      routes({ mesos: [{ ...DOWNLOAD, url: "http://example.com/mesos.deb" }] });
+      serve("http://example.com/mesos.deb", content);
 
       expect(await refusal()).toBe(
-        "install-node: 'artifacts.mesosDns' must name a way that works, got download http://example.com/dns " +
+        "install-node: 'artifacts.mesos' must name a way that works, got download http://example.com/mesos.deb " +
           "(plain http without 'sha256' or 'allowUnverified')",
       );
       expect(sandbox.calls("curl")).toEqual([]);
     });
 
     it("over plain HTTP is taken unverified when that is allowed", async () => {
-      routes({ mesosDns: [{ ...DOWNLOAD, url: "http://example.com/dns", allowUnverified: true }] });
-      serve("http://example.com/dns", content);
+      routes({ mesos: [{ ...DOWNLOAD, url: "http://example.com/mesos.deb", allowUnverified: true }] });
+      serve("http://example.com/mesos.deb", content);
 
       expect((await sandbox.node("install-node")).code).toBe(0);
     });
@@ -309,16 +311,7 @@ describe("install-node", () => {
       expect(installed().at(-1)?.at(-1)).toMatch(/^\/.+\/mesos_1\.deb$/);
     });
 
-    it("of Mesos-DNS may be the program itself", async () => {
-      routes({ mesosDns: [{ kind: "download", url: "https://example.com/mesos-dns-v0.6.0" }] });
-      serve("https://example.com/mesos-dns-v0.6.0", content);
-
-      await sandbox.node("install-node");
-
-      expect(sandbox.mode("usr/local/bin/mesos-dns")).toBe("755");
-    });
-
-    it("of Mesos may not", async () => {
+    it("that is no package is refused", async () => {
       routes({ mesos: [{ kind: "download", url: "https://example.com/mesos.tar" }] });
       serve("https://example.com/mesos.tar", "");
 
@@ -452,16 +445,6 @@ describe("install-node", () => {
     });
   });
 
-  it("says why a default was not tried", async () => {
-    const reason = "it cannot speak TLS, which this cluster uses";
-    routes({ mesosDns: [{ kind: "unusable", url: "https://example.com/mesos-dns", reason }] });
-
-    expect(await refusal()).toBe(
-      "install-node: 'artifacts.mesosDns' must name a way that works, " +
-        `got unusable https://example.com/mesos-dns (${reason})`,
-    );
-  });
-
   describe("the kernel's openvswitch", () => {
     const kernel = () => installed().filter((args) => args.at(-1)?.startsWith("linux-modules-extra-"));
     const without = (id: string) => {
@@ -548,17 +531,49 @@ describe("install-node", () => {
     });
   });
 
-  it.each([
-    ["without Node", "nodejs", []],
-    ["with Node", "", ["node"]],
-  ])("adds to the packages of a master %s: %j", async (_, extras, commands) => {
-    for (const command of commands) sandbox.command(command, "");
-    const role = shipped("machine/rootfs/master/opt/cdktf-mesos/lib/role.sh");
-    const script = sandbox.write("extras", `set -eu; source '${role}'; printf %s "\${ROLE_EXTRAS[@]}"`);
+  describe("Node", () => {
+    /** Hides the Node that runs this test, and gives the machine one at a path. */
+    function nodeAt(path: string, version: string): void {
+      const library = "opt/cdktf-mesos/lib/node.sh";
+      rmSync(sandbox.path("bin/node"));
+      sandbox.write(
+        library,
+        `${sandbox.read(library)}\ntype() { ls -U ~/usr/{local/,}bin/node 2>/dev/null; }\n`,
+      );
+      sandbox.program(path, `echo ${version}`);
+      sandbox.program("packaged", "echo v18.19.0");
+      sandbox.command("dpkg-query", `[[ $* != *nodejs* ]] && printf 'install ok installed '`);
+      sandbox.command("apt-get", "[[ $* != *nodejs* ]] || install -D ~/packaged ~/usr/bin/node");
+    }
 
-    expect(await sandbox.run(script, [], { PATH: sandbox.path("bin") })).toMatchObject({
-      code: 0,
-      stdout: extras,
+    it.each([
+      ["elsewhere/node", "v22.1.0", true],
+      ["usr/local/bin/node", "v12.21.0", true],
+      ["usr/local/bin/node", "v12.22.0", false],
+    ])("with %s %s, the package is installed: %s", async (path, version, isInstalled) => {
+      nodeAt(path, version);
+
+      expect((await sandbox.node("install-node")).code).toBe(0);
+      expect(installed().flat().includes("nodejs")).toBe(isInstalled);
+    });
+
+    it("of the owner stays if it is too old, and the error has the fix", async () => {
+      nodeAt("usr/bin/node", "v10.24.1");
+
+      expect(await refusal()).toMatch(/needs Node 12.22 or newer, .* put one at \/usr\/local\/bin\/node$/);
+      expect(installed().flat()).not.toContain("nodejs");
+    });
+
+    it("and dnsmasq are named if an agent cannot get them", async () => {
+      nodeAt("elsewhere/node", "v22.1.0");
+      rmSync(sandbox.path("usr/sbin/dnsmasq"));
+      sandbox.command(
+        "dpkg-query",
+        `[[ $* != *nodejs* && $* != *dnsmasq* ]] && printf 'install ok installed '`,
+      );
+      sandbox.command("apt-get", "echo 'E: no repository'; exit 100");
+
+      expect(await refusal()).toContain("cannot install dnsmasq-base nodejs: E: no repository");
     });
   });
 
@@ -577,12 +592,11 @@ describe("install-node", () => {
     expect((await sandbox.node("install-node")).code).toBe(0);
   });
 
-  it.each(["mesos-agent", "mesos-dns"])("ends where a program cannot be run: %s", async (program) => {
-    sandbox.command(program, "echo 'exec format error' >&2; exit 126");
+  it("ends where a program cannot be run", async () => {
+    sandbox.command("mesos-agent", "echo 'exec format error' >&2; exit 126");
 
     expect(await refusal()).toBe(
-      `install-node: ${program} does not run: exec format error, exit code 126; ` +
-        `'artifacts.${program === "mesos-dns" ? "mesosDns" : "mesos"}' must be built for this distribution`,
+      "install-node: mesos-agent does not run: exec format error, exit code 126; 'artifacts.mesos' must be built for this distribution",
     );
   });
 

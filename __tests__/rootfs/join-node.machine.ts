@@ -82,24 +82,6 @@ describe("join-node", () => {
     });
     expect(json("docker.json")).toEqual({ auths: {} });
     expect(sandbox.read(`${SECRETS}/joined`)).toBe("0a:57:0a:00:01:07");
-    expect(json("mesos-dns.json")).toEqual({
-      zk: "zk://10.0.0.4:2181,10.0.0.20:2181,10.0.0.36:2181/mesos",
-      zkDetectionTimeout: 0,
-      stateTimeoutSeconds: 3,
-      IPSources: ["netinfo"],
-      refreshSeconds: 2,
-      ttl: 5,
-      timeout: 3,
-      domain: "weave.local",
-      listener: "10.0.1.7",
-      port: 53,
-      resolvers: ["169.254.169.253"],
-      httpon: false,
-      SOAMname: "ns1.weave.local",
-      SOARname: "root.ns1.weave.local",
-      mesosAuthentication: "basic",
-      mesosCredentials: { principal: "mesos-dns", secret: secret("MESOS_DNS_SECRET") },
-    });
     expect(Object.keys(sandbox.snapshot(SECRETS)).sort()).toEqual(
       [
         "agent-credential.json",
@@ -107,7 +89,6 @@ describe("join-node", () => {
         "docker.json",
         "http-credentials.json",
         "joined",
-        "mesos-dns.json",
         "tls.env",
         "tls.pem",
         "weave",
@@ -179,10 +160,9 @@ describe("join-node", () => {
       expect(found[2]?.[0]?.verify(key(found[0]))).toBe(false);
     });
 
-    it("tells Mesos, Mesos-DNS and curl of it", async () => {
+    it("tells Mesos and curl of it", async () => {
       machine("agent");
       await join(withTls());
-      const pem = "/run/credentials/mesos-dns.service/tls.pem";
 
       expect(sandbox.machineWords(sandbox.read(`${SECRETS}/tls.env`))).toBe(
         [
@@ -200,12 +180,6 @@ describe("join-node", () => {
           "",
         ].join("\n"),
       );
-      expect(json("mesos-dns.json")).toMatchObject({
-        mesosHTTPSOn: true,
-        caCertFile: pem,
-        certFile: pem,
-        keyFile: pem,
-      });
       expect(sandbox.machineWords(sandbox.read(`${SECRETS}/curl`))).toBe(
         `user = "operator:${secret("MESOS_OPERATOR_SECRET")}"\n` +
           `proto-default = "https"\ncacert = "/${TLS}"\ncert = "/${TLS}"\n`,
@@ -224,8 +198,8 @@ describe("join-node", () => {
 
       expect(sandbox.read(TLS)).toBe("");
       expect(sandbox.calls("systemctl").filter(([verb]) => verb === "try-restart")).toEqual([
-        ["try-restart", "--no-block", "mesos-agent", "mesos-dns"],
-        ["try-restart", "--no-block", "mesos-dns", "mesos-agent", "mesos-dns", "mesos-agent"],
+        ["try-restart", "--no-block", "mesos-agent"],
+        ["try-restart", "--no-block", "mesos-agent", "mesos-agent"],
       ]);
     });
 
@@ -277,8 +251,8 @@ describe("join-node", () => {
         "cdktf-mesos.target",
         "weave",
         "mesos-reboots",
+        "mesos-network",
         "mesos-dns",
-        "mesos-protection",
         "mesos-agent",
         "mesos-logs",
         "mesos-metrics",
@@ -308,7 +282,6 @@ describe("join-node", () => {
 
   it.each([
     ["agent", "MESOS_AGENT_SECRET", ["mesos-agent"]],
-    ["agent", "MESOS_DNS_SECRET", ["mesos-dns"]],
     ["agent", "MESOS_OPERATOR_SECRET", ["mesos-agent"]],
     ["agent", "WEAVE_PASSWORD", ["weave"]],
     ["master", "MESOS_AGENT_SECRET", ["mesos-master"]],

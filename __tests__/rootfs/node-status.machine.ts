@@ -23,8 +23,7 @@ describe("node-status", () => {
     for (const step of ["check-image", "install-node", "configure-node"])
       sandbox.write(`${STATE}/steps/${step}`, "");
     sandbox.write(`${STATE}/artifacts/mesos`, "apt https://repo.example.com/Ubuntu aventer-mesos\n");
-    for (const name of ["weaveImages", role === "master" ? "zooKeeper" : "mesosDns"])
-      sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
+    for (const name of ["weaveImages", "zooKeeper"]) sandbox.write(`${STATE}/artifacts/${name}`, "onImage\n");
     sandbox.write("etc/cdktf-mesos/secrets/joined", "");
     sandbox.write("etc/cdktf-mesos/secrets/curl", "");
     sandbox.command("systemctl", "echo active");
@@ -97,6 +96,7 @@ describe("node-status", () => {
     expect((await sandbox.node("node-status")).code).toBe(0);
     expect(await checks()).toMatchObject({
       weave: { outcome: "ok", detail: "connected to 1 peers; slower, as the kernel has no openvswitch" },
+      "mesos-network": { outcome: "ok", detail: "running" },
       "mesos-dns": { outcome: "ok", detail: "leader.weave.local is 10.0.0.36" },
       "mesos-agent": { outcome: "ok", detail: "registered with 10.0.0.36" },
     });
@@ -218,11 +218,11 @@ describe("node-status", () => {
 
   it("misses what nothing says how it came", async () => {
     machine("agent");
-    sandbox.write(`${STATE}/artifacts/mesosDns`, "");
+    sandbox.write(`${STATE}/artifacts/weaveImages`, "");
 
     expect((await checks()).artifacts).toMatchObject({
       outcome: "waiting",
-      detail: expect.stringContaining("weaveImages by onImage;mesosDns by no way yet;mesos by apt"),
+      detail: expect.stringContaining("weaveImages by no way yet;mesos by apt"),
     });
   });
 
@@ -251,7 +251,7 @@ describe("node-status", () => {
     });
   });
 
-  it("waits for Mesos-DNS to be heard through the machine's own resolver", async () => {
+  it("waits for the name server to be heard through the machine's own resolver", async () => {
     machine("agent");
     sandbox.command("getent", "exit 2");
 

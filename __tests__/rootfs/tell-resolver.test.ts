@@ -22,7 +22,7 @@ describe("tell-resolver", () => {
     sandbox.command("systemctl", `[[ $1 != show ]] || echo ${state}`);
   }
 
-  it("has a host with a resolv.conf of its own ask Mesos-DNS first, until that ends", async () => {
+  it("has a host with a resolv.conf of its own ask our name server first, until that ends", async () => {
     expect(await tell()).toEqual({ code: 0, stdout: "", stderr: "" });
     await tell();
     expect(file()).toBe(WITH_MESOS_DNS);
@@ -32,14 +32,14 @@ describe("tell-resolver", () => {
     expect(sandbox.calls("resolvectl")).toEqual([]);
   });
 
-  it("changes nothing after Mesos-DNS has ended", async () => {
+  it("changes nothing after our name server has ended", async () => {
     mesosDnsIs("inactive");
 
     expect((await tell()).code).toBe(0);
     expect(file()).toBe(OWN);
   });
 
-  it("has systemd's resolver ask Mesos-DNS for the names of tasks only", async () => {
+  it("has systemd's resolver ask our name server for the names of tasks only", async () => {
     sandbox.write("etc/resolv.conf", "nameserver 127.0.0.53\n");
 
     expect((await tell()).code).toBe(0);

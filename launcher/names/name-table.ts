@@ -1,4 +1,4 @@
-/** The table from which agents answer the names of tasks in applications. Agents of every release read it, so its format never changes. */
+/** The names of tasks in applications, for agents without a feed. Those of every release read it, so its format never changes. */
 import type { View } from "../model/view";
 
 /** Name of the table at `/assets` of the masters. */
@@ -33,4 +33,20 @@ export function nameTable(
     for (const alias of names.slice(1)) own.add(`${names[0]} ${alias} ${address}`);
   }
   return [Math.floor(askedAt), ...[...own].sort(), ...[...common].sort(), ".\n"].join("\n");
+}
+
+/**
+ * Reads the newest whole table, as a master whose launcher has stopped keeps serving an old one.
+ *
+ * @returns an application and at most one of its aliases in each entry
+ */
+export function declaredIn(tables: readonly (string | undefined)[]): string[][] | undefined {
+  const [newest] = tables
+    .filter((text = ""): text is string => /^\d+\n/.test(text) && text.endsWith("\n.\n"))
+    .sort((one, other) => parseInt(other) - parseInt(one));
+  return newest
+    ?.split("\n")
+    .slice(1, -2)
+    .map((line) => line.split(" "))
+    .filter((words) => words.length <= 2);
 }

@@ -1,30 +1,53 @@
-/** Publishes the table of names once a deploy has declared an application. Every master does, from its own view. */
+/** Publishes the tables of names. Every master does, from its own view. */
 import type { Haste, Launcher, Part } from "../daemon/part";
+import type { Outlet } from "../feed/outlet";
+import type { MasterState } from "../model/mesos-json";
+import { isSettled } from "../model/view";
 import { applicationsFolder, tableFile } from "./name-files";
 import { nameTable } from "./name-table";
+import { applicationRows, processRows, taskRows } from "./rows";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "./tables";
 
-/** Mesos-DNS asks the leader as often. */
+/** Clients may keep the address of an alias for as long. */
 const VIEW_SEC = 2;
 
-export function namesPart(launcher: Launcher): Part {
-  const { files, paths } = launcher.host;
+export function namesPart(launcher: Launcher, outlet: Outlet): Part {
+  const { clock, files, paths, periods } = launcher.host;
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
   let published = "";
+  let fed: MasterState | undefined;
+
+  /** Another stack may have tasks in the same application. */
+  const installed = () =>
+    [...launcher.services].flatMap(([service, one]) =>
+      one.installed.map(({ names = [] }) => ({ service, names })),
+    );
 
   function step(): Haste | undefined {
-    const { view, services } = launcher;
-    // Without a leader, agents keep the names that they have.
+    const { view } = launcher;
+    feed();
     if (declared.length === 0 || view.leader === undefined) return undefined;
-    // Another stack may have tasks in the same application.
-    const installed = [...services.values()].flatMap((one) => one.installed.map(({ names = [] }) => names));
-    const text = nameTable(view, [...declared, ...installed]);
+    const text = nameTable(view, [...declared, ...installed().map(({ names }) => names)]);
     if (text !== published) files.write(tableFile(paths), text, 0o644);
     published = text;
     return view.tasks.some(({ names }) => names !== undefined) ? { viewSec: VIEW_SEC } : undefined;
   }
 
+  /** Without a leader, agents keep the names that they have. */
+  function feed(): void {
+    const { view } = launcher;
+    const state = outlet.isWanted && view.leader !== undefined ? launcher.state : undefined;
+    if (state !== undefined && state === fed) return;
+    fed = state;
+    outlet.set(NAMED_TASKS, state && taskRows(state));
+    outlet.set(NAMED_PROCESSES, state && processRows(state, !isSettled(view, clock.now(), periods)));
+    const used = () => [...declared, ...view.tasks.map(({ names }) => names)].map((names) => ({ names }));
+    outlet.set(APPLICATIONS, state && applicationRows([...used(), ...installed()]));
+  }
+
   function reload(name?: string): void {
+    fed = undefined;
     if (name !== undefined) return;
     const aliases = (file: string): string[] => files.read(`${folder}/${file}`)?.match(/\S+/g) ?? [];
     declared = files.list(folder).map((application) => [application, ...aliases(application)]);

@@ -38,13 +38,5 @@ export interface OnImageRoute {
   readonly kind: "onImage";
 }
 
-/** A default source that this cluster cannot use. The machine prints the reason if all other sources fail too. */
-export interface UnusableRoute {
-  readonly kind: "unusable";
-  readonly url: string;
-  readonly reason: string;
-}
-
 /** A source of an artifact, as machines read it from `artifacts.json`. */
-export type ArtifactRoute =
-  DistributionRoute | AptRoute | DownloadRoute | ImageRoute | OnImageRoute | UnusableRoute;
+export type ArtifactRoute = DistributionRoute | AptRoute | DownloadRoute | ImageRoute | OnImageRoute;

@@ -23,7 +23,6 @@ const KIND_NAMES: Readonly<Record<ArtifactRoute["kind"], string>> = {
   download: "a download",
   image: "an image",
   onImage: "onImage",
-  unusable: "one that cannot be used",
 };
 
 /** Whether a text is an HTTP or HTTPS URL that machines can use unchanged. */

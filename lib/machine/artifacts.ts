@@ -11,7 +11,7 @@ export interface Artifact {
 }
 
 /** Components of machines, by the names used in properties, in settings and on the machines. */
-export type ArtifactName = "mesos" | "mesosDns" | "weaveImages" | "zooKeeper";
+export type ArtifactName = "mesos" | "weaveImages" | "zooKeeper";
 
 const AVENTER_KEY = "BA227EBC312D2E43498A533963F8CEE149ACA59E";
 
@@ -20,19 +20,10 @@ const COPY =
   "https://public.gi.ucsc.edu/cgl/ci/toil/dependencies/ipfs/Qmcd6B5gS42p99BzKjNsWuBJ9X4dEk7JEh7N9Hr6EYMzfn";
 
 /**
- * Mesosphere's last Mesos-DNS. It has no settings `certFile` and `keyFile`, so a Mesos with TLS does not answer it.
- *
- * @see https://github.com/mesosphere/mesos-dns/blob/v0.6.0/records/config.go
- */
-export const MESOSPHERE_DNS_URL =
-  "https://github.com/mesosphere/mesos-dns/releases/download/v0.6.0/mesos-dns-v0.6.0-linux-amd64";
-
-/**
  * Everything that machines download when they are set up, with fixed versions. Only this file has downloads in the library.
  *
  * @see https://github.com/m3scluster/clusterd for Mesos
  * @see https://github.com/AVENTER-UG/weave for Weave
- * @see https://github.com/AVENTER-UG/mesos-dns for Mesos-DNS
  */
 export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
   mesos: {
@@ -46,12 +37,6 @@ export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
         url: `${COPY}/rpm.aventer.biz/Ubuntu/noble/pool/main/a/aventer-mesos/aventer-mesos_1.11.0-0.7.1.ubuntu2404_amd64.deb`,
       },
     ],
-  },
-  mesosDns: {
-    version: "0.9.0",
-    licence: "Apache-2.0",
-    // 0.10.0 comes last: it is packaged as 0.9.4, and always puts answers from the client's own /24 first.
-    routes: [...aventer("mesos-dns", "0.9.0* 0.10.1* 0.9.*"), { kind: "download", url: MESOSPHERE_DNS_URL }],
   },
   weaveImages: {
     version: "3.0.2",

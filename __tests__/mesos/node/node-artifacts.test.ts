@@ -30,49 +30,36 @@ describe("artifactsFile", () => {
     );
   });
 
-  it("leaves out Mesosphere's Mesos-DNS where Mesos speaks TLS, and says why", () => {
-    const kinds = (options: { mirror?: string; tls?: boolean }) =>
-      JSON.parse(artifactsFile(testStack(), {}, options).content).mesosDns.at(-1);
-
-    expect(kinds({ tls: false })).toMatchObject({ kind: "download" });
-    for (const mirror of [undefined, "https://mirror.example/files"]) {
-      expect(kinds({ tls: true, mirror })).toEqual({
-        kind: "unusable",
-        url: expect.stringContaining("/mesosphere/mesos-dns/releases/download/v0.6.0/"),
-        reason: "it cannot speak TLS, which this cluster uses",
-      });
-    }
-  });
-
-  it("holds the given sources in their order, the table's of all else, and none of Docker", () => {
+  it("holds the given sources in their order, and none of Docker or Mesos-DNS", () => {
     const artifacts = rendered({
       mesos: [apt({ ...REPOSITORY, version: "1.11.0-0.9.0" }), apt(REPOSITORY), onImage()],
-      mesosDns: [
-        download("http://files.example/mesos-dns", { sha256: SHA256 }),
-        download("http://files.example/mesos-dns", { allowUnverified: true }),
-        download("https://files.example:8443/a/mesos-dns_0.9.0~1+b%20c.deb", { allowUnverified: false }),
+      zooKeeper: [
+        download("http://files.example/zookeeper", { sha256: SHA256 }),
+        download("http://files.example/zookeeper", { allowUnverified: true }),
+        download("https://files.example:8443/a/zookeeper_0.9.0~1+b%20c.deb", { allowUnverified: false }),
       ],
       weaveImages: [image("registry.example:5000/avhost/weave:3.0.2"), onImage()],
       docker: [distribution("docker-ce")],
+      mesosDns: [onImage()],
     });
 
     const { packageName, ...repository } = REPOSITORY;
-    const { mesos, mesosDns, weaveImages, ...rest } = artifacts;
+    const { mesos, zooKeeper, weaveImages, ...rest } = artifacts;
     expect(mesos).toEqual([
       { kind: "apt", package: packageName, version: "1.11.0-0.9.0", ...repository },
       { kind: "apt", package: packageName, ...repository },
       { kind: "onImage" },
     ]);
-    expect(mesosDns).toEqual([
-      { kind: "download", url: "http://files.example/mesos-dns", sha256: SHA256 },
-      { kind: "download", url: "http://files.example/mesos-dns", allowUnverified: true },
-      { kind: "download", url: "https://files.example:8443/a/mesos-dns_0.9.0~1+b%20c.deb" },
+    expect(zooKeeper).toEqual([
+      { kind: "download", url: "http://files.example/zookeeper", sha256: SHA256 },
+      { kind: "download", url: "http://files.example/zookeeper", allowUnverified: true },
+      { kind: "download", url: "https://files.example:8443/a/zookeeper_0.9.0~1+b%20c.deb" },
     ]);
     expect(weaveImages).toEqual([
       { kind: "image", image: "registry.example:5000/avhost/weave:3.0.2" },
       { kind: "onImage" },
     ]);
-    expect(rest).toEqual({ zooKeeper: ARTIFACTS.zooKeeper.routes });
+    expect(rest).toEqual({});
   });
 
   it("takes a fingerprint as people copy it", () => {
@@ -87,7 +74,7 @@ describe("artifactsFile", () => {
     it.each(["https://mirror.example/files", "https://mirror.example/files/"])(
       "%s has it in every URL",
       (mirror) => {
-        const { mesos, mesosDns, zooKeeper } = rendered(
+        const { mesos, zooKeeper } = rendered(
           { mesos: [apt(REPOSITORY), download("https://files.example:8443/a/b.deb")] },
           mirror,
         );
@@ -99,7 +86,6 @@ describe("artifactsFile", () => {
           ],
           ["https://mirror.example/files/files.example:8443/a/b.deb", undefined],
         ]);
-        expect(mesosDns.at(-1).url).toMatch(/^https:\/\/mirror\.example\/files\/github\.com\/mesosphere/);
         expect(zooKeeper).toEqual([{ kind: "distribution", package: "zookeeper" }]);
       },
     );
@@ -112,11 +98,7 @@ describe("artifactsFile", () => {
       const secure = kinds("https://mirror.example");
 
       expect(secure).toEqual(Object.values(ARTIFACTS).map(({ routes }) => routes.map(({ kind }) => kind)));
-      expect(kinds("http://mirror.example")).toEqual([
-        ["apt", "apt", "apt"],
-        ["apt", "apt", "apt"],
-        ...secure.slice(2),
-      ]);
+      expect(kinds("http://mirror.example")).toEqual([["apt", "apt", "apt"], ...secure.slice(1)]);
     });
 
     it("fails when a download comes to be without any proof", () => {
@@ -158,8 +140,8 @@ describe("artifactsFile", () => {
   it.each<[string, NodeArtifacts, string]>([
     [
       "no source",
-      { mesosDns: [] },
-      "'artifacts.mesosDns' must hold at least one source, got []; leave it out for the default",
+      { zooKeeper: [] },
+      "'artifacts.zooKeeper' must hold at least one source, got []; leave it out for the default",
     ],
     [
       "HTTP without a proof",
@@ -194,18 +176,18 @@ describe("artifactsFile", () => {
     ],
     [
       "a URL that is none",
-      { mesosDns: [download("weave")] },
-      '\'artifacts.mesosDns[0]\' must have a URL like "https://example.com/mesos.deb", got "weave"',
+      { zooKeeper: [download("weave")] },
+      '\'artifacts.zooKeeper[0]\' must have a URL like "https://example.com/mesos.deb", got "weave"',
     ],
     [
       "a URL that a shell would read otherwise",
-      { mesosDns: [download("https://example.com/$(x)")] },
-      '\'artifacts.mesosDns[0]\' must have a URL like "https://example.com/mesos.deb", got "https://example.com/$(x)"',
+      { zooKeeper: [download("https://example.com/$(x)")] },
+      '\'artifacts.zooKeeper[0]\' must have a URL like "https://example.com/mesos.deb", got "https://example.com/$(x)"',
     ],
     [
       "a checksum of another kind",
-      { mesosDns: [download("https://example.com/weave", { sha256: "d41d8cd98f00b204e9800998ecf8427e" })] },
-      "'artifacts.mesosDns[0]' must have a sha256 of 64 hexadecimal digits, got \"d41d8cd98f00b204e9800998ecf8427e\"",
+      { zooKeeper: [download("https://example.com/weave", { sha256: "d41d8cd98f00b204e9800998ecf8427e" })] },
+      "'artifacts.zooKeeper[0]' must have a sha256 of 64 hexadecimal digits, got \"d41d8cd98f00b204e9800998ecf8427e\"",
     ],
     [
       "an image where a program is needed",
@@ -230,17 +212,17 @@ describe("artifactsFile", () => {
     const stack = testStack();
     const url = new TerraformVariable(stack, "url", { type: "string" }).stringValue;
 
-    expect(() => artifactsFile(stack, { mesosDns: [download(url)] })).toThrow(
-      new Error("test: 'artifacts.mesosDns[0]' must be known at synth, got a token; give the string itself"),
+    expect(() => artifactsFile(stack, { zooKeeper: [download(url)] })).toThrow(
+      new Error("test: 'artifacts.zooKeeper[0]' must be known at synth, got a token; give the string itself"),
     );
   });
 });
 
 it("takes the lab's sources in place of the default ones", () => {
-  const mesosDns = [
+  const zooKeeper = [
     { kind: "download", url: "https://artifacts.lab.internal/weave", sha256: "0".repeat(64) },
   ];
-  const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { mesosDns } } });
+  const app = Testing.app({ context: { "cdktf-mesos:labArtifacts": { zooKeeper } } });
 
-  expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), mesosDns });
+  expect(JSON.parse(artifactsFile(app, {}).content)).toEqual({ ...rendered({}), zooKeeper });
 });

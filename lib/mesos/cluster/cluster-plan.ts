@@ -60,7 +60,7 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     ssh: resolveSshAccess(scope, props.ssh, image.sshUser),
     ...placeMasters(scope, network, masterCount),
     weave,
-    artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror, tls: props.tls }),
+    artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
     rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
   };

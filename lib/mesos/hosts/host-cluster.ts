@@ -261,10 +261,7 @@ export class HostCluster extends Construct implements IMesosCluster {
 
   /** The files of each role, of which all hosts share a copy. */
   #createFiles(props: HostClusterProps): NodeFiles {
-    const artifacts = artifactsFile(this, props.artifacts ?? {}, {
-      mirror: props.artifactMirror,
-      tls: props.tls,
-    });
+    const artifacts = artifactsFile(this, props.artifacts ?? {}, { mirror: props.artifactMirror });
     const lists = {
       master: [...nodeFiles("master", "host"), artifacts],
       agent: [...nodeFiles("agent", "host"), artifacts],

@@ -4,7 +4,7 @@ import { ValidationError } from "../../errors";
 import type { ArtifactRoute } from "../../machine/artifact-route";
 import { isAddress, routeProblem, trustProblem } from "../../machine/artifact-rules";
 import type { ArtifactSource } from "../../machine/artifact-source";
-import { type ArtifactName, ARTIFACTS, MESOSPHERE_DNS_URL, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
+import { type ArtifactName, ARTIFACTS, NODE_JS_DOWNLOADS } from "../../machine/artifacts";
 import type { MachineFile } from "../../machine/cloud-config";
 
 /** Sources from which machines install their components. Several sources of one component are tried in order. */
@@ -18,9 +18,9 @@ export interface NodeArtifacts {
    */
   readonly mesos?: ArtifactSource[];
   /**
-   * Mesos-DNS: a package, or the program itself.
+   * Has no effect: agents need no Mesos-DNS. It is accepted so that existing programs keep working.
    *
-   * @default - 0.9.0, or else 0.10.1 or 0.9.x, from the same repositories, then Mesosphere's 0.6.0, but not with `tls`, which 0.6.0 does not support
+   * @default - none
    */
   readonly mesosDns?: ArtifactSource[];
   /**
@@ -57,13 +57,13 @@ const LAB_ROUTES = "cdktf-mesos:labArtifacts";
 /**
  * Checks the sources of all components, and returns the file that lists them for the machines.
  *
- * @param options `mirror` is a prefix for all URLs; `tls` is whether the parts of Mesos use TLS
+ * @param options `mirror` is a prefix for all URLs
  * @throws ValidationError naming the property, the value and the fix
  */
 export function artifactsFile(
   scope: Construct,
   given: NodeArtifacts,
-  { mirror, tls = false }: { readonly mirror?: string; readonly tls?: boolean } = {},
+  { mirror }: { readonly mirror?: string } = {},
 ): MachineFile {
   if (mirror !== undefined) validateMirror(scope, mirror);
   const names = Object.keys(ARTIFACTS) as ArtifactName[];
@@ -75,7 +75,7 @@ export function artifactsFile(
       given[name] === undefined
         ? (inLab[name] ?? defaultRoutes(name, mirror))
         : givenRoutes(scope, name, given[name], mirror);
-    return [name, tls ? all.map(withTls) : all];
+    return [name, all];
   });
   return {
     path: "/etc/cdktf-mesos/artifacts.json",
@@ -96,13 +96,6 @@ function defaultRoutes(name: ArtifactName, mirror: string | undefined): Artifact
   return ARTIFACTS[name].routes
     .map((route) => throughMirror(route, mirror))
     .filter((route) => trustProblem(route) === undefined);
-}
-
-/** Marks Mesosphere's Mesos-DNS as unusable: it does not support TLS, so it would be installed and never get an answer. */
-function withTls(route: ArtifactRoute): ArtifactRoute {
-  const [, path = ""] = MESOSPHERE_DNS_URL.split("//");
-  if (route.kind !== "download" || !route.url.endsWith(path)) return route;
-  return { kind: "unusable", url: route.url, reason: "it cannot speak TLS, which this cluster uses" };
 }
 
 function givenRoutes(

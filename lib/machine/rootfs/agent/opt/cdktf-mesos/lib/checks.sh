@@ -47,6 +47,7 @@ check_password() {
 role_checks() {
   check_password
   status_unit weave weave_detail
+  status_unit mesos-network echo running
   status_unit mesos-dns dns_detail
   status_unit mesos-agent agent_detail
 }

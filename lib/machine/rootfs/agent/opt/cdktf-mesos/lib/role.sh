@@ -6,10 +6,13 @@ ROLE_SETTINGS=(MESOS_RESOURCES)
 ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
 # Debian has it as a package of its own, and not on every image.
 if [[ ! -e /lib/systemd/system/systemd-resolved.service ]]; then ROLE_PACKAGES+=(systemd-resolved); fi
-ROLE_ARTIFACTS=(mesosDns mesos)
+if [[ ! -e /usr/sbin/dnsmasq ]]; then ROLE_PACKAGES+=(dnsmasq-base); fi
+ROLE_NEEDS_NODE=yes
+ROLE_ARTIFACTS=(mesos)
 ROLE_PROGRAMS=(mesos-agent)
-ROLE_UNITS=(weave mesos-reboots mesos-dns mesos-protection mesos-agent mesos-logs mesos-metrics)
+ROLE_UNITS=(weave mesos-reboots mesos-network mesos-dns mesos-agent mesos-logs mesos-metrics)
 ROLE_OTHER_UNIT=mesos-master.service
+# Only agents of earlier releases use the last one, but all get the same secrets.
 ROLE_SECRETS=(WEAVE_PASSWORD MESOS_AGENT_SECRET MESOS_OPERATOR_SECRET MESOS_DNS_SECRET)
 ROLE_OPTIONS=(REGISTRY_AUTH_JSON TLS_AUTHORITY_KEY)
 
@@ -36,9 +39,8 @@ role_join() {
   secret agent-credential.json mesos-agent jq --null-input '{principal: "agent", secret: $ENV.MESOS_AGENT_SECRET}'
   secret http-credentials.json mesos-agent jq --null-input \
     '{credentials: [{principal: "operator", secret: $ENV.MESOS_OPERATOR_SECRET}]}'
-  secret mesos-dns.json mesos-dns mesos_dns
   secret curl '' curl_config
-  secret tls.pem 'mesos-agent mesos-dns' tls_pem
+  secret tls.pem mesos-agent tls_pem
   secret tls.env mesos-agent tls_env
   secret docker.json '' registry_auth
   if [[ -n ${NODE_SPOT:-}${SCALING_GROUP:-} ]]; then systemctl --quiet --no-reload enable mesos-notices; fi
@@ -48,16 +50,4 @@ role_join() {
 # An agent without accounts gets an empty list of them.
 registry_auth() {
   if [[ -n ${REGISTRY_AUTH_JSON:-} ]]; then base64 --decode <<<"$REGISTRY_AUTH_JSON"; else echo '{"auths":{}}'; fi
-}
-
-# ZooKeeper tells it which master leads: the others redirect there, and it loses its password on the way. It must not give up
-# while none leads. Names are those of running tasks only: the address a task itself has, so that one without is noticed.
-mesos_dns() {
-  jq --null-input --arg listener "$NODE_ADDRESS" --arg resolvers "$NODE_RESOLVERS" --arg zk "$MESOS_MASTERS_URL" '{
-    $zk, zkDetectionTimeout: 0, stateTimeoutSeconds: 3, IPSources: ["netinfo"], refreshSeconds: 2, ttl: 5, timeout: 3,
-    domain: "weave.local", $listener, port: 53, resolvers: ($resolvers | split(" ")),
-    httpon: false, SOAMname: "ns1.weave.local", SOARname: "root.ns1.weave.local",
-    mesosAuthentication: "basic", mesosCredentials: {principal: "mesos-dns", secret: $ENV.MESOS_DNS_SECRET}}
-    + if $ENV.TLS_AUTHORITY_KEY then "/run/credentials/mesos-dns.service/tls.pem" as $pem
-      | {mesosHTTPSOn: true, caCertFile: $pem, certFile: $pem, keyFile: $pem} else {} end'
 }

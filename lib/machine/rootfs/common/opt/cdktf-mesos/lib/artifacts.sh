@@ -17,7 +17,7 @@ artifact_try_routes() {
   failures=
   # shellcheck disable=SC2034 # used by download.sh
   while IFS='|' read -r words ROUTE_KIND ROUTE_URL ROUTE_PACKAGE ROUTE_IMAGE ROUTE_VERSION ROUTE_SHA256 ROUTE_UNVERIFIED \
-    ROUTE_KEY_URL ROUTE_KEY ROUTE_REASON; do
+    ROUTE_KEY_URL ROUTE_KEY; do
     if artifact_try "$name"; then
       node_write "$NODE_STATE/artifacts/$name" 0644 echo "$words"
       return
@@ -31,7 +31,7 @@ artifact_try_routes() {
 artifact_routes() {
   jq --raw-output --arg name "$1" '.[$name][] | select(.image // "" | test("weave(exec|db)([:@][^/]*)?$") | not)
     | [([.kind, .url, .package, .image] | map(values) | join(" ")), .kind, .url, .package, .image, .version, .sha256,
-      .allowUnverified, .keyUrl, .keyFingerprint, .reason] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
+      .allowUnverified, .keyUrl, .keyFingerprint] | map(. // "" | tostring) | join("|")' "$NODE_ETC/artifacts.json"
 }
 
 # What the first route of an artifact takes from the distribution: its package, or gpg to trust another repository. It does without
@@ -56,7 +56,6 @@ artifact_try() {
     download) artifact_download "$name" || status=$? ;;
     image) artifact_unpack || status=$? ;;
     onImage) artifact_is_there "$name" || { [[ $name == weaveImages ]] && artifact_unpack; } || status=$? ;;
-    unusable) artifact_reason=$ROUTE_REASON status=1 ;;
   esac
   artifact_reason=${artifact_reason:-${apt_reason:-it is not there}}
   return "$status"
@@ -64,7 +63,6 @@ artifact_try() {
 
 artifact_is_there() {
   case $1 in
-    mesosDns) command -v mesos-dns ;;
     zooKeeper) [[ -x /usr/share/zookeeper/bin/zkServer.sh ]] ;;
     mesos) command -v "${ROLE_PROGRAMS[@]}" ;;
     weaveImages) [[ -x /opt/weave/home/weave/weaver ]] ;;

@@ -31,9 +31,8 @@ artifact_fetch() {
   [[ -z $ROUTE_SHA256 || ${sum%% *} == "$ROUTE_SHA256" ]] \
     || node_die "'artifacts.$name' must be what its sha256 says, got another file from $ROUTE_URL;" \
       "wanted $ROUTE_SHA256, got ${sum%% *}"
-  case $file,$name in
-    *.deb,*) apt_install "$file" ;;
-    *,mesosDns) install -m 0755 "$file" /usr/local/bin/mesos-dns ;;
+  case $file in
+    *.deb) apt_install "$file" ;;
     *) artifact_reason="only a .deb can be installed" && return 1 ;;
   esac
 }

@@ -6,7 +6,7 @@ forget_services() {
   [[ -e /etc/systemd/system/cdktf-mesos.target ]] || return 0
   systemctl kill --signal=SIGKILL mesos-agent.service 2>/dev/null || true
   systemctl disable --quiet --now mesos-launcher.service 2>/dev/null || true
-  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*'
+  systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
   nft list tables 2>/dev/null | sed -n 's/^table inet cdktf_mesos_task_/delete &/p' | nft --file - 2>/dev/null || true
 }
@@ -33,7 +33,7 @@ forget_files() {
   local unit
   for unit in cdktf-mesos.target "${ROLE_UNITS[@]/%/.service}"; do rm -f "/etc/systemd/system/$unit"; done
   rm -rf /etc/systemd/system/mesos-*
-  rm -rf "$NODE_STATE"/{images-have-settings,reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-protection}
+  rm -rf "$NODE_STATE"/{images-have-settings,reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-{aliases,names,network*,protection}}
   rm -f /etc/sysctl.d/60-cdktf-mesos.conf
   rm -f /etc/apt/apt.conf.d/60cdktf-mesos /etc/needrestart/conf.d/cdktf-mesos.conf
   rm -f /etc/ssh/sshd_config.d/10-cdktf-mesos.conf

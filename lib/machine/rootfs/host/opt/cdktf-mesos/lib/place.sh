@@ -5,7 +5,7 @@
 PLACE_PACKAGES=(nftables sudo)
 PLACE_SYSTEM="this host"
 
-# Systemd's resolver asks whomever this host asks, also a router that has only a link-local address, which Mesos-DNS does not take.
+# Systemd's resolver asks whomever this host asks, also a router that has only a link-local address, which configure-node skips.
 PLACE_NAME_SERVER=127.0.0.53
 
 # Memory that the system, Mesos and Weave need on an agent, besides an eighth of all.

@@ -36,15 +36,46 @@ renewal_begin() {
   touch /run/cdktf-mesos-counted
 }
 
+# Removes the units and scripts that only earlier releases have. The rules and name servers of containers stay.
+renewal_retire() {
+  local unit
+  for unit in mesos-{aliases,protection}.service; do
+    [[ -e /etc/systemd/system/$unit ]] || continue
+    systemctl --quiet --no-reload disable --now "$unit"
+    rm "/etc/systemd/system/$unit"
+  done
+  rm -f "$ROOT"/bin/follow-{aliases,protection} "$ROOT"/lib/{aliases,protection}.sh
+  rm -f "$NODE_SECRETS/mesos-dns.json" "$NODE_STATE/artifacts/mesosDns"
+}
+
+# In earlier releases, the containers of an application share their names by a link. Each gets a copy, for mesos-network to follow.
+renewal_adopt_containers() (
+  local folder=/run/cdktf-mesos-aliases own application
+  umask 022
+  for own in "$folder"/containers/*; do
+    [[ -L $own/application && -e $own/own-hosts ]] || continue
+    application=$(readlink "$own/application")
+    mkdir -p "$folder/tasks"
+    echo "${application##*/} $(<"$own/own-hosts")" >"$folder/tasks/${own##*/}"
+    rm "$own/application"
+    cp --recursive "$own/$application" "$own/application"
+  done
+)
+
 # Tasks keep their links and addresses while Weave's router restarts, and outlive their agent.
 renewal_restart() {
   local unit
   [[ -e $RENEWAL ]] || return 0
+  renewal_retire
+  renewal_adopt_containers
   systemctl --quiet --no-reload enable "${ROLE_UNITS[@]}"
   systemctl daemon-reload
   systemctl restart weave.service || node_die "Weave does not start with its new files; see: journalctl -u weave"
   for unit in "${ROLE_UNITS[@]}"; do
-    if [[ $unit != weave ]] && ! renewal_spares "$unit"; then systemctl restart "$unit.service"; fi
+    if [[ $unit == weave ]] || renewal_spares "$unit"; then continue; fi
+    # The old name server answers until the new one has its records.
+    if [[ $unit == mesos-dns ]]; then wait_until 120 test -e /run/cdktf-mesos-names/servers || true; fi
+    systemctl restart "$unit.service"
   done
   # it may want units that are new
   systemctl start --no-block cdktf-mesos.target

@@ -4,8 +4,6 @@
 
 ROLE_SETTINGS=(MASTER_ID)
 ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-modules libsvn1 libunwind8)
-# For the launcher, whose first deploy would otherwise wait for it. A Node that is there stays as it is.
-command -v node >/dev/null || ROLE_EXTRAS=(nodejs)
 ROLE_ARTIFACTS=(zooKeeper mesos)
 ROLE_PROGRAMS=(mesos-master mesos-execute)
 ROLE_UNITS=(weave mesos-reboots zookeeper mesos-master)

@@ -1,0 +1,68 @@
+/** Keeps the files of the name servers as the feed describes them. dnsmasq answers from them, also while this process is down. */
+import { ADDRESSES } from "../../launcher/addresses/table";
+import type { Tables } from "../../launcher/feed/table";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
+import type { StartFollower } from "../follower";
+import type { Machine } from "../machine";
+import { AgentServers } from "./agent-servers";
+import { type Cluster, type Fixed, lacksAgents, withLacking } from "./cluster";
+import { FrameworkHosts } from "./framework-hosts";
+import { NAMES_FOLDER } from "./paths";
+import { TaskServers } from "./task-servers";
+import { pollNames } from "./without-feed";
+import { zoneOf } from "./zone";
+
+export const followNames: StartFollower = (machine, wake) => {
+  const { address, masters } = machine;
+  machine.files.makeFolder(machine.root + NAMES_FOLDER, 0o755);
+  const [agentServers, taskServers] = [new AgentServers(machine), new TaskServers(machine, wake)];
+  const frameworks = new FrameworkHosts(machine, wake);
+  const fixedIn = keepFixed(machine);
+  /** The cluster that the files describe, and all from which they were last made without a failure. */
+  let written: Cluster | undefined;
+  let applied: readonly unknown[] = [];
+
+  async function apply(tables: Tables): Promise<void> {
+    const [tasks, processes] = [tables.get(NAMED_TASKS), tables.get(NAMED_PROCESSES)];
+    const [applications, fixed, { resolved }] = [tables.get(APPLICATIONS), fixedIn(tables), frameworks];
+    if (tasks === undefined || processes === undefined) return;
+    const inputs = [tasks, processes, applications, fixed, resolved];
+    const cluster = withLacking({ tasks, processes }, written);
+    // The files of an earlier process have the tasks that a new leader does not know yet.
+    const knowsLess = written === undefined && lacksAgents(cluster) && agentServers.haveRecords;
+    const isDue = !knowsLess && inputs.some((input, index) => input !== applied[index]);
+    if (isDue) [written, applied] = [cluster, []];
+    if (applications !== undefined) {
+      const containers = isDue ? taskServers.containers() : taskServers.waiting();
+      taskServers.write(containers, [...cluster.tasks.values()], applications, fixed);
+    }
+    try {
+      await taskServers.signal();
+    } finally {
+      if (isDue) {
+        frameworks.follow(cluster.processes.values());
+        await agentServers.load(zoneOf(cluster, fixed, { address, masters, resolved }));
+        applied = inputs;
+      }
+    }
+  }
+
+  return { apply, withoutFeed: pollNames(machine, taskServers) };
+};
+
+/** Returns a function that gets the fixed addresses, as the same object until they change. Their file serves while the table is missing. */
+function keepFixed({ files, root }: Machine): (tables: Tables) => Fixed {
+  const file = `${root}${NAMES_FOLDER}/fixed`;
+  const lines = files.read(file)?.match(/.+/g) ?? [];
+  let fixed: Fixed = new Map(lines.map((line) => line.split(" ") as [string, string]));
+  return (tables) => {
+    const rows = tables.get(ADDRESSES);
+    if (rows === undefined) return fixed;
+    const now = [...rows].map(([service, { address }]) => [service, address] as const);
+    if (now.length === fixed.size && now.every(([service, address]) => fixed.get(service) === address))
+      return fixed;
+    files.write(file, now.map((words) => `${words.join(" ")}\n`).join(""), 0o644);
+    fixed = new Map(now);
+    return fixed;
+  };
+}

@@ -1,0 +1,87 @@
+/** Gets the tables of names from the leader's state, and from the file that a launcher of an earlier release publishes. */
+import type { Rows, Table, Tables } from "../../launcher/feed/table";
+import { DEFAULT_PERIODS } from "../../launcher/model/periods";
+import { isSettled, viewOf } from "../../launcher/model/view";
+import { declaredIn, NAMES_ASSET } from "../../launcher/names/name-table";
+import { applicationRows, processRows, taskRows } from "../../launcher/names/rows";
+import { APPLICATIONS, NAMED_PROCESSES, NAMED_TASKS } from "../../launcher/names/tables";
+import type { Machine } from "../machine";
+
+/** Limits of the pause between two requests. */
+const LEAST_SEC = 2;
+const MOST_SEC = 120;
+
+/** How many tasks and agents the leader has to list in a second, for all agents together. */
+const ROWS_PER_SEC = 5000;
+
+export function pauseSec(tables: Tables): number {
+  const [agents = 0, tasks = 0] = [tables.get(NAMED_PROCESSES)?.size, tables.get(NAMED_TASKS)?.size];
+  return Math.min(Math.max((agents * (agents + tasks)) / ROWS_PER_SEC, LEAST_SEC), MOST_SEC);
+}
+
+/** The containers that need aliases. */
+interface Users {
+  containers(): readonly string[];
+  waiting(): readonly string[];
+}
+
+export function pollNames(machine: Machine, users: Users): (tables: Tables) => Promise<Tables> {
+  const { clock, address } = machine;
+  let [stateAt, aliasesAt] = [-Infinity, -Infinity];
+  let known: unknown;
+
+  return async (given) => {
+    let tables = given;
+    const [now, pause] = [clock.elapsed(), pauseSec(tables)];
+    // These come from a feed that has just ended, for all agents at once. Each waits for another part of the pause.
+    if (tables.get(NAMED_TASKS) !== known)
+      stateAt = aliasesAt = now - (pause * Number(/\d*$/.exec(address))) / 256;
+    if (now - stateAt >= pause) {
+      stateAt = now;
+      tables = await withState(machine, tables);
+    }
+    if (users.containers().length > 0 && now - aliasesAt >= (users.waiting().length > 0 ? 0 : pause)) {
+      aliasesAt = now;
+      tables = await withAliases(machine, tables);
+    }
+    known = tables.get(NAMED_TASKS);
+    return tables;
+  };
+}
+
+async function withState({ mesos, clock }: Machine, tables: Tables): Promise<Tables> {
+  const state = await mesos.state();
+  if (state?.leader === undefined) return tables;
+  const lacksAgents = !isSettled(viewOf({ ...state, frameworks: [] }, 0), clock.now(), DEFAULT_PERIODS);
+  return withRows(
+    withRows(tables, NAMED_TASKS, taskRows(state)),
+    NAMED_PROCESSES,
+    processRows(state, lacksAgents),
+  );
+}
+
+async function withAliases({ mesos, masters }: Machine, tables: Tables): Promise<Tables> {
+  const port = tables.get(NAMED_PROCESSES)?.get("leader")?.port ?? 5050;
+  const declared = declaredIn(
+    await Promise.all(masters.map((master) => mesos.read(`${master}:${port}`, `/assets/${NAMES_ASSET}`))),
+  );
+  if (declared === undefined) return tables;
+  // Only a feed knows the aliases of a service that has no replica.
+  const installed = [...(tables.get(APPLICATIONS) ?? [])].flatMap(([application, { services }]) =>
+    services.map(([service, ...aliases]) => ({ service, names: [application, ...aliases] })),
+  );
+  return withRows(
+    tables,
+    APPLICATIONS,
+    applicationRows([...declared.map((names) => ({ names })), ...installed]),
+  );
+}
+
+/** Keeps the same object if no row has changed. */
+function withRows<Row>(tables: Tables, table: Table<Row>, rows: Rows<Row>): Tables {
+  const before = tables.get(table);
+  const isSame =
+    before?.size === rows.size &&
+    [...rows].every(([key, row]) => JSON.stringify(row) === JSON.stringify(before.get(key)));
+  return isSame ? tables : tables.with(table, rows);
+}
