@@ -51,10 +51,8 @@ function machine(): Machine {
   const run: Machine["processes"]["run"] = async (program, [verb, unit = ""]) => {
     if (verb === "restart")
       return real.processes.run("bash", [sandbox.path("serve"), unit.replace(/.*@|\.service/g, "")]);
-    sandbox.write(
-      `${NAMES_FOLDER}/servers`,
-      sandbox.read(`${NAMES_FOLDER}/servers`).replace(/\.\d$/gm, `$&#${port}`),
-    );
+    const file = `${NAMES_FOLDER}/servers`;
+    if (verb === "kill") sandbox.write(file, sandbox.read(file).replace(/\.\d$/gm, `$&#${port}`));
     servers.get(program === "flock" ? TASK : AGENT)?.kill("SIGHUP");
     return { code: 0, stdout: "", stderr: "" };
   };

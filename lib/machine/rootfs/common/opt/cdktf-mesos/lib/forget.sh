@@ -9,6 +9,8 @@ forget_services() {
   systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
   nft list tables 2>/dev/null | sed -n 's/^table inet cdktf_mesos_task_/delete &/p' | nft --file - 2>/dev/null || true
+  nft delete table ip cdktf_mesos_addresses 2>/dev/null || true
+  ip route delete 240.0.0.0/5 dev weave 2>/dev/null || true
 }
 
 # Unmounts file systems of containers, the innermost first.
@@ -33,7 +35,7 @@ forget_files() {
   local unit
   for unit in cdktf-mesos.target "${ROLE_UNITS[@]/%/.service}"; do rm -f "/etc/systemd/system/$unit"; done
   rm -rf /etc/systemd/system/mesos-*
-  rm -rf "$NODE_STATE"/{images-have-settings,reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-{aliases,names,network*,protection}}
+  rm -rf "$NODE_STATE"/{images-have-settings,reboots,steps,verdict.json} /run/{mesos-reboots,cdktf-mesos-{aliases,names,protection}}
   rm -f /etc/sysctl.d/60-cdktf-mesos.conf
   rm -f /etc/apt/apt.conf.d/60cdktf-mesos /etc/needrestart/conf.d/cdktf-mesos.conf
   rm -f /etc/ssh/sshd_config.d/10-cdktf-mesos.conf
