@@ -17,6 +17,7 @@ const PROGRAMS = {
 };
 /** The files of the library that the programs may import. */
 const SHARED = [
+  "task-definitions/address-format",
   "task-definitions/definition-format",
   "task-definitions/policy-advice",
   "task-definitions/policy-format",
