@@ -4,7 +4,7 @@ import type { Tables } from "../../launcher/feed/table";
 import { MEMBERS } from "../../launcher/protection/tables";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
-import { containersOf, hasOwnNetwork, runIn } from "../network/containers";
+import { containersOf, hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
 import { END_SOCKETS, endsReplicas, LIST_FLOWS, staleFlows } from "./flows";
 import { addRoute, removeRoute } from "./route";
@@ -105,7 +105,7 @@ class Addresses implements Follower {
   ): Promise<string | undefined> {
     if (commands === "") return undefined;
     const text = commands ?? allRules(services, network === undefined ? "agent" : "container");
-    const { code, stderr } = await runIn(this.machine, network, ["nft", "--file", "-"], text);
+    const { code, stderr } = await runIn(this.machine, network, LOAD_RULES, text);
     if (code === 0) return undefined;
     return commands === undefined ? stderr.trim().slice(0, 300) : this.loadInto(network, services);
   }
@@ -125,7 +125,7 @@ class Addresses implements Follower {
   private async remove(): Promise<void> {
     if (!(this.isUsed ??= await this.hasOwnTable())) return;
     await removeRoute(this.machine);
-    await inBatches(this.networks(), (one) => runIn(this.machine, one, ["nft", "--file", "-"], NO_RULES));
+    await inBatches(this.networks(), (one) => runIn(this.machine, one, LOAD_RULES, NO_RULES));
     this.loaded.clear();
     this.isUsed = false;
   }

@@ -18,7 +18,6 @@ const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
 /** The share of `STABLE_SEC` after which a task without a health check gets connections: it must serve before its predecessor is ended. */
 const STEADY_SHARE = 0.9;
 
-/** It must take its step before the part that ends tasks, which asks which ones serve. */
 export function addressesPart(launcher: Launcher, outlet: Outlet): Part {
   return new Publisher(launcher, outlet);
 }
