@@ -6,6 +6,7 @@ import { join } from "node:path";
 
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind, namespaceHoldersOf } from "../../tools/simulation/aws/account/leftovers";
+import { within } from "../../tools/simulation/lab/within";
 import {
   type RehearsedProject,
   startRehearsedProject,
@@ -121,6 +122,23 @@ describe("the shop of a rehearsal", () => {
     expect(requestsOf(load)).toBeGreaterThanOrEqual(WHOLE_VISIT);
     expect(load.stderr).toMatch(/^\d+ s: \d+ answers, 0 failed$/m);
     expectInDocs(SHOP_PAGE, "load", LOAD_TEST, load.stderr + load.stdout);
+  });
+
+  it("has fixed addresses, drops a connection without a link, and names it", async () => {
+    const curl = ["curl", "--silent", "--connect-timeout", "3", "--output", "/dev/null"];
+    const askPayment = (from: string) =>
+      sockShop("exec", from, "--", ...curl, "--write-out", "%{http_code} %{remote_ip}", "payment/health");
+    const refusal = "carts tried payment:80, which it does not link to";
+
+    expect(await askPayment("orders")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^200 24\d\./),
+    });
+    // the exit code of a time limit
+    expect(await askPayment("carts")).toMatchObject({ code: 28 });
+
+    await within(90, "the refusal", async () => expect((await sockShop("events")).stdout).toContain(refusal));
+    expect((await sockShop("status")).stdout.match(/\S+ tried [^;]*/g)).toEqual([refusal]);
   });
 
   it("is unhealthy without catalogue-db, and shows the cause", async () => {

@@ -97,7 +97,7 @@ export class TaskPolicies {
     };
   }
 
-  /** A rehearsal enforces nothing, so only this warning shows a forgotten link before a real deploy. */
+  /** A rehearsal shows a forgotten link only if the task tries that connection. */
   private warn(): void {
     if (this.lastStep === undefined) return;
     const holders = new Map<string, PolicyHolder>();

@@ -51,10 +51,14 @@ export async function rehearseGuide(guide: Guide, options: RehearseGuideOptions)
   );
   const { sshPort } = project.account;
   const holders = new Set<string>();
+  const advice = new Set<string>();
   let report: GuideReport;
   let inAccount: readonly string[] = [];
   try {
-    const onStepEnd = () => namespaceHoldersOf(directory).forEach((holder) => holders.add(holder));
+    const onStepEnd = () => {
+      for (const holder of namespaceHoldersOf(directory)) holders.add(holder);
+      for (const line of project.account.advice()) advice.add(line);
+    };
     report = await play(guide, project, { ...options, onStepEnd });
   } finally {
     inAccount = project.provider.cloud.objects().map(({ id }) => `in the account: ${id}`);
@@ -66,7 +70,7 @@ export async function rehearseGuide(guide: Guide, options: RehearseGuideOptions)
     left.length === 0
       ? ["nothing is left in the account or on this host"]
       : left.map((one) => `left: ${one}`);
-  for (const line of lines) options.write(`guide: ${line}\n`);
+  for (const line of [...advice, ...lines]) options.write(`guide: ${line}\n`);
   return { ...report, left, exitCode: left.length > 0 ? 2 : report.exitCode };
 }
 

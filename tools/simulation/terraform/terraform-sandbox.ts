@@ -162,6 +162,8 @@ export class TerraformSandbox {
     const foreign = keepStatesIn(this.options.project, stacks);
     const names = [...new Set([path.basename(folder), ...this.together])].filter((name) => stacks.has(name));
     const problems: string[] = [];
+    // before any host boots, because real images need the tasks' network
+    await this.options.prepareImages?.([...stacks.values()]);
     // first, because other stacks may launch tasks on these hosts
     for (const name of names) problems.push(...(await this.addHosts(name, { stacks, variables })));
     if (problems.length > 0) return errorLines(problems);
@@ -170,7 +172,6 @@ export class TerraformSandbox {
       problems.push(...(await this.prepareStack(name, folder, { stacks, variables })));
     }
     if (problems.length > 0) return errorLines(problems);
-    await this.options.prepareImages?.([...stacks.values()]);
     writeStacksAround(folder, stacks);
     this.done.set(folder, state());
     return "";

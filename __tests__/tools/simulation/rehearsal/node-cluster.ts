@@ -80,6 +80,7 @@ export class NodeCluster {
       MESOS_QUORUM: String(Math.floor(this.masters.length / 2) + 1),
       MESOS_RESOURCES: this.options.resources,
       NODE_ROLE: role,
+      WEAVE_RANGE: "10.32.0.0/12",
     });
     const { directory } = this.folder;
     const mode = this.mode as NamespaceMode;

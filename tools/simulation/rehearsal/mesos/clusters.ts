@@ -56,7 +56,9 @@ export class Clusters {
 
   /** Lines about what the tasks' networks do not enforce. */
   public get advice(): string[] {
-    return [...new Set([...this.clusters.values()].flatMap(({ network }) => network?.advice ?? []))];
+    return [
+      ...new Set([...this.clusters.values(), ...this.alone].flatMap(({ network }) => network?.advice ?? [])),
+    ];
   }
 
   /**

@@ -36,7 +36,7 @@ export interface NetworkMember {
 
 /** One agent's part of the tasks' network. It does the work of the CNI plugins and of the name servers. */
 export class AgentNetwork {
-  /** The names of the protected tasks that have run on the agent's own network, where no rule knows their packets. */
+  /** The names of protected tasks whose packets no rule knows: they are on the agent's own network, or it lacks the program. */
   public readonly unprotected = new Set<string>();
   /** The containers in applications, by their addresses. */
   private readonly named = new Map<string, NetworkMember>();
@@ -85,10 +85,12 @@ export class AgentNetwork {
 
   /** Waits until a container has its rules. Returns why its task must not start, if so. */
   public async awaitRules({ container, task }: NetworkMember): Promise<string | undefined> {
-    if (!this.filters.work || !runsAgentProgram(this.machine)) return undefined;
-    const isProtected = PROTECTED_VARIABLE in taskEnvironment(task);
-    if (isProtected && networksOf(task).length === 0) this.unprotected.add(task.name);
-    return awaitRules(this.machine, container, isProtected);
+    const [isProtected, hasProgram] = [
+      PROTECTED_VARIABLE in taskEnvironment(task),
+      runsAgentProgram(this.machine),
+    ];
+    if (isProtected && (!hasProgram || networksOf(task).length === 0)) this.unprotected.add(task.name);
+    return hasProgram && this.filters.work ? awaitRules(this.machine, container, isProtected) : undefined;
   }
 
   /** Removes all that `add` has made. */

@@ -5,7 +5,7 @@ import type { Answer } from "dns-packet";
 import { orIfGone } from "../../aws/account/process-family";
 import { decode, encode, NXDOMAIN } from "../../mesos/dns/dns-server";
 
-/** Time to live of the names of an agent and of an application, in seconds: `--local-ttl` in their units. */
+/** Time to live of the names of an agent and of an application, in seconds: `--local-ttl` of the real ones. */
 export const TTL_SEC = { agent: 5, application: 2 };
 
 /** One dnsmasq. */

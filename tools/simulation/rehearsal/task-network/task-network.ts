@@ -15,6 +15,9 @@ export const NETWORK_PORTS = [DNS_PORT, WEAVE_PORT];
 
 const WEAVE_DEFAULT_RANGE = parseCidr("10.32.0.0/12") as Cidr;
 
+const UNPROTECTED =
+  "A rehearsal does not protect tasks with hostPorts, or on agents of an existing cluster or an earlier release";
+
 /** Options for the network of a cluster's tasks. */
 export interface NetworkOptions {
   readonly switch: Promise<Switch>;
@@ -63,9 +66,7 @@ export class TaskNetwork {
     const open = [...new Set(agents.flatMap(({ unprotected }) => [...unprotected]))].sort().join(", ");
     return [
       ...agents.flatMap(({ advice }) => advice ?? []),
-      ...(open === ""
-        ? []
-        : [`A rehearsal does not check the connections of tasks with hostPorts: ${open}.`]),
+      ...(open === "" ? [] : [`${UNPROTECTED}: ${open}.`]),
     ];
   }
 

@@ -1,0 +1,148 @@
+import { nodeArchive } from "../../../../../lib/mesos/node/node-files";
+import { NODE_SECRETS } from "../../../../../lib/mesos/node/node-secrets";
+import { modesFor } from "../../../../../tools/simulation/aws/account/namespace";
+import { within } from "../../../../../tools/simulation/lab/within";
+import { runningAnywhere } from "../../../../../tools/simulation/mesos/cluster-state";
+import { NodeCluster, type NodeClusterOptions } from "../node-cluster";
+import { installLauncher, LAUNCHER } from "../shipped-launcher";
+
+const UPLOADS = "/root";
+const DB = "db.mesos-executeinstance.weave.local";
+const LINKS = ["tcp", "udp"].map((protocol) => ({ to: "db", protocol, port: 80 }));
+
+/** Prints the answer to a datagram. */
+const ASK_BY_UDP = `bash -c 'exec 3<>/dev/udp/${DB}/80; echo >&3; read -r -t 2 -N 1 first <&3; echo $first'`;
+
+/** Each of the services `web` and `db` fills an agent, and `web` links to port 80 of `db`. As for a user without root or subordinate ids. */
+function protectedServices(options: Partial<NodeClusterOptions>) {
+  const resources = "cpus:1;mem:1024;level-1:1;level-2:1;level-3:1";
+  const mode = modesFor(1000).at(-1);
+  const nodes = new NodeCluster({ masters: 1, agents: 2, resources, connected: true, mode, ...options });
+  const [master = ""] = nodes.masters;
+
+  async function join(address: string): Promise<void> {
+    const role = address === master ? "master" : "agent";
+    const secrets = NODE_SECRETS.filter(({ roles }) => roles.includes(role));
+    nodes.write(address, `${UPLOADS}/files`, nodeArchive(role));
+    nodes.write(
+      address,
+      `${UPLOADS}/secrets`,
+      secrets.map(({ name }) => `${name}="${"0".repeat(64)}"\n`).join(""),
+    );
+    await nodes.mustRun(
+      address,
+      `cd /opt/cdktf-mesos/bin; ./receive-files ${UPLOADS}/files && ./join-node ${UPLOADS}/secrets`,
+    );
+  }
+
+  async function install(name: string, links: readonly object[]): Promise<void> {
+    const amendment = { address: {}, policy: { mode: "enforce", links } };
+    nodes.write(master, `${UPLOADS}/amendment`, `${name} ${JSON.stringify(amendment)}\n`);
+    nodes.write(master, `${UPLOADS}/${name}-1.json`, JSON.stringify(definitionOf(name)));
+    await nodes.mustRun(
+      master,
+      `${LAUNCHER}/bin/amend-services ${UPLOADS}/amendment && ${LAUNCHER}/bin/install-service ${name} ${UPLOADS}/${name}-1.json 20260101000000`,
+    );
+  }
+
+  function replicaOf(name: string) {
+    const task = runningAnywhere(nodes.state).find(({ info }) => info.name === name);
+    if (task === undefined) throw new Error(`${name} does not run`);
+    return {
+      ...task,
+      agent: task.machine.replace("i-", ""),
+      address: task.statuses.at(-1)?.container?.address,
+    };
+  }
+
+  /** The output of a command in the network of `web`. */
+  async function asWeb(command: string): Promise<string> {
+    const { agent, container } = replicaOf("web");
+    const enter = `nsenter --net=/var/lib/mesos/agent/isolators/network/cni/${container}/ns`;
+    return (await nodes.bash(agent, `${enter} ${command}`)).stdout.trim();
+  }
+
+  const ask = (target: string) =>
+    asWeb(`curl --silent --connect-timeout 2 --write-out %{exitcode} ${target}`);
+  const untilDbAnswers = (target: string) =>
+    within(60, "db", async () => expect(await ask(target)).toContain("This is the task db-1"));
+
+  async function resolve(
+    name: string,
+    server = replicaOf("web").agent,
+  ): Promise<{ address: string; ttl: number }[]> {
+    const script = `dns.setServers(["${server}"]); dns.resolve4("${name}", { ttl: true }, (_, all) => console.log(JSON.stringify(all ?? [])))`;
+    return JSON.parse(await asWeb(`node -e '${script}'`));
+  }
+
+  beforeAll(async () => {
+    await nodes.boot();
+    await Promise.all(nodes.running.map(join));
+    await installLauncher(nodes, master);
+    await install("db", []);
+    await install("web", LINKS);
+    await untilDbAnswers(DB);
+  });
+  afterAll(() => nodes.close());
+  return { nodes, master, replicaOf, asWeb, ask, untilDbAnswers, resolve };
+}
+
+function definitionOf(name: string): object {
+  const labels = { labels: [{ key: "cdktf-mesos:names", value: `blog ${name}-alias` }] };
+  return {
+    ...{ name, task_id: { value: `${name}-1` }, agent_id: { value: "" }, command: { shell: false } },
+    resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 0.6 } }],
+    container: {
+      type: "MESOS",
+      mesos: { image: { type: "DOCKER", docker: { name: `example/${name}:1` } } },
+      network_infos: [{ name: "weave-aliases", labels }],
+    },
+    discovery: { visibility: "CLUSTER", name, ports: { ports: [{ number: 80 }, { number: 81 }] } },
+  };
+}
+
+describe("the tasks' network of a rehearsal", () => {
+  const { nodes, master, replicaOf, asWeb, ask, untilDbAnswers, resolve } = protectedServices({});
+
+  it("carries the declared connections between agents, and drops others", async () => {
+    expect(await asWeb(ASK_BY_UDP)).toBe("T");
+    // the exit code of a time limit
+    expect(await Promise.all([`${DB}:81`, `${master}:5050`].map(ask))).toEqual(["28", "28"]);
+    expect(await nodes.mustRun(replicaOf("web").agent, `curl --silent --max-time 9 ${DB}:81`)).toContain(
+      "db-1",
+    );
+    expect(nodes.cluster.network?.advice).toEqual([]);
+  });
+
+  it("has the names of the agent and of the application, each with its time to live", async () => {
+    const address = expect.stringMatching(/^24\d\./);
+
+    expect(await resolve(DB)).toEqual([{ address, ttl: 5 }]);
+    expect(await resolve("db-alias", "127.0.0.11")).toEqual([{ address, ttl: 2 }]);
+    expect(await resolve("tasks.db")).toEqual([{ address: replicaOf("db").address, ttl: 5 }]);
+  });
+
+  it("keeps the address of a service when its agent and the master lose their power", async () => {
+    const [[fixed], before] = [await resolve(DB), replicaOf("db")];
+
+    for (const machine of [before.agent, master]) {
+      await nodes.cutPower(machine);
+      await nodes.powerOn(machine);
+    }
+
+    await untilDbAnswers(fixed?.address ?? "");
+    expect(replicaOf("db").address).not.toBe(before.address);
+  });
+});
+
+describe("the same on a computer without nftables", () => {
+  const { nodes, replicaOf, ask, resolve } = protectedServices({ filterFolders: [] });
+
+  it("leads names to replicas, drops nothing, and says so", async () => {
+    expect(await resolve("db-alias", "127.0.0.11")).toEqual([{ address: replicaOf("db").address, ttl: 2 }]);
+    expect(await ask(`${DB}:81`)).toContain("db-1");
+    expect(nodes.cluster.network?.advice).toContainEqual(
+      expect.stringMatching(/^Protection is not enforced.* install nftables\.$/),
+    );
+  });
+});
