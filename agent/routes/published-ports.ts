@@ -23,7 +23,9 @@ export class PublishedPorts {
     if (text === this.loaded && !this.isCheckDue) return;
     if (text !== this.loaded || !(await this.hasRules())) {
       this.loaded = undefined;
-      await outputOf(this.router, "nft --file -", portRules(ports));
+      // Node makes standard input a socket, which nft may refuse to read.
+      files.write(`${paths.ports}.nft`, portRules(ports));
+      await outputOf(this.router, `nft --file ${paths.ports}.nft`);
       files.write(paths.ports, `${text}\n`);
       await this.forgetFlows(ports);
       this.loaded = text;

@@ -25,9 +25,9 @@ export function openRouter(machine: Machine): Router {
 }
 
 /** The output of a command that must succeed. Its words have no spaces. */
-export async function outputOf({ processes }: Machine, command: string, input?: string): Promise<string> {
+export async function outputOf({ processes }: Machine, command: string): Promise<string> {
   const [program = "", ...args] = command.split(" ");
-  const { code, stdout, stderr } = await processes.run(program, args, { input });
+  const { code, stdout, stderr } = await processes.run(program, args);
   if (code !== 0) throw new Error(`'${command}' exits with ${code}: ${stderr.split("\n", 1)[0]}`);
   return stdout;
 }
