@@ -121,7 +121,7 @@ const launcherImports = (...patterns) => ({
       patterns: [
         {
           regex:
-            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:(?:address|definition)-format|policy-(?:advice|format))|node/ports)$)|tools/|development/)",
+            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:(?:address|definition)-format|task-domain|policy-(?:advice|format))|node/ports)$)|tools/|development/)",
           message: "the launcher shares only formats, advice and ports with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },

@@ -21,6 +21,7 @@ const SHARED = [
   "task-definitions/definition-format",
   "task-definitions/policy-advice",
   "task-definitions/policy-format",
+  "task-definitions/task-domain",
   "node/ports",
 ].map((file) => `lib/mesos/${file}.ts`);
 const SOURCES = ["launcher", "agent", SCRIPTS, ...SHARED, "tsconfig.json"];
