@@ -19,8 +19,6 @@ ROLE_OPTIONS=(REGISTRY_AUTH_JSON TLS_AUTHORITY_KEY)
 # The agent wants these directories when it starts, before Weave has filled them.
 role_configure() {
   install -d /opt/cni/bin
-  # Units without privileges run scripts from these, whatever the umask of the upload was.
-  install -d /opt/cdktf-mesos/{,bin,lib}
   # a machine that is a container itself cannot change it
   sysctl --quiet --load=/etc/sysctl.d/60-cdktf-mesos.conf 2>/dev/null || true
   node_write "$NODE_ETC/cni/weave.conf" 0644 cni_network

@@ -8,9 +8,7 @@ forget_services() {
   systemctl disable --quiet --now mesos-launcher.service 2>/dev/null || true
   systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
-  nft list tables 2>/dev/null | sed -n 's/^table inet cdktf_mesos_task_/delete &/p' | nft --file - 2>/dev/null || true
-  nft delete table ip cdktf_mesos_addresses 2>/dev/null || true
-  ip route delete 240.0.0.0/5 dev weave 2>/dev/null || true
+  nft list tables 2>/dev/null | sed -En 's/^table \w+ cdktf_mesos_(task_|addresses)/delete &/p' | nft --file - 2>/dev/null || true
 }
 
 # Unmounts file systems of containers, the innermost first.

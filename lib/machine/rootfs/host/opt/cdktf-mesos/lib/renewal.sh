@@ -49,9 +49,8 @@ renewal_retire() {
 }
 
 # In earlier releases, the containers of an application share their names by a link. Each gets a copy, for mesos-network to follow.
-renewal_adopt_containers() (
+renewal_adopt_containers() {
   local folder=/run/cdktf-mesos-aliases own application
-  umask 022
   for own in "$folder"/containers/*; do
     [[ -L $own/application && -e $own/own-hosts ]] || continue
     application=$(readlink "$own/application")
@@ -60,7 +59,7 @@ renewal_adopt_containers() (
     rm "$own/application"
     cp --recursive "$own/$application" "$own/application"
   done
-)
+}
 
 # Tasks keep their links and addresses while Weave's router restarts, and outlive their agent.
 renewal_restart() {
