@@ -45,7 +45,7 @@ describe("forget-identity", () => {
 
   beforeEach(() => {
     sandbox = new NodeSandbox("master");
-    sandbox.command("cloud-init", "");
+    for (const command of ["cloud-init", "nft"]) sandbox.command(command, "");
     sandbox.write("etc/machine-id", "0123");
     for (const file of [...INSTALLED, ...OF_THIS_NODE]) sandbox.write(file, "x");
   });

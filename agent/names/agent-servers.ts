@@ -53,6 +53,7 @@ export class AgentServers {
 }
 
 function serversFile({ hosts }: Zone, servers: readonly string[]): string {
-  const short = [...hosts.keys()].filter((name) => !name.endsWith(`.${DOMAIN}`));
+  // dnsmasq reloads the list in linear time only if its order stays.
+  const short = [...hosts.keys()].filter((name) => !name.endsWith(`.${DOMAIN}`)).sort();
   return servers.map((server) => `server=/${DOMAIN}/${server}\n`).join("") + serverLines(short, servers);
 }

@@ -4,7 +4,8 @@ import { RefusedMachine } from "../../drills/refusals/refused-machine";
 import { measureInLab } from "./measure-in-lab";
 
 /** Packages of Debian that all nodes install. Masters also need ZooKeeper. */
-const PACKAGES = "dnsmasq-base nftables jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
+const PACKAGES =
+  "dnsmasq-base nftables conntrack nodejs jq libapr1 libsasl2-modules libsvn1 libunwind8 iptables gpg";
 
 /**
  * Boots as many plain machines as a cluster has, which do nothing but install the same packages of Debian with one command.

@@ -52,13 +52,7 @@ export const ACCESS_EVENTS: readonly AccessEvent[] = [
         await setAddresses(agent.machine, [agent.address], "192.168.1.1");
         office.declare({ agents: [{ name: agent.host, host: agent.address, ...agent.login }] });
         await office.cdktf("deploy");
-        await mustSucceed(
-          agent.machine,
-          "grep",
-          "-qF",
-          '"192.168.1.1"',
-          "/etc/cdktf-mesos/secrets/mesos-dns.json",
-        );
+        await mustSucceed(agent.machine, "grep", "-qF", "192.168.1.1", "/etc/cdktf-mesos/facts.env");
       }),
   },
   {

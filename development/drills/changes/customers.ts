@@ -14,7 +14,7 @@ export interface Visited {
 /** Pause between two requests, in milliseconds. */
 const PAUSE_MS = 250;
 
-/** How old the known addresses of the replicas may be, in milliseconds. Mesos-DNS lets clients keep them for 5 s. */
+/** How old the known addresses of the replicas may be, in milliseconds. DNS lets clients keep them for 5 s. */
 const FRESH_MS = 2000;
 
 /**
@@ -86,7 +86,7 @@ class Customers {
     }
   }
 
-  /** Asks for the addresses of the replicas as Mesos-DNS does. Without an answer, the old ones stay in use. */
+  /** Gets the addresses of the replicas that DNS would list. Without an answer, the old ones stay in use. */
   private async refresh(): Promise<void> {
     if (Date.now() - this.askedAt < FRESH_MS) return;
     this.askedAt = Date.now();

@@ -8,7 +8,6 @@ readonly SECRETS=/etc/cdktf-mesos/secrets
 account() {
   case $1 in
     agent) jq --raw-output '"agent:" + .secret' "$SECRETS/agent-credential.json" ;;
-    mesos-dns) jq --raw-output '.mesosCredentials | .principal + ":" + .secret' "$SECRETS/mesos-dns.json" ;;
     operator) sed -n 's/^user = "\(.*\)"$/\1/p' "$SECRETS/curl" ;;
   esac
 }

@@ -7,7 +7,7 @@ import { bash, type LabCluster } from "../lab-cluster";
 const SCRIPT = readFileSync(path.join(__dirname, "access-rules.sh"), "utf8");
 
 /** Accounts whose passwords are on an agent. */
-const ACCOUNTS = ["agent", "mesos-dns", "operator"];
+const ACCOUNTS = ["agent", "operator"];
 
 /**
  * Checks that an intruder on an agent can change nothing, neither with the agent's passwords nor without one.

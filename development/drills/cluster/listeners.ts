@@ -15,7 +15,7 @@ interface Listener {
 const OWN: Readonly<Record<string, readonly Role[]>> = {
   // from adminCidrs, or the bastion
   [`tcp/${SSH_PORT}`]: ["masters", "agents"],
-  // Mesos-DNS, for the agent's own tasks
+  // DNS, for the agent's own tasks
   "tcp/53": ["agents"],
   "udp/53": ["agents"],
   // metrics, for the agent's own tasks

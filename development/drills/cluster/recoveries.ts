@@ -16,6 +16,7 @@ const PROCESSES = [
   ["master", "weave"],
   ["agent", "mesos-agent"],
   ["agent", "mesos-dns"],
+  ["agent", "mesos-network"],
   ["agent", "weave"],
 ] as const;
 

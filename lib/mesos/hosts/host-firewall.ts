@@ -30,7 +30,7 @@ const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
 /** The ports of tasks with `hostPorts`. */
 const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`;
 
-/** Ports at which tasks reach agents: Mesos, to register their executors, Mesos-DNS, and metrics. */
+/** Ports at which tasks reach agents: Mesos, to register their executors, DNS, and metrics. */
 const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport ${METRICS_PORT}`];
 
 /**

@@ -49,7 +49,7 @@ export interface NodeOptions {
    */
   readonly clusterSecret?: string;
   /**
-   * Whether masters, agents, launchers and Mesos-DNS use TLS with each other, and refuse clients without a certificate
+   * Whether masters, agents and launchers use TLS with each other, and refuse clients without a certificate
    * of the cluster's own authority. ZooKeeper has no TLS. We have not run this on AWS.
    *
    * On a live cluster, a change takes effect only when all machines get new secrets.

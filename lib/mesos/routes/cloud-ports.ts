@@ -8,7 +8,7 @@ import type { Routers } from "./routers";
 /**
  * Opens the published ports of the agents on AWS to their networks, unless a network load balancer is added.
  *
- * Port 53 needs that balancer, which sends it to another port. On the agents it would be open to Mesos-DNS wherever no router forwards it:
+ * Port 53 needs that balancer, which sends it to another port. On the agents it would be open to their name server wherever no router forwards it:
  * during a boot, and in groups that AWS scales.
  */
 export function openPublishedPorts(cluster: Construct, routers: Routers, firewall: Firewall): void {
@@ -33,7 +33,7 @@ export function openPublishedPorts(cluster: Construct, routers: Routers, firewal
       const dns = routers.published.all.find(({ port }) => port === DNS_PORT);
       if (dns === undefined || routers.hasNetworkBalancer) return [];
       return [
-        `${dns.path}: 'publishedPorts.port' must not be 53 on AWS without a NetworkLoadBalancer, because the agents have Mesos-DNS ` +
+        `${dns.path}: 'publishedPorts.port' must not be 53 on AWS without a NetworkLoadBalancer, because the agents have a name server ` +
           "there; add one, or publish another port",
       ];
     },

@@ -50,7 +50,7 @@ export function machinePortError(scope: Construct, port: number, purpose: string
 }
 
 function purposeOf(port: number, protocol: string): string | undefined {
-  // Only packets from outside are forwarded, and none of them is for Mesos-DNS.
+  // Only packets from outside are forwarded, and none of them is for the agent's name server.
   if (port === DNS_PORT) return undefined;
   if (port === BALANCED_DNS_PORT) return "port 53 of a network load balancer";
   if (port === SSH_PORT && protocol === "tcp") return "SSH";

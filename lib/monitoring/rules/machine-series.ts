@@ -45,7 +45,7 @@ export const MACHINE_SERIES: readonly Recording[] = [
 /**
  * 1 for an agent that has stopped answering without leaving the cluster, until it is back or replaced.
  *
- * Mesos-DNS lists the tasks of such an agent for 75 seconds more, so four scrapes or more fail. An agent that is drained or leaves is
+ * DNS lists the tasks of such an agent for 75 seconds more, so four scrapes or more fail. An agent that is drained or leaves is
  * out of DNS before that. The series ends with a 0, so that its last value is still right after a restart of Prometheus.
  */
 function lostAgents(): Recording {

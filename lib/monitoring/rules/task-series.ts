@@ -7,7 +7,7 @@ export const TOO_FEW = "task:copies:running < task:copies:declared";
 /** Requests that customers or other services made. Health checks and Prometheus make the others. */
 const REAL = "route!~'/?(health|metrics)'";
 
-/** Replicas of each task that Mesos-DNS lists: those that run and have not been killed for failing health checks. */
+/** Replicas of each task that DNS lists: those that run and have not been killed for failing health checks. */
 const LISTED = relabel("prometheus_sd_discovered_targets{name='scrape'}", "config", "task");
 
 /** Series with what the program declares about its tasks. */

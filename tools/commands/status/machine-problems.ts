@@ -19,7 +19,7 @@ const ASK_DAMAGE =
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
-  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns; do " +
+  "for unit in weave zookeeper mesos-master mesos-launcher mesos-agent mesos-dns mesos-network; do " +
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   "done; df -P / /var/log /var/lib/mesos";
 
