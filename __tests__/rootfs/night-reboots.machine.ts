@@ -16,11 +16,16 @@ let sandbox: NodeSandbox;
 
 afterEach(() => sandbox.remove());
 
+/** Adds a line to a library of the node. */
+function append(library: string, line: string): void {
+  const file = `opt/cdktf-mesos/lib/${library}.sh`;
+  sandbox.write(file, `${sandbox.read(file)}\n${line}\n`);
+}
+
 /** Runs so many ticks of `follow-reboots` without its pauses, and returns what it has published. */
 async function followFor(ticks: number): Promise<string> {
-  const library = "opt/cdktf-mesos/lib/node.sh";
   const read = `read() { if [[ $2 != -t ]]; then builtin read "$@"; elif ((++ticks == ${ticks})); then exit 0; fi; }`;
-  sandbox.write(library, `${sandbox.read(library)}\n${read}; ticks=0\n`);
+  append("node", `${read}; ticks=0`);
   sandbox.write(PUBLIC, "");
   expect(await sandbox.node("follow-reboots")).toMatchObject({ code: 0 });
   return sandbox.read(PUBLIC);
@@ -40,12 +45,8 @@ describe("the first master", () => {
     await once(server.listen(port, address), "listening");
   }
 
-  /** Lets the scripts find only the Nodes in the sandbox: one that is too old, and the launcher's. */
-  function provideNode(node?: string): void {
-    const script = "opt/cdktf-mesos/bin/order-reboots";
-    sandbox.write(script, sandbox.read(script).replace("type -ap", `PATH=${sandbox.path("bin")} type -ap`));
-    sandbox.command("node", "echo v12.21.0");
-    if (node === undefined) return;
+  /** Installs a launcher that has a Node of its own. */
+  function provideNode(node: string): void {
     sandbox.write(
       "etc/systemd/system/mesos-task@.service",
       `ExecStart=${sandbox.path("launcher/bin/run-task")} %i\n`,
@@ -58,6 +59,9 @@ describe("the first master", () => {
     sandbox = new NodeSandbox("master");
     sandbox.settings({ MASTERS: master, NODE_ADDRESS: master });
     sandbox.command("curl", "exit 7");
+    // The system's only Node is too old.
+    sandbox.command("node", "echo v12.21.0");
+    append("programs", `type() { builtin type "$@" | grep ^${sandbox.directory}; }`);
   });
 
   afterEach(() => servers.splice(0).forEach((server) => server.close()));
@@ -66,7 +70,7 @@ describe("the first master", () => {
     "micromamba",
     "drains an agent and publishes its order at the time of a zone, on the oldest Node",
     async () => {
-      provideNode(fromConda("node-12", "nodejs=12.22", "node"));
+      provideNode(process.execPath);
       const inTokyo = (hours: number) =>
         new Date(Date.now() + (9 + hours) * 3_600_000).toISOString().slice(11, 16);
       const plan = (zone: string) =>
@@ -99,7 +103,10 @@ describe("the first master", () => {
       );
       sandbox.command("curl", `case $* in */slaves) echo '${state}' ;; */report) echo '${weave}' ;; esac`);
 
-      expect(await followFor(2)).toContain(`\nreboot ${agent} b1\n`);
+      // Only for this step, because that build takes a second to start.
+      provideNode(fromConda("node-12", "nodejs=12.22", "node"));
+      expect(await followFor(1)).toContain(`\nreboot ${agent} b1\n`);
+      provideNode(process.execPath);
       expect(sandbox.read("relieved")).toBe(`${agent}\n`);
       expect((await sandbox.node("reboot-status")).stdout).toBe(`${agent} is being rebooted for updates\n`);
       expect(await sandbox.node("hold-reboots")).toEqual({ code: 3, stdout: "", stderr: "" });
@@ -108,8 +115,6 @@ describe("the first master", () => {
   );
 
   it("reports that it has no Node that is recent enough", async () => {
-    provideNode();
-
     expect((await sandbox.node("reboot-status")).stdout).toContain(
       "the first master lacks Node 12.22 or newer",
     );
