@@ -213,7 +213,7 @@ describe.each(["allowToAgents", "allowGroupToAgents"] as const)("%s", (method) =
     [5051, "Mesos masters talk back to agents, launchers read what a failed task printed"],
     [6783, "Weave peers exchange topology and address ranges"],
     [6784, "Weave's API, which asks for no password"],
-    [53, "Mesos-DNS, which every agent runs for itself"],
+    [53, "the name server, which every agent runs for itself"],
   ])("fails for port %d, which the machines use", (port, use) => {
     expect(() => allow(port, "web")).toThrow(
       `test/Cluster: 'port' must not be one the machines use among themselves, got ${port} (${use}); reach it through SSH`,

@@ -22,26 +22,19 @@ const WRITTEN = {
   ],
   agent: [
     ...["acls.json", "node.env", "facts.env", "image-gc.json", "cni"],
-    ...secrets("weave", "agent-credential.json", "http-credentials.json", "mesos-dns.json"),
-    ...secrets("tls.env", "tls.pem"),
+    ...secrets("weave", "agent-credential.json", "http-credentials.json"),
+    ...secrets("tls.env"),
   ],
 };
 
 const SETTINGS = {
   master: ["CLUSTER_NAME", "MESOS_QUORUM", "NODE_ADDRESS"],
   // systemd's own is one of them
-  agent: [
-    "CREDENTIALS_DIRECTORY",
-    "MESOS_MASTERS_URL",
-    "MESOS_RESOURCES",
-    "NODE_ADDRESS",
-    "NODE_TYPE",
-    "NODE_ZONE",
-  ],
+  agent: ["MESOS_MASTERS_URL", "MESOS_RESOURCES", "NODE_ADDRESS", "NODE_TYPE", "NODE_ZONE"],
 };
 
-/** Units that run only while an agent has tasks of an application. */
-const ON_DEMAND = ["mesos-aliases.service", "mesos-aliases@.service"];
+/** Units that are started by others. */
+const ON_DEMAND = ["mesos-dns@.service", "mesos-aliases@.service"];
 
 function secrets(...names: string[]): string[] {
   return names.map((name) => `secrets/${name}`);
@@ -130,7 +123,7 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
     }
     for (const name of ["journald", "journald-varlink"])
       sandbox.write(`${SYSTEMD}/systemd-${name}@.socket`, "[Socket]\nListenStream=/run/%i\nAccept=yes\n");
-    const called = ["mesos-agent", "mesos-dns", "mesos-master", "systemd-socket-activate"];
+    const called = ["mesos-agent", "mesos-master", "systemd-socket-activate"];
     const programs = called.map((name) => `usr/bin/${name}`);
     for (const path of [...programs, "bin/sh", "usr/sbin/dnsmasq", "usr/share/zookeeper/bin/zkServer.sh"])
       sandbox.program(path, "");
@@ -177,6 +170,7 @@ describe("units", () => {
     "mesos-aliases@.service",
     "mesos-cloudwatch.service",
     "mesos-dns.service",
+    "mesos-dns@.service",
     "mesos-logs.service",
     "mesos-master.service",
     "mesos-notices.service",

@@ -44,7 +44,7 @@ export function openPorts(configuration: Configuration): Finding[] {
     );
 }
 
-/** Such a rule is one of a load balancer, and leads to a task instead of Mesos-DNS. */
+/** Such a rule is one of a load balancer, and leads to a task instead of the agent's name server. */
 function isPublishedDns({ block }: Resource): boolean {
   return (
     String(block.description).startsWith(PUBLISHED_RULE) &&

@@ -218,7 +218,6 @@ const MASTER: readonly FileCase[] = [
 
 const AGENT: readonly FileCase[] = [
   { file: `${SECRETS}/curl`, check: STATUS, words: "^waiting +mesos-agent +curl" },
-  note("mesosDns"),
   mask("mesos-master"),
   {
     file: RESOLVED,
@@ -228,8 +227,12 @@ const AGENT: readonly FileCase[] = [
   },
   { file: `${ETC}/cni/weave.conf`, check: TASK, words: "Unknown CNI network 'weave'" },
   { file: "/opt/cni/bin/weave-net", check: TASK, words: "weave-net" },
-  unit(`${SECRETS}/mesos-dns.json`, "mesos-dns"),
-  unit(`${SECRETS}/tls.pem`, "mesos-dns"),
+  unit(`${OPT}/bin/serve-names`, "mesos-dns", "^waiting +mesos-dns"),
+  {
+    ...wanted(`${SYSTEMD}/mesos-dns@.service`, "'mesos-dns*'"),
+    read: `${start("'mesos-dns*'")}; resolvectl flush-caches`,
+    words: "leader.weave.local has no address",
+  },
   unit(`${SECRETS}/tls.env`, "mesos-agent"),
   unit(`${OPT}/bin/prepare-agent`, "mesos-agent"),
   unit(`${OPT}/lib/task-limits.sh`, "mesos-agent"),
@@ -431,6 +434,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
   },
   agent: {
     ...ANSWERS,
+    [`${SECRETS}/tls.pem`]: "is empty, because this cluster has no TLS",
     ...Object.fromEntries(
       [
         `${OPT}/images/bin/curl`,
@@ -459,11 +463,9 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
     [`${OPT}/lib/mounts.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     [`${OPT}/lib/in-root.sh`]: "is only needed by tasks with mounts, and those of this drill have none",
     ...Object.fromEntries(
-      [
-        `${ETC}/cni/weave-aliases.conf`,
-        ...["bin/weave-aliases", "bin/follow-aliases", "lib/aliases.sh"].map((file) => `${OPT}/${file}`),
-        ...["mesos-aliases", "mesos-aliases@"].map((name) => `${SYSTEMD}/${name}.service`),
-      ].map((file) => [file, "is only needed by tasks of an application, and this drill has none"]),
+      [`${ETC}/cni/weave-aliases.conf`, `${OPT}/bin/weave-aliases`, `${SYSTEMD}/mesos-aliases@.service`].map(
+        (file) => [file, "is only needed by tasks of an application, and this drill has none"],
+      ),
     ),
     [`${OPT}/bin/await-rules`]: "is only needed by protected tasks, and this drill has none",
     [`${OPT}/lib/extra-hosts.sh`]:

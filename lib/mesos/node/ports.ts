@@ -27,10 +27,10 @@ export const ZOOKEEPER_PORT = 2181;
 /** Default port of SSH servers. */
 export const SSH_PORT = 22;
 
-/** Port of DNS servers, such as Mesos-DNS on each agent. */
+/** Port of DNS servers, such as the one on each agent. */
 export const DNS_PORT = 53;
 
-/** Port of the agents to which a network load balancer sends a published port 53, so that Mesos-DNS stays closed. */
+/** Port of the agents to which a network load balancer sends a published port 53, so that their name server stays closed. */
 export const BALANCED_DNS_PORT = 6785;
 
 /** Port where an agent serves the metrics of Mesos and Weave to its own tasks. */
@@ -75,8 +75,8 @@ export const LOCAL_PORTS: readonly LocalPort[] = [
     why: "metrics of Mesos and Weave, which every agent has for its own tasks",
   },
   { protocol: "tcp", port: 6782, why: "status and metrics of Weave" },
-  { protocol: "tcp", port: 53, why: "Mesos-DNS, which every agent runs for itself" },
-  { protocol: "udp", port: 53, why: "Mesos-DNS, which every agent runs for itself" },
+  { protocol: "tcp", port: 53, why: "the name server, which every agent runs for itself" },
+  { protocol: "udp", port: 53, why: "the name server, which every agent runs for itself" },
   { protocol: "tcp", port: 8123, why: "the HTTP interface of Mesos-DNS, which asks for no password" },
 ];
 
