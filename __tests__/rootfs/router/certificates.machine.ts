@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import * as http from "node:http";
+import { programText } from "../../../lib/machine/programs";
 import { selfSigned } from "./own-certificate";
 import { PrivateNetwork } from "./private-network";
 import { becomes, RouterMachine } from "./router-machine";
@@ -8,6 +9,7 @@ import { RunningRouter } from "./running-router";
 
 const NAME = "*.shop.test";
 const SETTINGS = { acmeServer: "https://127.0.0.1:14000/dir", dnsProvider: "exec" };
+const ROOT = "opt/cdktf-mesos/router";
 const STORE = "var/lib/cdktf-mesos/router/certificates";
 
 /** The DNS provider, for lego: present|cleanup NAME VALUE. It knows only one domain. */
@@ -19,6 +21,7 @@ let network: PrivateNetwork;
 /** Runs Pebble, the test server of Let's Encrypt, and the DNS. */
 let authority: RouterMachine;
 let first: Master;
+let router: RunningRouter;
 const machines: RouterMachine[] = [];
 
 /** A master, with a server for its shared files in the place of Mesos. */
@@ -34,19 +37,25 @@ class Master extends RouterMachine {
     const lines = Object.entries(variables).map(([name, value]) => `${name} ${btoa(value)}\n`);
     this.write("etc/cdktf-mesos/router/dns", lines.join(""));
     this.write("etc/cdktf-mesos/router/link", "");
-    const keeper = "opt/cdktf-mesos/router/bin/keep-certificates";
-    this.write(keeper, this.read(keeper).replace(/LOOK_SEC=\d+/, "LOOK_SEC=0.5"));
+    this.write(`${ROOT}/lib/certificates.js`, programText("certificates"));
+    symlinkSync(process.execPath, this.path(ROOT, "bin/node"));
     this.command("lego", 'PATH=${PATH#*:*:} exec lego "$@"');
   }
 
-  async keep(names: string[], { leads = true, others = [] as Master[] } = {}): Promise<this> {
+  override begin(commands: string) {
+    return super.begin(commands, { CDKTF_MESOS_SYSTEM_FOLDER: this.directory });
+  }
+
+  async keep(names: string[], { others = [] as Master[] } = {}): Promise<this> {
     const masters = [this, ...others].map(({ address }) => address).join(" ");
-    this.write("etc/cdktf-mesos/node.env", `NODE_ADDRESS=${this.address}\nMASTERS='${masters}'\n`);
+    this.write("etc/cdktf-mesos/node.env", `MASTERS="${masters}"\n`);
+    this.write("etc/cdktf-mesos/facts.env", `NODE_ADDRESS="${this.address}"\n`);
     this.write("run/mesos-routes/names", `${names.join("\n")}\n`);
-    this.write("run/mesos-routes/leads", leads ? "yes" : "");
+    this.write("run/mesos-routes/leads", "yes");
     const server = http.createServer((_, response) => response.end(this.shared()));
     await network.serve(server, this.address, 5050);
-    this.begin("exec keep-certificates", { RUNTIME_DIRECTORY: this.directory });
+    const unit = this.read(`${ROOT}/systemd/mesos-certificates.service`);
+    this.begin(`exec ${/^ExecStart=(.*)/m.exec(unit)?.[1]?.replaceAll(`/${ROOT}/`, "")}`);
     await becomes(() => this.shared().length > 0, true);
     return this;
   }
@@ -110,15 +119,12 @@ afterAll(() => {
 
 describe("the certificate of a wildcard name", () => {
   let ordered: X509Certificate;
-  let router: RunningRouter;
-  let routes: string;
 
   async function serveFrom(master: Master): Promise<void> {
-    await becomes(() => master.output(`router_fetch certificates ${master.address}`), master.read(STORE));
-    await router.machine.output(
-      `certificates_load; router_fetch certificates ${master.address} | certificates_merge`,
-    );
-    await router.serve(routes);
+    // As an agent of an earlier release reads them.
+    const fetch = `router_get certificates ${master.address} | router_cipher -d`;
+    await becomes(() => master.output(fetch), master.read(STORE));
+    await router.certify(master.read(STORE));
   }
 
   it("is ordered by the leading master, with DNS-01", async () => {
@@ -147,19 +153,13 @@ describe("the certificate of a wildcard name", () => {
     expect([(await second.certificate()).raw, second.orders()]).toEqual([ordered.raw, 0]);
   });
 
-  it("is not ordered by a master that does not lead", async () => {
-    const follower = await new Master().keep([NAME], { leads: false });
-
-    expect([await follower.status(), follower.orders()]).toEqual([{ uncertified: [] }, 0]);
-  });
-
   it("is taken by a new cluster from a saved file, whatever else that has", async () => {
     const master = new Master();
     const [, key, , , chain] = first.read(STORE).trim().split(" ");
     const foreign = btoa(selfSigned(master, "DNS:a.test").chain);
     const lines = ["", "<html>", `a.test ${key} 9999999999 9999999999 ${foreign}`, `b.test - 0 0 ${chain}`];
     const saved = master.write("saved", [...lines, `${NAME} - 0 0 ${chain}`].join("\r\n"));
-    await master.output(`take-certificates <'${saved}'`);
+    await master.output(`node lib/certificates.js restore <'${saved}'`);
     await master.keep([NAME]);
 
     expect([master.read(STORE), await master.status()]).toEqual([first.read(STORE), { uncertified: [] }]);
@@ -169,29 +169,13 @@ describe("the certificate of a wildcard name", () => {
   it("is served by an agent, which redirects HTTP only from then on", async () => {
     router = new RunningRouter(network, { acmeServer: SETTINGS.acmeServer });
     machines.push(router.machine);
-    routes = (await first.accept("web", [{ host: NAME, port: 3000 }])).stdout;
+    const routes = (await first.accept("web", [{ host: NAME, port: 3000 }])).stdout;
     await router.serve(routes);
     expect((await router.ask("http://a.shop.test")).status).toBe(503);
     await serveFrom(first);
 
     expect((await router.ask("http://a.shop.test")).status).toBe(308);
     expect(await router.certificateOf("a.shop.test")).toEqual(ordered.raw);
-  });
-
-  it("is served with the repaired chain by an agent that had repeats", async () => {
-    const served = () =>
-      router.machine.output(
-        `openssl s_client -connect a.shop.test:443 -showcerts </dev/null 2>/dev/null | grep -c BEGIN`,
-      );
-    const count = chainIn(first.read(STORE)).length;
-    // Without a merge, as an earlier release left it.
-    router.machine.write(STORE, withRepeats(first.read(STORE)));
-    await router.serve(routes, { merges: false });
-    expect(Number(await served())).toBe(2 * count - 1);
-
-    await router.serve(routes);
-
-    expect(Number(await served())).toBe(count);
   });
 
   it("is taken from the agents when all masters are new", async () => {
@@ -202,7 +186,7 @@ describe("the certificate of a wildcard name", () => {
 
   it("is ordered again for another keyVersion, and stays in use until then", async () => {
     router.machine.settings({ acmeServer: SETTINGS.acmeServer, keyVersion: "2" });
-    await router.serve(routes);
+    await router.restart();
     expect(await router.certificateOf("a.shop.test")).toEqual(ordered.raw);
 
     const master = await new Master({ keyVersion: "2" }).keep([NAME], { others: [first] });
@@ -214,26 +198,23 @@ describe("the certificate of a wildcard name", () => {
   });
 });
 
+describe("the certificate of a single name", () => {
+  it("is ordered with HTTP-01, which the router answers", async () => {
+    router.machine.settings({ acmeServer: SETTINGS.acmeServer });
+    await router.restart();
+    await router.serve((await first.accept("web", [{ host: "single.test", port: 3000 }])).stdout);
+    const master = await new Master({ dnsProvider: undefined }).keep(["single.test"]);
+
+    expect((await master.certificate()).subjectAltName).toBe("DNS:single.test");
+  });
+});
+
 describe("an order that fails", () => {
-  it("has the authority's reason in the status, and is followed by a wait", async () => {
+  it("has the authority's reason in the status", async () => {
     const master = await new Master().keep(["other.test"]);
     const reason = expect.stringMatching(/^403 .*unauthorized.*TXT/);
     await becomes(() => master.status(), { uncertified: [{ host: "other.test", reason }] });
-    const [tries, , next] = master.read("var/lib/cdktf-mesos/router/tried/other.test").split(" ");
-    // time for two more looks
-    await new Promise((resolve) => setTimeout(resolve, 1200));
 
-    expect([tries, master.orders()]).toEqual(["1", 1]);
-    expect(Number(next) - Date.now() / 1000).toBeGreaterThan(10);
-  });
-
-  it("is repeated only once a day if it keeps failing, as the authority would pause the name", async () => {
-    const master = new Master();
-    const tried = "var/lib/cdktf-mesos/router/tried/other.test";
-    master.write(tried, "30 here 0 it has failed\n");
-    await master.keep(["other.test"]);
-    await becomes(() => master.read(tried).startsWith("31 "), true);
-
-    expect((Number(master.read(tried).split(" ")[2]) - Date.now() / 1000) / 3600).toBeCloseTo(24, 0);
+    expect(master.orders()).toBe(1);
   });
 });

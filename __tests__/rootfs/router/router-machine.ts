@@ -51,8 +51,12 @@ export class RouterMachine extends Sandbox {
 
   /** Starts commands in the network, with the router's programs and functions. */
   begin(commands: string, env: Record<string, string> = {}): Running {
-    const libraries = ["router", "certificates"].map((name) => `source lib/${name}.sh`);
-    const lines = ["set -euo pipefail", `cd '${this.path(ROOT)}'`, "PATH=$PWD/bin:$PATH", ...libraries];
+    const lines = [
+      "set -euo pipefail",
+      `cd '${this.path(ROOT)}'`,
+      "PATH=$PWD/bin:$PATH",
+      "source lib/router.sh",
+    ];
     const script = this.write(`script-${++this.scripts}`, [...lines, commands].join("\n"));
     return this.start(this.write(`${this.scripts}`, `exec ${this.network.enter} bash '${script}'`), [], env);
   }

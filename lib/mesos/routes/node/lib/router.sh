@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # used by the scripts that source this file
 # Paths of the router's files, and the files that masters share with agents. Sourced; holds functions and paths only.
-# The launcher calls router_jq and router_ask, and writes the files itself. It may be of another release, so none of these may change.
+# The launcher calls router_jq and router_ask, and those of earlier releases also router_get and router_share, so none of these may change.
 #
 # Each Mesos master serves $ROUTER_SHARED/public as /assets/cdktf-mesos. It asks for no password there, so all but two files are encrypted:
 #
@@ -11,7 +11,7 @@
 #   copies        SERVICE ADDRESS PORTS REPLICA, for each replica that may get requests; SERVICE alone if it has replicas that may not.
 #                 PORTS has commas between those of its routes, or 0, and its published ones, like tcp/5432
 #   routes        SERVICE JSON, see agent/routes/routes.ts
-#   certificates  see certificates.sh
+#   certificates  see launcher/certificates/store.ts
 #   leaving       FRAMEWORK SINCE, for each task that this master is about to end, or an empty line
 #
 # No file there may ever be empty: Mesos leaks a file descriptor each time it serves one.
@@ -38,6 +38,7 @@ router_jq() {
 }
 
 # Encrypts, or with -d decrypts. The secret has 256 random bits, so one iteration is enough.
+# shellcheck disable=SC2120 # to read a shared file by hand
 router_cipher() {
   openssl enc -aes-256-cbc -pbkdf2 -iter 1 -pass "file:$ROUTER_ETC/secret" "$@"
 }
@@ -65,11 +66,6 @@ router_get() {
   # With --parallel, curl 7.88 shows its progress in spite of --silent.
   curl --config /etc/cdktf-mesos/secrets/curl --fail --silent --no-progress-meter --noproxy '*' --parallel --connect-timeout 1 --max-time 3 \
     "${masters[@]/%/:5050/assets/cdktf-mesos/$1}"
-}
-
-# Prints a text that a master shares: router_fetch NAME MASTER
-router_fetch() {
-  router_get "$@" | router_cipher -d 2>/dev/null
 }
 
 # Prints "router CONFIGURATION TIME CHECKED" if a router answers: the id of its configuration, the TIME of the last index that it has
