@@ -99,6 +99,24 @@ describe("the mesos-containerizer of an agent", () => {
     }
   });
 
+  it("gives a task of an earlier release its own names, and changes nothing else", async () => {
+    const hosts = "opt/cdktf-mesos/lib/extra-hosts.sh";
+    sandbox.write(
+      hosts,
+      `${sandbox.read(hosts).replaceAll(sandbox.path("etc"), "/etc")}\nown_host() { echo 10.32.0.9 web; }\nmount() { :; }\n`,
+    );
+    sandbox.write(
+      PROGRAM,
+      sandbox.read(PROGRAM).replace(/\/(?:run|opt)\/cdktf-mesos/g, (path) => sandbox.path(path)),
+    );
+    sandbox.write("root/etc/hosts", "127.0.0.1 localhost\n");
+    const before = await start(undefined);
+    sandbox.write("run/cdktf-mesos-names/fixed", "web 240.0.0.1\n");
+
+    expect(await start(undefined)).toEqual(before);
+    expect(sandbox.read(".hosts")).toBe("127.0.0.1 localhost\n10.32.0.9 web\n");
+  });
+
   it("fails if the image does not know the user", async () => {
     expect(await start("", "web")).toMatchObject({
       code: 1,

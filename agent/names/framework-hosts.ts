@@ -1,6 +1,6 @@
-import { isIP } from "net";
 import type { NamedProcess } from "../../launcher/names/tables";
 import type { Machine } from "../machine";
+import { isAddress } from "./hosts";
 import { isDnsName } from "./labels";
 
 const REFRESH_SEC = 30;
@@ -19,7 +19,7 @@ export class FrameworkHosts {
 
   public follow(processes: Iterable<NamedProcess>): void {
     const hosts = new Set([...processes].map(({ host }) => host));
-    this.wanted = [...hosts].filter((host) => isIP(host) === 0 && isDnsName(host.toLowerCase()));
+    this.wanted = [...hosts].filter((host) => !isAddress(host) && isDnsName(host.toLowerCase()));
     if (!this.isFollowing) void this.keepResolving();
   }
 

@@ -1,13 +1,15 @@
-import { isIP } from "net";
 import { isDnsName } from "./labels";
 
 /** Addresses by name. A name without any is still ours, so nobody else is asked for it. */
 export type Hosts = Map<string, Set<string>>;
 
+/** Whether a text looks like an address of IPv4 or IPv6. dnsmasq skips one that is out of range. */
+export const isAddress = (text: string): boolean => /^(?:\d+(?:\.\d+){3}|[\da-f]*:[\da-f:.]+)$/i.test(text);
+
 export function addHost(hosts: Hosts, name: string, addresses: Iterable<string>): void {
   if (!isDnsName(name)) return;
   const all = hosts.get(name) ?? new Set();
-  for (const address of addresses) if (isIP(address) !== 0) all.add(address);
+  for (const address of addresses) if (isAddress(address)) all.add(address);
   hosts.set(name, all);
 }
 

@@ -28,24 +28,25 @@ export interface Surroundings {
   readonly resolved: ReadonlyMap<string, readonly string[]>;
 }
 
+/** Names with several addresses come first: dnsmasq rotates those of a name only if it is the first name of all of them, or of none. */
 export function zoneOf({ tasks, processes }: Cluster, fixed: Fixed, around: Surroundings): Zone {
   const zone: Zone = { hosts: new Map(), services: new Set() };
-  addHost(zone.hosts, `ns1.${DOMAIN}`, [around.address]);
   for (const process of processes.values()) addProcess(zone, process, around);
   for (const task of tasks.values()) {
     const agent = processes.get(task.agent);
     if (agent === undefined) continue;
+    if (task.service !== undefined) addReplicas(zone, task.service, task.addresses);
     addTask(zone, task, labelOf(task.name), agent.host);
     // A name for service discovery also works as it was written.
     if (task.ports !== undefined && task.name !== labelOf(task.name))
       addTask(zone, task, task.name, agent.host);
-    if (task.service !== undefined) addReplicas(zone, task.service, task.addresses);
   }
   for (const [service, address] of fixed) {
     zone.hosts.delete(`${service}.${TASK_DOMAIN}`);
     addHost(zone.hosts, `${service}.${TASK_DOMAIN}`, [address]);
     addReplicas(zone, service, []);
   }
+  addHost(zone.hosts, `ns1.${DOMAIN}`, [around.address]);
   return zone;
 }
 
@@ -66,8 +67,8 @@ function addProcess(zone: Zone, process: NamedProcess, { masters, resolved }: Su
     addService(zone, `_framework._tcp.${name}`, name, port);
   } else {
     const all = [...new Set([host, ...masters])];
-    addHost(zone.hosts, `leader.${DOMAIN}`, [host]);
     addHost(zone.hosts, `master.${DOMAIN}`, all);
+    addHost(zone.hosts, `leader.${DOMAIN}`, [host]);
     all.forEach((master, index) => addHost(zone.hosts, `master${index}.${DOMAIN}`, [master]));
     for (const protocol of PROTOCOLS)
       addService(zone, `_leader._${protocol}.${DOMAIN}`, `leader.${DOMAIN}`, port);

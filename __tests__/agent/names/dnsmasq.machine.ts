@@ -126,7 +126,15 @@ testWith("dnsmasq", "dnsmasq answers from the follower's files, and passes on al
 
   // So many that the answers need TCP.
   const addresses = Array.from({ length: 100 }, (_, index) => `10.32.1.${100 + index}`);
-  await apply(...addresses.map((address, index) => replica(`web-${index}`, address)));
+  const pair = [1, 2].map((number) => replica(`pair-${number}`, `10.32.2.${number}`));
+  await apply(...pair, ...addresses.map((address, index) => replica(`web-${index}`, address)));
   await expectAnswers(TASK, { [WEB]: addresses.join(), web: addresses.join() });
+  // Clients ask for both types, and take the first address.
+  const first = async (name: string) => {
+    await expectAnswers(AGENT, { [`${name} AAAA`]: "ENODATA" });
+    return (await resolver(AGENT).resolve4(name))[0];
+  };
+  for (const name of ["tasks.pair", `pair.${TASK_DOMAIN}`, "slave.weave.local"])
+    expect(await first(name)).not.toBe(await first(name));
   expect(await resolver(AGENT).resolveSrv(`_web._tcp.${TASK_DOMAIN}`)).toHaveLength(100);
 });

@@ -1,4 +1,3 @@
-import { NodeSandbox } from "../../../../rootfs/node-sandbox";
 import { commandLine, get, SECRETS, startZooKeeper, writeSecrets, zkUrl } from "./machines/cluster";
 import { programsFolder } from "./machines/prepare";
 import { TestLab } from "./machines/test-lab";
@@ -109,19 +108,6 @@ describe("mesos-dns", () => {
       setTimeout(() => process.exit(), 4000).unref();`;
     return agent.run("node", ["-e", script]).then(({ output }) => output.trim());
   };
-
-  it("has exactly the keys that are written on agents", async () => {
-    const sandbox = new NodeSandbox("agent");
-    sandbox.settings();
-    const secrets = ["WEAVE_PASSWORD", "MESOS_AGENT_SECRET", "MESOS_OPERATOR_SECRET", "MESOS_DNS_SECRET"];
-    const lines = secrets.map((name) => `${name}="${"0".repeat(64)}"\n`).join("");
-    await sandbox.node("join-node", sandbox.write("join.env", lines));
-    const written = JSON.parse(sandbox.read("etc/cdktf-mesos/secrets/mesos-dns.json")) as object;
-    sandbox.remove();
-
-    expect(Object.keys(config()).sort()).toEqual(Object.keys(written).sort());
-    expect(Object.keys(written)).toHaveLength(16);
-  });
 
   it.each([
     [{}, 5],

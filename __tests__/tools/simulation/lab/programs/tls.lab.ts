@@ -37,8 +37,6 @@ async function join(machine: TestMachine, role: "master" | "agent", authority = 
   const [, pem = ""] = texts.find(([file]) => file.endsWith("tls.pem")) ?? [];
   if (authority === "1") {
     for (const [file, text] of texts) await machine.write(`/${file}`, text);
-    // as systemd does for Mesos-DNS
-    await machine.write("/run/credentials/mesos-dns.service/tls.pem", pem);
   } else await machine.write(STRANGER, pem);
   return Object.fromEntries(settings.split("\n").flatMap((line) => (line ? [line.split("=")] : [])));
 }
@@ -210,11 +208,15 @@ describe("TLS between the parts of Mesos", () => {
     await registers();
     expect(await runTask()).toContain("TASK_FINISHED");
 
-    // this master is in no ZooKeeper, so Mesos-DNS is told where it is
-    const config = "/etc/test/mesos-dns.json";
-    await agent.shell(
-      `jq 'del(.zk) | .masters = ["${master.address}:5050"]' ${SECRETS}/mesos-dns.json >${config}`,
-    );
+    // Agents of earlier releases run Mesos-DNS. This master is in no ZooKeeper.
+    const [config, pem] = ["/etc/test/mesos-dns.json", `${SECRETS}/tls.pem`];
+    const settings = {
+      ...{ masters: [`${master.address}:5050`], domain: "weave.local", listener: agent.address },
+      ...{ refreshSeconds: 2, resolvers: [master.address], httpon: false, mesosAuthentication: "basic" },
+      ...{ mesosHTTPSOn: true, caCertFile: pem, certFile: pem, keyFile: pem },
+      mesosCredentials: { principal: "mesos-dns", secret: "0".repeat(64) },
+    };
+    await agent.write(config, JSON.stringify(settings));
     const dns = agent.start("mesos-dns", [`-config=${config}`]);
     started.push(dns);
     const lookUp = `
