@@ -15,5 +15,11 @@ export function targetsOf<One extends Task>(
   const running = tasks.filter(({ state, framework }) => state === "TASK_RUNNING" && !leaving.has(framework));
   const healthy = running.filter(({ isHealthy }) => isHealthy);
   const proven = healthy.filter((task) => task.checkPassed === true || isSteady(task, now, stableSec));
-  return [proven, healthy].find((some) => some.length > 0) ?? running;
+  return [latestOf(proven), healthy].find((some) => some.length > 0) ?? running;
+}
+
+/** Of two tasks of one replica, the earlier is about to end. It drains from now on, and returns if its successor fails. */
+function latestOf<One extends Task>(tasks: readonly One[]): One[] {
+  const inOrder = [...tasks].sort((a, b) => a.startedAt - b.startedAt);
+  return [...new Map(inOrder.map((task) => [task.replica, task])).values()];
 }

@@ -68,6 +68,12 @@ describe("the targets", () => {
     ["are those that run, if none is healthy", { healthy: false }, { state: "TASK_STARTING" }, [ONE]],
     ["leave out a new one without a check", {}, NEW, [ONE]],
     ["prefer that to an unhealthy one", { healthy: false }, NEW, [TWO]],
+    [
+      "have only the successor once its check has passed",
+      { ...NEW, healthy: true, id: "app-2-20260202000000" },
+      {},
+      [ONE],
+    ],
     ["may be none", { state: "TASK_UNREACHABLE" }, { address: "} drop" }, []],
   ])("%s", async (_, first, second, targets) => {
     expect(await master.see([replica(1, first), replica(2, second)])).toMatchObject({ address, targets });

@@ -46,14 +46,14 @@ export const EVENTS: readonly AddressEvent[] = [
 
 /** A client, a server and its port, and whether that connection is declared. */
 const CONNECTIONS = [
-  ["plain-proxy", "plain-app", 3000, true],
+  ["plain-pool", "plain-app", 3000, true],
   ["plain-app", "plain-app", 3000, true],
   ["plain-pool", "plain-db", 5432, true],
   ["edge", "plain-proxy", 80, true],
   ["edge", "side", SIDE_PORT, true],
   ["side", "side", SIDE_PORT, true],
-  ["plain-proxy", "plain-db", 5432, false],
-  ["plain-proxy", "side", SIDE_PORT, false],
+  ["plain-app", "plain-db", 5432, false],
+  ["plain-app", "side", SIDE_PORT, false],
   ["edge", "plain-db", 5432, false],
   ["side", "edge", EDGE_PORT, false],
 ] as const;
@@ -85,7 +85,7 @@ const ASK_BY_UDP = `alarm 2; my $s = IO::Socket::INET->new(Proto => "udp", Local
   $s->send("?"); $s->recv(my $answer, 99); print $answer`;
 
 async function update(stack: AddressStack): Promise<void> {
-  const { machine, id } = await stack.cluster.taskOf("plain-proxy");
+  const { machine, id } = await stack.cluster.taskOf("plain-pool");
   const command = ["perl", "-MIO::Socket::INET", "-e", ASK_BY_UDP, derivedAddress("plain-app")];
   const untilUdpAnswers = () =>
     within(ANSWER_SEC, "the flow of UDP", async () => {

@@ -13,7 +13,7 @@ services:
     user: postgres
     entrypoint: [/usr/sbin/pgbouncer, /etc/pool.ini]
     volumes: ["./pool.ini:/etc/pool.ini:ro"]
-    networks: [data]
+    networks: [default, data]
   db:
     image: postgres:17
     environment:
