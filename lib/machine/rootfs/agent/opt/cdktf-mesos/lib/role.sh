@@ -7,7 +7,8 @@ ROLE_PACKAGES=(curl jq ca-certificates iptables libapr1 libcurl4 libsasl2-module
 # Debian has it as a package of its own, and not on every image.
 if [[ ! -e /lib/systemd/system/systemd-resolved.service ]]; then ROLE_PACKAGES+=(systemd-resolved); fi
 if [[ ! -e /usr/sbin/dnsmasq ]]; then ROLE_PACKAGES+=(dnsmasq-base); fi
-ROLE_NEEDS_NODE=yes
+# The error for a machine that cannot get Node. A role without it boots anyway.
+ROLE_NO_NODE="an agent needs Node 12.22 or newer, outside of home folders and snaps; put one at /usr/local/bin/node"
 ROLE_ARTIFACTS=(mesos)
 ROLE_PROGRAMS=(mesos-agent)
 ROLE_UNITS=(weave mesos-reboots mesos-network mesos-dns mesos-agent mesos-logs mesos-metrics)
