@@ -21,24 +21,18 @@ const BEGIN = 1_767_225_600;
 export const PORT = 3000;
 const NUMBERS = Array.from({ length: SIZE }, (_, number) => number);
 
+/** Labels of a task, without the prefix of ours. */
+export type Labels = Readonly<Record<string, string>>;
+
 /** The address with this number in a network of 16 bits. */
 export const address = (prefix: string, number: number): string => `${prefix}.${number >> 8}.${number & 255}`;
 
-/** `/state` of a cluster with one task on each agent, at first and after each change. In a change, one task gets another address. */
-export function largeStates(hasRoutes: boolean, changes: number): string[] {
-  const states = [largeState(hasRoutes)];
-  for (const number of NUMBERS.slice(0, changes)) {
-    const last = states[number] as string;
-    states.push(last.replaceAll(`"${address("10.32", number)}"`, `"${address("10.33", number)}"`));
-  }
-  return states;
-}
-
-function largeState(hasRoutes: boolean): string {
+/** `/state` of a cluster with one task on each agent. */
+export function largeState(): string {
   const leader = { address: LEADER, id: LEADER_ID, startedAt: BEGIN, electedAt: BEGIN };
   // One agent at a time, because the simulation looks through all tasks for each agent.
   const parts = NUMBERS.map(agent).map((one, number) => {
-    const frameworks = [framework(one, number, hasRoutes)];
+    const frameworks = [framework(one, number)];
     return stateJson({ ...emptyCluster(1), agents: [one], frameworks }, leader, "bench");
   });
   const [slaves, frameworks] = ["slaves", "frameworks"].map((key) => parts.flatMap((part) => part[key]));
@@ -47,24 +41,11 @@ function largeState(hasRoutes: boolean): string {
 
 /** Its agents, each with the framework of its task. */
 export function largeCluster(): { readonly agent: Agent; readonly framework: Framework }[] {
-  return NUMBERS.map(agent).map((one, number) => ({ agent: one, framework: framework(one, number, false) }));
-}
-
-/** The routes of its tasks, as `accept-routes` prints them: a name with an ordered certificate for each. */
-export function routeLines(): string {
-  const lines = NUMBERS.map((number) => {
-    const route = { host: hostOf(number), path: "", port: PORT, certificate: "automatic", isPublic: true };
-    return `app${number} ${JSON.stringify({ copies: 1, routes: [route] })}\n`;
-  });
-  return lines.join("");
+  return NUMBERS.map(agent).map((one, number) => ({ agent: one, framework: framework(one, number) }));
 }
 
 /** The hash of a service's definition. */
 export const hashOf = (name: string): string => sha256(name);
-
-export function hostOf(number: number): string {
-  return `app${number}.example.com`;
-}
 
 function agent(number: number): Agent {
   return {
@@ -77,7 +58,7 @@ function agent(number: number): Agent {
 }
 
 /** The framework of the task with this number, which runs on an agent. */
-export function framework({ id: agent, machine }: Agent, number: number, hasRoutes: boolean): Framework {
+export function framework({ id: agent, machine }: Agent, number: number, labels: Labels = {}): Framework {
   const id = `${LEADER_ID}-${String(number).padStart(4, "0")}`;
   const container = { address: address("10.32", number), network: "weave", pid: 1 };
   const source = "SOURCE_EXECUTOR";
@@ -85,7 +66,7 @@ export function framework({ id: agent, machine }: Agent, number: number, hasRout
     { state: "TASK_STARTING", source, container, at: BEGIN + 0.123456 },
     { state: "TASK_RUNNING", source, container, at: BEGIN + 2.123456, healthy: true },
   ];
-  const info = taskInfo(`app${number}`, agent, hasRoutes);
+  const info = taskInfo(`app${number}`, agent, labels);
   const resources = parseResources("cpus:0.2;mem:256");
   const task = { info, framework: id, agent, machine, resources, container: randomUUID(), statuses };
   return {
@@ -96,12 +77,8 @@ export function framework({ id: agent, machine }: Agent, number: number, hasRout
   };
 }
 
-function taskInfo(name: string, agent: string, hasRoutes: boolean): TaskInfo {
-  const labels = {
-    update: "START_FIRST",
-    definition: hashOf(name),
-    ...(hasRoutes && { routes: `5 ${PORT}` }),
-  };
+export function taskInfo(name: string, agent: string, more: Labels): TaskInfo {
+  const labels = { update: "START_FIRST", definition: hashOf(name), ...more };
   return {
     name,
     task_id: { value: `${name}-1-${GENERATION}` },

@@ -3,45 +3,55 @@ import { availableParallelism, totalmem } from "node:os";
 import { dirname, join } from "node:path";
 import { ignoreClosedOutput } from "../../tools/terminal/closed-output";
 import { type Findings, verdictTable } from "./goal";
+import { measureAgents } from "./agents/agents";
 import { measureBoot } from "./boot/boot";
 import { measureIsolation } from "./isolation/isolation";
 import { measureJobs } from "./jobs/jobs";
 import { measureLaunch } from "./launch";
 import { measureLauncher } from "./launcher/launcher";
 import { withResults } from "../results/results-page";
-import { measureRoutes } from "./routes/routes";
 import { measureSynth } from "./synth";
 import { measureUpdate } from "./update/update";
 
 const PAGE = join(__dirname, "../../docs/contributing/benchmarks.md");
-const MESOS_OPTION = "--mesos-master=";
+/** Each takes the path of a real program. A part gets them in this order. */
+const PROGRAM_OPTIONS = ["--mesos-master=", "--mesos-dns="];
 
-type Part = (mesosMaster?: string) => Promise<Findings>;
+type Part = (...programs: (string | undefined)[]) => Promise<Findings>;
 const PARTS: Readonly<Record<string, Part>> = {
   synth: measureSynth,
   launch: measureLaunch,
   launcher: measureLauncher,
   update: measureUpdate,
   boot: measureBoot,
-  routes: measureRoutes,
+  agents: measureAgents,
   jobs: measureJobs,
   isolation: measureIsolation,
 };
+
+/** Other names of parts. */
+const ALIASES: Readonly<Record<string, string>> = { routes: "agents" };
 
 /** Parts that run if none is named. The others need root, or a long time. */
 const USUAL = ["synth", "launch", "update"];
 
 async function main(args: readonly string[]): Promise<void> {
-  const known = [...Object.keys(PARTS), "--write", `${MESOS_OPTION}PATH`];
-  const unknown = args.find((arg) => !known.includes(arg) && !arg.startsWith(MESOS_OPTION));
+  const known = [
+    ...Object.keys({ ...PARTS, ...ALIASES }),
+    "--write",
+    ...PROGRAM_OPTIONS.map((one) => `${one}PATH`),
+  ];
+  const unknown = args.find(
+    (arg) => !known.includes(arg) && !PROGRAM_OPTIONS.some((one) => arg.startsWith(one)),
+  );
   if (unknown !== undefined) {
     throw new Error(`arguments must be of ${known.join(", ")}, got ${JSON.stringify(unknown)}`);
   }
   forgetSettings();
   const named = args.filter((arg) => !arg.startsWith("--"));
-  const mesosMaster = args.find((arg) => arg.startsWith(MESOS_OPTION))?.slice(MESOS_OPTION.length);
+  const programs = PROGRAM_OPTIONS.map((one) => args.find((arg) => arg.startsWith(one))?.slice(one.length));
   for (const part of named.length > 0 ? named : USUAL) {
-    await play(part, args.includes("--write"), mesosMaster);
+    await play(ALIASES[part] ?? part, args.includes("--write"), programs);
   }
 }
 
@@ -51,8 +61,8 @@ function forgetSettings(): void {
   for (const name of names) Reflect.deleteProperty(process.env, name);
 }
 
-async function play(part: string, write: boolean, mesosMaster?: string): Promise<void> {
-  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(mesosMaster);
+async function play(part: string, write: boolean, programs: Parameters<Part>): Promise<void> {
+  const { text, details, verdicts, pictures = {} } = await (PARTS[part] as Part)(...programs);
   const results = [`Machine: ${machine()}.`, text, verdictTable(verdicts)].join("\n\n");
   process.stdout.write(`${results}\n\n`);
   if (details !== undefined) process.stdout.write(`${details}\n\n`);

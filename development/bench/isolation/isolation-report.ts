@@ -1,4 +1,3 @@
-import { pauseSec } from "../../../launcher/protection/rule-files";
 import { markdownTable } from "../../results/markdown-table";
 import { atLeast, atMost, type Findings } from "../goal";
 import { SIZE } from "../large-cluster";
@@ -40,8 +39,6 @@ export interface IsolationFigures {
   readonly settings: Readonly<Record<Setting, SettingFigures>>;
 }
 
-const LARGER = [300, 1000];
-
 const ratiosOf = (pairs: readonly Pair[]) =>
   pairs.map(({ withRules, without }) => withRules / without).sort((a, b) => a - b);
 const percent = (share: number) => `${(share * 100).toFixed(1)} %`;
@@ -54,8 +51,7 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
   const row = (what: string, format: (figures: SettingFigures) => string) => [what, ...modes.map(format)];
   const most = (figure: (figures: SettingFigures) => number) => Math.max(...modes.map(figure));
   const text = [
-    `${SIZE} tasks run on ${agents} agents, which ask for rules every ${pauseSec(agents)} s; ` +
-      `${LARGER.map((count) => `${count} agents would every ${pauseSec(count)} s`).join(", and ")}.`,
+    `${SIZE} tasks run on ${agents} agents.`,
     markdownTable(
       ["figure", ...Object.values(TITLES)],
       [
@@ -63,7 +59,7 @@ export function isolationReport({ agents, transfers, settings }: IsolationFigure
         row("a task starts: median, worst", ({ startSec }) => spread(startSec)),
         row("launcher at rest", ({ launcher }) => percent(launcher)),
         row("memory of the launcher", ({ memoryMiB }) => `${memoryMiB.toFixed(0)} MiB`),
-        row("`follow-protection` at rest", ({ agent }) => percent(agent)),
+        row("`mesos-network` at rest", ({ agent }) => percent(agent)),
       ],
     ),
   ].join("\n\n");

@@ -1,11 +1,11 @@
 import type { ChildProcess } from "node:child_process";
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Policy, PolicyLink } from "../../../launcher/protection/policies";
-import { pauseSec } from "../../../launcher/protection/rule-files";
 import { within } from "../../../tools/simulation/lab/within";
 import { AGENT, KernelAgent } from "../../kernel-agent/kernel-agent";
 import { PORT, SIZE } from "../large-cluster";
+import { MASTER } from "../launcher/bench-mesos";
 import { memoryKiB, sharesOf } from "../measured-process";
 import { printFigures } from "../own-network";
 import { AmendingMaster } from "./amending-master";
@@ -21,13 +21,12 @@ const CHANGES = 6;
 /** One period of Mesos' heartbeats. */
 const REST_SEC = 15;
 const LIMIT_SEC = 120;
-const [ENFORCES, REPORTS] = ["ip daddr $machines drop", "ip daddr $machines accept"];
 const STATE = "/run/cdktf-mesos-protection";
 
 const names = Array.from({ length: SIZE }, (_, number) => `app${number}`);
-const mesos = new RunningTasks();
+const mesos = new RunningTasks(SIZE);
 const master = new AmendingMaster(folder, mesos, names);
-const agent = new KernelAgent(master.published);
+const agent = new KernelAgent(MASTER);
 const agents = mesos.state.agents.length;
 
 const own = mesos.tasksOn(AGENT).map(({ info, container, statuses }) => ({
@@ -53,40 +52,35 @@ function policiesIn(setting: Setting): Map<string, Policy> {
   );
 }
 
-/** Waits until the agent has loaded rules with this text into all its containers, and returns when it was done. */
-function loadedAt(text: string): Promise<number> {
-  return within(LIMIT_SEC, `rules with "${text}"`, () => {
-    const [rules, applied] = [agent.path(`${STATE}/rules`), agent.path(`${STATE}/applied`)];
-    const [hash, { mtimeMs }, file] = [
-      readFileSync(applied, "utf8").trim(),
-      statSync(applied),
-      readFileSync(rules, "utf8"),
-    ];
-    if (hash === "" || !file.startsWith(hash) || !file.includes(text))
-      throw new Error(`not loaded: ${master.log}`);
-    return mtimeMs;
+/** Waits until the agent has loaded rules after a time, with this text in those of `db`. Returns when it was done with all containers. */
+async function loadedAt(after: number, text = "table"): Promise<number> {
+  const loaded = () => statSync(agent.path(`${STATE}/loaded/${db.container}`)).mtimeMs;
+  await within(LIMIT_SEC, `rules with "${text}"`, () => {
+    if (loaded() < after) throw new Error(`not loaded: ${master.log}`);
+    return agent.run(db.service, 'nft list ruleset | grep --fixed-strings --count "$1"', text);
   });
+  // The file follows the rules.
+  await sleep(1000);
+  return loaded();
 }
 
 /** @param change returns when it began, and an element that it adds to the rules of `db` */
 async function secondsOf(change: (name: string) => Promise<[number, string]>): Promise<number[]> {
   const seconds: number[] = [];
   for (const name of untouched.splice(0, CHANGES)) {
-    // Changes come at any point of the agent's pause.
-    await sleep((0.3 + Math.random() * pauseSec(agents)) * 1000);
     const [began, element] = await change(name);
-    seconds.push(((await loadedAt(element)) - began) / 1000);
-    await agent.run(db.service, 'nft list ruleset | grep --fixed-strings --count "$1"', element);
+    seconds.push(((await loadedAt(began, element)) - began) / 1000);
   }
   return seconds;
 }
 
-/** @param sign a text that the agent's rules have only once the setting has arrived */
-async function measureSetting(setting: Setting, sign: string): Promise<SettingFigures> {
+async function measureSetting(setting: Setting): Promise<SettingFigures> {
   const policies = policiesIn(setting);
+  // The cluster starts with the first setting.
+  const began = setting === "enforce" ? 0 : Date.now();
   master.preset(policies);
   await master.amend(policies);
-  await loadedAt(sign);
+  await loadedAt(began);
   const [launcher] = [...master.processes] as [ChildProcess];
   const [ofLauncher = 0, ofAgent = 0] = await sharesOf([[launcher], agent.followers()], () =>
     sleep(REST_SEC * 1000),
@@ -123,14 +117,14 @@ async function measure(): Promise<IsolationFigures> {
   await within(LIMIT_SEC, "the takeover of all tasks", () => {
     if (!mesos.isHeld) throw new Error(`not held: ${master.log}`);
   });
-  const enforce = await measureSetting("enforce", ENFORCES);
+  const enforce = await measureSetting("enforce");
   const transfers = await measureThroughput(agent, {
     client: client.service,
     server: db.service,
     address: db.address,
   });
-  const report = await measureSetting("report", REPORTS);
-  return { agents, transfers, settings: { enforce, report, mixed: await measureSetting("mixed", ENFORCES) } };
+  const report = await measureSetting("report");
+  return { agents, transfers, settings: { enforce, report, mixed: await measureSetting("mixed") } };
 }
 
 printFigures(measure().finally(() => agent.stop()));

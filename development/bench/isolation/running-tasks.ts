@@ -2,16 +2,17 @@ import { createServer } from "node:http";
 import { FAILOVER_SEC } from "../../../launcher/model/framework-info";
 import type { Agent, Task } from "../../../tools/simulation/mesos/cluster-state";
 import { AGENT_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
-import { framework, SIZE } from "../large-cluster";
+import { framework, type Labels } from "../large-cluster";
 import { SimulatedMesos } from "../launcher/simulated-mesos";
 
 /** The simulated Mesos with the tasks of the large cluster, whose launcher has just restarted. To start them would take minutes. */
 export class RunningTasks extends SimulatedMesos {
-  constructor() {
-    super(SIZE);
+  /** @param labelsOf gives more labels for the task of a number */
+  constructor(tasks: number, agentCount?: number, labelsOf?: (number: number) => Labels) {
+    super(tasks, agentCount);
     const { agents } = this.state;
-    const frameworks = Array.from({ length: SIZE }, (_, number) => {
-      const one = framework(agents[number % agents.length] as Agent, number, false);
+    const frameworks = Array.from({ length: tasks }, (_, number) => {
+      const one = framework(agents[number % agents.length] as Agent, number, labelsOf?.(number));
       const info = { ...one.info, principal: undefined, failoverSec: FAILOVER_SEC };
       return { ...one, info, process: undefined, active: false };
     });

@@ -11,7 +11,7 @@ import { resourcesOf } from "../../../tools/simulation/mesos/resources";
 import { terminalUpdate } from "../../../tools/simulation/mesos/status-update";
 import type { TaskInfo } from "../../../tools/simulation/mesos/task-info";
 import { updated } from "../../../tools/simulation/mesos/task-status";
-import { largeCluster, largeStates, LEADER_ID, SIZE } from "../large-cluster";
+import { largeCluster, largeState, LEADER_ID, SIZE } from "../large-cluster";
 
 /** Time until a new framework has an offer, and how long a run takes, in milliseconds. */
 const [OFFER_MS, RUN_MS] = [250, 5_000];
@@ -34,7 +34,7 @@ export class BusyCluster {
   private readonly executing = new Map<string, ServerResponse>();
   private readonly subscribed = new Map<string, ServerResponse>();
   private readonly members = largeCluster();
-  private readonly state = largeStates(false, 0)[0] as string;
+  private readonly state = largeState();
   private readonly services = this.members
     .flatMap(({ framework }) => framework.tasks.map((task) => JSON.stringify(taskV1Json(task, "*"))))
     .join();

@@ -45,9 +45,9 @@ export class LauncherMachine extends MachineFolder {
     return this.read("log").slice(-2000);
   }
 
-  /** Installs this clone's launcher. Returns a function that starts it, with the command of its unit. */
-  installOurs(): () => void {
-    cpSync(launcherFolder(), this.root, { recursive: true });
+  /** Installs a launcher, by default this clone's. Returns a function that starts it, with the command of its unit. */
+  installOurs(built = launcherFolder()): () => void {
+    cpSync(built, this.root, { recursive: true });
     const words = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
     const args = words.map((word) => word.replace("@LAUNCHER_ROOT@", this.root));
     return () => void this.start(process.execPath, args);

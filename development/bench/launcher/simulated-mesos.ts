@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { createServer as createSocketServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { PROTECTION_LEVEL } from "../../../launcher/protection/policies";
+import { FEED_LEVEL } from "../../../launcher/feed/messages";
 import { readCommandLine } from "../../../tools/simulation/mesos/execute/command-line";
 import { ExecuteSession } from "../../../tools/simulation/mesos/execute/session";
 import { fileText } from "../../../tools/simulation/mesos/file-text";
@@ -32,15 +32,14 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
   /** The tasks that it has launched, with the time in milliseconds since 1970. */
   readonly launched: { readonly address: string; readonly at: number }[] = [];
 
-  constructor(tasks: number) {
+  constructor(tasks: number, agents = Math.ceil(tasks / TASKS_PER_AGENT)) {
     const periods = { agentTimeoutSec: agentTimeoutSec(), refuseSec: REFUSE_SEC };
     super({ masters: [MASTER], quorum: 1, ...periods });
     this.happen({ kind: "masterUp", address: MASTER, id: randomUUID() });
-    const total = parseResources(
-      `cpus:4;mem:6144;disk:20000;ports:[31000-32000];level-${PROTECTION_LEVEL}:1`,
-    );
-    for (let agent = 1; agent <= Math.ceil(tasks / TASKS_PER_AGENT); agent++)
-      this.happen({ kind: "agentUp", machine: `agent-${agent}`, address: `10.0.0.${agent}`, total });
+    const levels = Array.from({ length: FEED_LEVEL }, (_, index) => `level-${index + 1}:1`);
+    const total = parseResources(`cpus:8;mem:16384;disk:20000;ports:[31000-32000];${levels.join(";")}`);
+    for (let agent = 1; agent <= agents; agent++)
+      this.happen({ kind: "agentUp", machine: `agent-${agent}`, address: address("10.0", agent), total });
     createServer((request, response) => void this.answer(request, response)).listen(MASTER_PORT);
     createSocketServer({ noDelay: true }, (socket) => {
       createInterface(socket)
@@ -75,8 +74,13 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
     const about = { kind: "status", framework: order.framework, task: order.task.task_id.value } as const;
     const container = { address: address("10.33", this.launched.length), network: "weave", pid: 1 };
     this.launched.push({ address: container.address, at: Date.now() });
+    const status = {
+      source: "SOURCE_EXECUTOR",
+      container,
+      ...(order.task.health_check && { healthy: true }),
+    } as const;
     for (const state of ["TASK_STARTING", "TASK_RUNNING"] as const)
-      setImmediate(() => this.happen({ ...about, update: { state, source: "SOURCE_EXECUTOR", container } }));
+      setImmediate(() => this.happen({ ...about, update: { state, ...status } }));
   }
 
   protected override changed(): void {
@@ -87,7 +91,7 @@ export class SimulatedMesos extends RunningCluster implements BenchMesos {
     return this.state.frameworks.flatMap(({ tasks }) => tasks);
   }
 
-  private async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  protected async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const asked = await readRequest(request).catch(() => undefined);
     if (asked === undefined) return;
     const answer = answerAsMaster(asked, { state: this.state, address: MASTER, now: Date.now() / 1000 });

@@ -1,0 +1,38 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { callLauncher } from "../../../launcher/feed/call";
+import type { Topic } from "../../../launcher/feed/messages";
+import { nodeClock } from "../../../launcher/system/node-clock";
+import { nodeNetwork } from "../../../launcher/system/node-network";
+import type { Host } from "../../../launcher/system/ports";
+import { MASTER } from "../launcher/bench-mesos";
+
+/** Connects agents to both topics of the feed. They confirm each version at once, and apply nothing. */
+export async function connectAgents(
+  secrets: Pick<Host, "files" | "paths">,
+  addresses: readonly string[],
+): Promise<void> {
+  const host = { ...secrets, clock: nodeClock, network: nodeNetwork };
+  const hashes: Record<Topic, Record<string, string>> = { network: {}, routes: {} };
+
+  async function follow(topic: Topic, address: string, served: () => void): Promise<never> {
+    const has = hashes[topic];
+    for (; ; await sleep(1000)) {
+      await callLauncher(host, {
+        ...{ master: MASTER, topic, first: { hello: { address, has, takesStandby: false } } },
+        message({ version, changes = [] }, reply) {
+          if (version === undefined) return;
+          for (const { name, hash } of changes) has[name] = hash;
+          reply({ applied: version });
+          served();
+        },
+      });
+    }
+  }
+
+  // The others claim the tables of the first, because this one process would need a minute to read them for all.
+  for (const some of [addresses.slice(0, 1), addresses.slice(1)])
+    for (const topic of ["network", "routes"] as const)
+      await Promise.all(
+        some.map((address) => new Promise<void>((done) => void follow(topic, address, done))),
+      );
+}

@@ -1,0 +1,78 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { type Answer, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../tools/simulation/mesos/http/assets";
+import { answerAsMaster } from "../../../tools/simulation/mesos/http/master-api";
+import type { AgentOrder } from "../../../tools/simulation/mesos/running-cluster";
+import { RunningTasks } from "../isolation/running-tasks";
+import { MASTER } from "../launcher/bench-mesos";
+import type { Requests } from "./figures";
+
+/** By this login the measured agent's requests are known. */
+export const AGENT_LOGIN = "agent:bench";
+
+/** The simulated Mesos with `/assets`. It counts the requests for those and for `/state`. */
+export class CountingMesos extends RunningTasks {
+  /** The master's folder `run`, into which the assets point. */
+  run = "";
+  /** When it was told to end each task, in milliseconds since 1970. */
+  readonly ended: number[] = [];
+  private seen: Omit<Requests, "perSec">[] = [];
+  private readonly sockets = new WeakSet<object>();
+  private readonly states = new WeakMap<object, Answer>();
+
+  /** The requests while something happens, as if all agents asked like the measured one. */
+  async requestsDuring(action: () => Promise<unknown>): Promise<Requests[]> {
+    const begin = performance.now();
+    this.seen = [];
+    await action();
+    const seconds = (performance.now() - begin) / 1000;
+    const kinds = new Map<string, Requests>();
+    for (const one of this.seen) {
+      const key = `${one.path} ${one.isOfAgents} ${one.isReusing}`;
+      const askers = one.isOfAgents ? this.state.agents.length : 1;
+      kinds.set(key, { ...one, perSec: (kinds.get(key)?.perSec ?? 0) + askers / seconds });
+    }
+    return [...kinds.values()];
+  }
+
+  protected override order(order: AgentOrder): void {
+    if (order.kind !== "launch") this.ended.push(Date.now());
+    super.order(order);
+  }
+
+  protected override async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { url: path = "", socket, headers } = request;
+    if (!isAsset(path) && !/^(?:\/master)?\/state(?:\.json)?$/.test(path))
+      return super.answer(request, response);
+    const answer = isAsset(path) ? assetAnswer(path, (file) => this.locate(file)) : this.stateAnswer();
+    const isOfAgents = headers.authorization === `Basic ${btoa(AGENT_LOGIN)}`;
+    this.seen.push({
+      path,
+      isOfAgents,
+      isReusing: this.sockets.has(socket),
+      bytes: answer.body?.length ?? 0,
+    });
+    this.sockets.add(socket);
+    sendAnswer(response, answer);
+  }
+
+  private locate(file: string): string {
+    const ours = `${WEBUI_DIR}/assets/cdktf-mesos`;
+    return file
+      .replace(`${ours}/`, `${this.run}/mesos-routes/public/`)
+      .replace(`${ours}-`, `${this.run}/cdktf-mesos/`);
+  }
+
+  /** It is built once for each state, to leave the processors to the measured programs. */
+  private stateAnswer(): Answer {
+    const { state } = this;
+    const answer =
+      this.states.get(state) ??
+      answerAsMaster(
+        { method: "GET", url: "/state", body: "" },
+        { state, address: MASTER, now: Date.now() / 1000 },
+      );
+    this.states.set(state, answer);
+    return answer;
+  }
+}

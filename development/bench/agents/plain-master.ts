@@ -1,0 +1,15 @@
+import { createServer } from "node:http";
+import { jsonAnswer, sendAnswer } from "../../../tools/simulation/mesos/http/answer";
+import { assetAnswer, isAsset, WEBUI_DIR } from "../../../tools/simulation/mesos/http/assets";
+import type { JsonObject } from "../../../tools/simulation/mesos/http/json";
+import { MASTER_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
+import { largeState } from "../large-cluster";
+import { MASTER } from "../launcher/bench-mesos";
+
+// Serves `/assets`, and the large cluster's `/state`, in the place of a real master: plain-master.ts WEB_UI_FOLDER
+const state = JSON.parse(largeState()) as JsonObject;
+const locate = (file: string): string => file.replace(WEBUI_DIR, process.argv[2] ?? "");
+
+createServer(({ url = "" }, response) =>
+  sendAnswer(response, isAsset(url) ? assetAnswer(url, locate) : jsonAnswer(state)),
+).listen(MASTER_PORT, MASTER);

@@ -1,0 +1,108 @@
+import { execFileSync } from "node:child_process";
+import { cpSync } from "node:fs";
+import { deriveKeys } from "../../../launcher/certificates/keys";
+import { formatCertificates } from "../../../launcher/certificates/store";
+import { pathsOf } from "../../../launcher/model/paths";
+import type { Policy } from "../../../launcher/protection/policies";
+import { share } from "../../../launcher/routes/router";
+import { nodeDisk } from "../../../launcher/system/node-disk";
+import { AmendingMaster } from "../isolation/amending-master";
+import { GENERATION, type Labels, PORT, taskInfo } from "../large-cluster";
+import { SCRIPTS } from "../launcher/launchers";
+import type { MachineFolder } from "../machine-folder";
+import type { Trial } from "./figures";
+
+export const ROUTER = "opt/cdktf-mesos/router";
+const SECRET = "bench";
+const PATHS = /\/(?:opt|etc|run|var\/lib)\/(?:cdktf-mesos|mesos-route)/g;
+
+const hostOf = (name: string): string => `${name}.example.com`;
+
+function routesOf(name: string, path = ""): string {
+  const route = { host: hostOf(name), path, port: PORT, certificate: "automatic", isPublic: true };
+  return JSON.stringify({ copies: 1, routes: [route] });
+}
+
+export function installRouter(machine: MachineFolder, library: string): void {
+  cpSync(`${library}/mesos/routes/node`, machine.path(ROUTER), { recursive: true });
+  machine.write("etc/cdktf-mesos/router/secret", `${SECRET}\n`);
+  machine.write("etc/cdktf-mesos/router/settings.json", '{"behindHttps":false}');
+}
+
+/** A master whose services each have a route with a certificate, an alias, three enforced links and, in our version, a fixed address. */
+export class RoutedMaster extends AmendingMaster {
+  readonly host = { files: nodeDisk, paths: pathsOf(this.root, this.folder) };
+
+  launch({ library, launcher, isOurs }: Trial, names: readonly string[]): void {
+    installRouter(this, library);
+    this.write(
+      `${ROUTER}/lib/router.sh`,
+      this.read(`${ROUTER}/lib/router.sh`).replace(PATHS, `${this.folder}$&`),
+    );
+    // The real one would install lego on this computer.
+    this.write(`${ROUTER}/bin/accept-routes`, '#!/bin/sh\necho "$1 $(cat "$2")"\n');
+    for (const name of names) this.write(`${SCRIPTS}/tasks/${name}.routes`, `${name} ${routesOf(name)}\n`);
+    this.write(`${SCRIPTS}/applications/group0`, "app0\n");
+    const policyOf = (number: number): Policy => ({
+      mode: "enforce",
+      links: [1, 7, 100].map((step) => ({
+        to: `app${(number + step) % names.length}`,
+        protocol: "tcp",
+        port: PORT,
+      })),
+    });
+    this.preset(
+      new Map(names.map((name, number) => [name, policyOf(number)])),
+      isOurs ? { address: { graceSec: 3 } } : {},
+    );
+    this.shareCertificates(names);
+    this.installOurs(launcher)();
+  }
+
+  /** Deploys the second version of a service. If it has that already, only the path of its route changes. */
+  async deploy(name: string, labels: Labels, path?: string): Promise<void> {
+    const info = taskInfo(name, "", labels);
+    const resources = Object.entries({ cpus: 0.2, mem: 256 }).map(([kind, value]) => ({
+      name: kind,
+      type: "SCALAR",
+      scalar: { value },
+    }));
+    const uploaded = { labels: info.labels?.labels?.filter(({ key }) => !key.endsWith(":definition")) };
+    const definition = {
+      ...info,
+      task_id: { value: `${name}-1` },
+      labels: uploaded,
+      resources,
+      command: { shell: false },
+      discovery: undefined,
+    };
+    this.write("upload.json", JSON.stringify(definition));
+    this.write("upload.routes", routesOf(name, path));
+    await this.command("install-service", name, this.path("upload.json"), String(Number(GENERATION) + 1));
+  }
+
+  /** All names get the same certificate, which HAProxy loads once for each of them. */
+  private shareCertificates(names: readonly string[]): void {
+    const { privateKey, keyId } = deriveKeys(SECRET, {});
+    this.write("key", privateKey);
+    const pem = execFileSync("openssl", [
+      "req",
+      "-x509",
+      "-config",
+      "/dev/null",
+      "-key",
+      this.path("key"),
+      "-subj",
+      "/CN=any",
+    ]);
+    const end = Math.floor(Date.now() / 1000) + 86_400;
+    const all = names.map((name) => ({
+      name: hostOf(name),
+      keyId,
+      renewAt: end,
+      end,
+      chain: pem.toString("base64"),
+    }));
+    share(this.host, SECRET, "certificates", formatCertificates(all).trimEnd());
+  }
+}
