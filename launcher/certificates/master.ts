@@ -1,4 +1,5 @@
 /** The files of a master that concern certificates. The launcher, of any release, writes `names` and `leads`. */
+import { dirname } from "path";
 import { readShared } from "../routes/router";
 import type { Host } from "../system/ports";
 import { deriveKeys, type Keys, type KeySettings } from "./keys";
@@ -30,7 +31,7 @@ export class Master {
     this.settings = JSON.parse(this.routerFile("settings.json")) as Settings;
     this.keys = deriveKeys(this.secret, this.settings);
     this.orderFolder = `${system}/run/mesos-certificates/order`;
-    this.state = `${system}/var/lib/cdktf-mesos/router`;
+    this.state = dirname(host.paths.certificates);
   }
 
   public routerFile(name: string): string {
@@ -45,7 +46,7 @@ export class Master {
   }
 
   public storedLines(): string | undefined {
-    return this.host.files.read(`${this.state}/certificates`);
+    return this.host.files.read(this.host.paths.certificates);
   }
 
   /** Keeps those that are for our key, and newer than what this master has. A deploy may restore some while the unit runs. */
@@ -61,7 +62,7 @@ export class Master {
     if (release === undefined)
       throw new Error(`another process has locked the certificates for ${LOCK_SEC} s`);
     try {
-      files.write(`${this.state}/certificates`, merged(), 0o644);
+      files.write(this.host.paths.certificates, merged(), 0o644);
     } finally {
       release();
     }

@@ -59,9 +59,13 @@ async function start(): Promise<void> {
   await until("the agent's rules", () =>
     own.every(({ container }) => has(`cdktf-mesos-protection/loaded/${container}`, "yes")),
   );
+  await until("the agent's certificates", () => has("mesos-router/private/certificates.list", " app0."));
   await until("the agent's router", configuration);
   const others = mesos.state.agents.map(({ address }) => address).filter((one) => one !== AGENT);
   if (trial.isOurs) await connectAgents(master.host, others);
+  await until("the end of the agent's start", async () =>
+    Object.values((await costOf(() => sleep(1000))).usedSec).every((used) => used < 0.1),
+  );
 }
 
 /** Returns the mean time for which an old task outlives the start of its healthy successor, without that for open requests. */

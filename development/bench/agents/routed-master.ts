@@ -103,6 +103,7 @@ export class RoutedMaster extends AmendingMaster {
       end,
       chain: pem.toString("base64"),
     }));
+    this.write("var/lib/cdktf-mesos/router/certificates", formatCertificates(all));
     share(this.host, SECRET, "certificates", formatCertificates(all).trimEnd());
   }
 }
