@@ -52,6 +52,8 @@ export function prepareAgentProgram({ root, address }: Machine): void {
   for (const folder of [GROUPS, PROGRAMS, "/sys/class/net/weave"])
     fs.mkdirSync(root + folder, { recursive: true });
   fs.writeFileSync(`${root}/sys/class/net/weave/address`, `${macOf(address)}\n`);
+  // nft lists refused connections with these names.
+  fs.writeFileSync(`${root}/etc/protocols`, "icmp 1\ntcp 6\nudp 17\n");
   // It only has dnsmasq read its files again. The rehearsal reads them for each query.
   fs.symlinkSync("/bin/true", `${root}${PROGRAMS}/systemctl`);
 }
