@@ -17,7 +17,7 @@ import { Construct } from "constructs";
 
 import { ArtifactSource, MesosTask, SecurityCheck, SecurityGuard } from "../../lib";
 import { configurationOf as checkedParts } from "../../lib/guard/configuration";
-import { LOCAL_PORTS, PORT_RULES } from "../../lib/mesos/node/ports";
+import { LOCAL_PORTS, RESERVED_RULES } from "../../lib/mesos/node/ports";
 import { appStacks } from "../support/app";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 
@@ -167,7 +167,7 @@ describe("SecurityGuard", () => {
 
   it("refuses every port of the table", () => {
     const ports = [
-      ...PORT_RULES.flatMap(({ protocol, ports: range }) =>
+      ...RESERVED_RULES.flatMap(({ protocol, ports: range }) =>
         (range ?? []).map((port) => ({ protocol, port })),
       ),
       ...LOCAL_PORTS,

@@ -14,6 +14,7 @@ const BETWEEN_MACHINES = [
   "agents > masters: 50",
   "agents > masters: tcp 2181",
   "agents > masters: tcp 5050",
+  "agents > masters: tcp 5052",
   "agents > masters: tcp 6783",
   "agents > masters: udp 6783-6784",
   "masters > agents: 50",
@@ -25,6 +26,7 @@ const BETWEEN_MACHINES = [
   "masters > masters: tcp 2888",
   "masters > masters: tcp 3888",
   "masters > masters: tcp 5050",
+  "masters > masters: tcp 5052",
   "masters > masters: tcp 6783",
   "masters > masters: udp 6783-6784",
 ];

@@ -297,7 +297,7 @@ describe("MesosCluster", () => {
     it("are made only once the firewall and the routes are there, which stay as long as they do", () => {
       const { rules, internet } = reachable(stack);
 
-      expect(rules).toHaveLength(2 * 19 + 2 + 4);
+      expect(rules).toHaveLength(2 * 21 + 2 + 4);
       expect(internet).toHaveLength(3);
     });
 

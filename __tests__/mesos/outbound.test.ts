@@ -156,10 +156,10 @@ describe("outbound", () => {
       { port: 443, cidrs: ["10.0.0.0/8"] },
     ];
 
-    expect(warnings([...overlaps, ...many(47)])).toEqual([]);
-    expect(warnings([{ ...MAIL, port: 25 }, ...many(50)])).toEqual([
+    expect(warnings([...overlaps, ...many(46)])).toEqual([]);
+    expect(warnings([{ ...MAIL, port: 25 }, ...many(49)])).toEqual([
       expect.stringContaining("'outbound[0]' opens port 25, which AWS blocks"),
-      expect.stringContaining("'outbound' adds 51 rules to the 10 that the agents have, but AWS allows 60"),
+      expect.stringContaining("'outbound' adds 50 rules to the 11 that the agents have, but AWS allows 60"),
     ]);
   });
 

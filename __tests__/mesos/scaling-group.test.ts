@@ -75,7 +75,7 @@ describe("a group that AWS scales", () => {
   });
 
   // If it needs another one, correct docs/costs.md.
-  it("has its files in one more secret, which machines can read before they look for it", () => {
+  it("has its files in two more secrets, which machines can read before they look for it", () => {
     const { aws_secretsmanager_secret: secrets, aws_secretsmanager_secret_version: versions } =
       configurationOf(stack).resource;
     const version = (id: string) => Object.entries<Block>(versions).find(([key]) => key.includes(id))?.[1];
@@ -84,7 +84,7 @@ describe("a group that AWS scales", () => {
       Object.values<Block>(secrets)
         .map((secret) => secret.name)
         .sort(),
-    ).toEqual(["demo/agent-burst", "demo/agent-burst/files-1"]);
+    ).toEqual(["demo/agent-burst", "demo/agent-burst/files-1", "demo/agent-burst/files-2"]);
     expect(version("FilesValue1")?.secret_string_wo).toBe(leanAgentArchive());
     expect(version("SecretValue")?.depends_on).toEqual([
       expect.stringContaining("_Rights_"),

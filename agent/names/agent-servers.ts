@@ -4,12 +4,11 @@
  * dnsmasq reads SRV records only when it starts. So `mesos-dns.service` only forwards, to the first of two `mesos-dns@.service`. A change
  * restarts the second, and then swaps them. Both stay listed, or dnsmasq would drop the answers that are on their way.
  */
+import { RECORD_SERVERS } from "../../lib/mesos/node/ports";
 import type { Machine } from "../machine";
 import { hostsFile, serverLines } from "./hosts";
 import { NAMES_FOLDER } from "./paths";
 import { DOMAIN, type Zone } from "./zone";
-
-const SERVERS = ["127.53.0.1", "127.53.0.2"];
 
 export class AgentServers {
   private readonly folder: string;
@@ -31,8 +30,8 @@ export class AgentServers {
     if (hosts + services !== this.loaded) {
       const isFirstInUse = files
         .read(`${this.folder}/servers`)
-        ?.startsWith(`server=/${DOMAIN}/${SERVERS[0]}`);
-      const servers = isFirstInUse ? [...SERVERS].reverse() : SERVERS;
+        ?.startsWith(`server=/${DOMAIN}/${RECORD_SERVERS[0]}`);
+      const servers = isFirstInUse ? [...RECORD_SERVERS].reverse() : RECORD_SERVERS;
       this.loaded = undefined;
       files.write(`${this.folder}/hosts`, hosts, 0o644);
       files.write(`${this.folder}/services`, services, 0o644);

@@ -9,14 +9,16 @@ const NEW_READS = 3;
 const MOST_LINES = 300;
 /** For how many seconds the kernel keeps an element of these sets. */
 const RECORD_SEC = 120;
+/** nft prints numbers on a machine without `/etc/protocols`. */
+const PROTOCOLS: Readonly<Record<string, string>> = { 6: "tcp", 17: "udp" };
 
 /** The lines `refused:SERVICE SET ADDRESS PROTOCOL PORT TIME` for the output of `nft --numeric-time list table`. */
 export function refusalLines(service: string, listing: string, now: number): string[] {
   return RECORDS.flatMap((set) => {
     const elements = listing.split(`set ${set} {`)[1]?.split("}", 1)[0] ?? "";
-    return [...elements.matchAll(/([\d.]+) \. (tcp|udp) \. (\d+)[a-z\d ]* expires (\d+)/g)].map(
-      ([, address, protocol, port, left]) =>
-        `refused:${service} ${set} ${address} ${protocol} ${port} ${Math.floor(now) - RECORD_SEC + Number(left)}`,
+    return [...elements.matchAll(/([\d.]+) \. (tcp|udp|6|17) \. (\d+)[a-z\d ]* expires (\d+)/g)].map(
+      ([, address, protocol = "", port, left]) =>
+        `refused:${service} ${set} ${address} ${PROTOCOLS[protocol] ?? protocol} ${port} ${Math.floor(now) - RECORD_SEC + Number(left)}`,
     );
   });
 }

@@ -24,7 +24,7 @@ export const NETWORKS = "/var/lib/mesos/agent/isolators/network/cni";
 /** Accepts no connection, as the kernel completes them itself. It echoes UDP at the first port. */
 const LISTEN = `use IO::Socket::IP;
   @all = map { IO::Socket::IP->new(LocalHost => "::", V6Only => 0, LocalPort => $_, Listen => 999) or die $@ } @ARGV;
-  $udp = IO::Socket::IP->new(LocalHost => "0.0.0.0", LocalPort => $ARGV[0], Proto => "udp"); $| = 1; print "ready\\n";
+  $udp = IO::Socket::IP->new(LocalHost => "0.0.0.0", LocalPort => $ARGV[0], Proto => "udp", ReuseAddr => 1); $| = 1; print "ready\\n";
   $udp->send($text, 0, $from) while $from = $udp->recv($text, 99); sleep`;
 
 /** Prints those of its arguments that answer. The kernel connects within the call, so a busy machine does not change the result. */

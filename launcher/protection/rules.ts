@@ -15,7 +15,7 @@
  * @see https://www.netfilter.org/projects/nftables/manpage.html
  */
 import { createHash } from "crypto";
-import { METRICS_PORT, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
+import { METRICS_PORT, RECORD_SERVERS, ROUTER_PORTS, WEAVE_INTERFACES } from "../../lib/mesos/node/ports";
 import { isOnHost, type Member } from "./members";
 import type { Addresses, HostPorts, Peers, Permissions } from "./permissions";
 
@@ -135,7 +135,10 @@ function onAgent(member: Member, permissions: Permissions, addresses: Addresses)
       ...arriving(permissions, "ip daddr $agent "),
     ],
     input: [
-      ...[hook("input"), `iifname "lo" meta mark ${mark} ${isOwn} accept`],
+      hook("input"),
+      // dnsmasq lets other programs share its UDP port, so the task could answer the lookups of all others.
+      `ip daddr { $agent, ${RECORD_SERVERS.join(", ")} } th dport 53 ${isOwn} drop`,
+      `iifname "lo" meta mark ${mark} ${isOwn} accept`,
       // The match of a socket fails if nobody listens, as before a task is ready for its health check.
       ...refuseLocal.map((action) => `iifname "lo" meta mark ${mark} socket wildcard <= 1 ${action}`),
       ...[...NOT_NEW, `${isOwn} goto arriving`],

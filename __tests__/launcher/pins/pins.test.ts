@@ -25,7 +25,7 @@ function sandboxHas(host: TestHost, framework: string, task: string, digest: str
   const asked: string[] = [];
   const file = `/frameworks/${framework}/executors/${task}/runs/latest/image-digest`;
   host.mesos.read = async (endpoint, path) => {
-    asked.push(path);
+    if (endpoint.endsWith(":5051")) asked.push(path);
     return endpoint === "10.0.1.1:5051" && path.includes(`path=${file}&`)
       ? JSON.stringify({ offset: 0, data: `${digest}\n` })
       : undefined;

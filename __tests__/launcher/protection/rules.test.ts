@@ -135,7 +135,8 @@ describe("a task on its agent's network", () => {
     ...CHECKS_OWN,
   ];
   const input = (...atLocalPorts: string[]): string[] => [
-    ...[hook("input"), `iifname "lo" meta mark ${MARK} ${OWN} accept`],
+    ...[hook("input"), `ip daddr { $agent, 127.53.0.1, 127.53.0.2 } th dport 53 ${OWN} drop`],
+    `iifname "lo" meta mark ${MARK} ${OWN} accept`,
     ...atLocalPorts.map((action) => `iifname "lo" meta mark ${MARK} socket wildcard <= 1 ${action}`),
     ...[...NOT_NEW, `${OWN} goto arriving`],
   ];

@@ -62,7 +62,7 @@ describe("HostCluster", () => {
     expect(master).toMatchObject({
       ...{ MASTERS: "10.47.255.240", HOST_ADDRESS: "10.47.255.240", MASTER_ID: "1", MESOS_QUORUM: "1" },
       ...{ WEAVE_PEERS: "", WEAVE_RANGE: "10.32.0.0/13", WEAVE_SUBNET: "10.32.0.0/12", WEAVE_MTU: "1376" },
-      HOST_PORTS: "tcp/5050 tcp/2181 tcp/2888 tcp/3888 tcp/6783 udp/6783 udp/6784",
+      HOST_PORTS: "tcp/5050 tcp/5052 tcp/2181 tcp/2888 tcp/3888 tcp/6783 udp/6783 udp/6784",
     });
     expect(agent).toMatchObject({
       ...{ HOST_ADDRESS: "10.40.1.12", WEAVE_PEERS: "192.168.1.11" },
@@ -172,7 +172,7 @@ describe("HostCluster", () => {
         "meta l4proto { icmp, ipv6-icmp, igmp } accept",
         "udp dport { 68, 546 } accept",
         "tcp dport $ssh_ports accept",
-        ...[5050, 2181, 2888, 3888].map(
+        ...[5050, 5052, 2181, 2888, 3888].map(
           (port) => `iifname { "weave", "datapath" } ip saddr 10.40.0.0/13 tcp dport ${port} accept`,
         ),
         "tcp dport 6783 accept",

@@ -113,6 +113,16 @@ describe("an agent with protected tasks", () => {
     expect(await agent.run(other, 'perl -e "$1"', ask)).toBe("");
   });
 
+  it("does not let a protected task on its network take the place of a name server", async () => {
+    const ask = `use IO::Socket::IP;
+      $server = IO::Socket::IP->new(LocalHost => "127.53.0.1", LocalPort => 53, Proto => "udp", ReuseAddr => 1, Blocking => 0) or die $@;
+      IO::Socket::IP->new(PeerHost => "127.53.0.1", PeerPort => 53, Proto => "udp")->send("?");
+      sleep 1; print "asked" if $server->recv($text, 9)`;
+
+    expect(await agent.run("plain", 'perl -e "$1"', ask)).toBe("asked");
+    expect(await agent.run("edge", 'perl -e "$1"', ask)).toBe("");
+  });
+
   it("keeps the ports of an agent closed that the masters have just lost", async () => {
     await agent.publish(POLICIES, [AGENT]);
 

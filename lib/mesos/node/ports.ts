@@ -30,6 +30,9 @@ export const SSH_PORT = 22;
 /** Port of DNS servers, such as the one on each agent. */
 export const DNS_PORT = 53;
 
+/** Addresses of the two name servers on each agent that have the records of the cluster. */
+export const RECORD_SERVERS: readonly string[] = ["127.53.0.1", "127.53.0.2"];
+
 /** Port of the agents to which a network load balancer sends a published port 53, so that their name server stays closed. */
 export const BALANCED_DNS_PORT = 6785;
 

@@ -70,8 +70,9 @@ export class Amendments {
       user: this.users.get(taskName),
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
-      policy: this.policies.of(taskName),
       address: this.addressOf(taskName),
+      // Last, because `reach` and `draw` read the rest of the line as the policy.
+      policy: this.policies.of(taskName),
     });
   }
 

@@ -1,4 +1,4 @@
-import { LOCAL_PORTS, PORT_RULES } from "../../../../lib/mesos/node/ports";
+import { LOCAL_PORTS, RESERVED_RULES } from "../../../../lib/mesos/node/ports";
 import { type Reach, reachability } from "../../../../tools/inspect/reach";
 import type { Template } from "../../../../tools/stacks/template";
 import { configurationOf } from "../../../support/template";
@@ -43,7 +43,7 @@ describe.each<[string, Shape]>(Object.entries(SHAPES))("%s", (_, shape) => {
 
 describe("the ports nobody outside may reach", () => {
   it("are those of the table", () => {
-    const between = PORT_RULES.flatMap(({ ports = [] }) => [...ports]);
+    const between = RESERVED_RULES.flatMap(({ ports = [] }) => [...ports]);
     const local = LOCAL_PORTS.map(({ port }) => port);
 
     expect([...new Set([...between, ...local])].sort((a, b) => a - b)).toEqual(INNER_PORTS);
@@ -51,7 +51,7 @@ describe("the ports nobody outside may reach", () => {
 
   it("are reached by no other machine where they are a machine's own", () => {
     const local = LOCAL_PORTS.filter(({ port, protocol }) =>
-      PORT_RULES.some(
+      RESERVED_RULES.some(
         ({ protocol: other, ports: [first, last] = [0, 0] }) =>
           other === protocol && first <= port && port <= last,
       ),
