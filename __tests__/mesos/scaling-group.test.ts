@@ -62,7 +62,7 @@ describe("a group that AWS scales", () => {
         "Burst",
         [
           "secretsmanager:GetSecretValue",
-          ...["Secret", "Files1"].map((id): unknown =>
+          ...["Secret", "Files1", "Files2"].map((id): unknown =>
             expect.stringMatching(`^\\$\\{aws_secretsmanager_secret\\.\\w+_${id}_\\w+\\.arn\\}$`),
           ),
         ],
@@ -85,10 +85,13 @@ describe("a group that AWS scales", () => {
         .map((secret) => secret.name)
         .sort(),
     ).toEqual(["demo/agent-burst", "demo/agent-burst/files-1", "demo/agent-burst/files-2"]);
-    expect(version("FilesValue1")?.secret_string_wo).toBe(leanAgentArchive());
+    expect(version("FilesValue1")?.secret_string_wo + version("FilesValue2")?.secret_string_wo).toBe(
+      leanAgentArchive(),
+    );
     expect(version("SecretValue")?.depends_on).toEqual([
       expect.stringContaining("_Rights_"),
       expect.stringContaining("_FilesValue1_"),
+      expect.stringContaining("_FilesValue2_"),
     ]);
   });
 

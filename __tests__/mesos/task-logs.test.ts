@@ -22,7 +22,7 @@ function synthesized(props: Partial<MesosClusterProps>) {
 /** The setting that turns on the unit of an agent, for each user-data of the stack. */
 function settingsIn(stack: ReturnType<typeof testStack>): (string | undefined)[] {
   const locals = JSON.stringify(stack.toTerraform());
-  const texts = new Set(locals.match(/H4sI[\w+/=]{1000,}/g));
+  const texts = new Set(locals.match(/(?<!"secret_string_wo":")H4sI[\w+/=]{1000,}/g));
   return [...texts]
     .map((text) => userDataFiles(text).find(({ path }) => path.endsWith("/node.env"))?.content ?? "")
     .filter((settings) => settings.includes('NODE_ROLE="agent"'))
