@@ -30,13 +30,9 @@ export const address = (prefix: string, number: number): string => `${prefix}.${
 /** `/state` of a cluster with one task on each agent. */
 export function largeState(): string {
   const leader = { address: LEADER, id: LEADER_ID, startedAt: BEGIN, electedAt: BEGIN };
-  // One agent at a time, because the simulation looks through all tasks for each agent.
-  const parts = NUMBERS.map(agent).map((one, number) => {
-    const frameworks = [framework(one, number)];
-    return stateJson({ ...emptyCluster(1), agents: [one], frameworks }, leader, "bench");
-  });
-  const [slaves, frameworks] = ["slaves", "frameworks"].map((key) => parts.flatMap((part) => part[key]));
-  return JSON.stringify({ ...parts[0], activated_slaves: SIZE, slaves, frameworks });
+  const agents = NUMBERS.map(agent);
+  const frameworks = agents.map((one, number) => framework(one, number));
+  return JSON.stringify(stateJson({ ...emptyCluster(1), agents, frameworks }, leader, "bench"));
 }
 
 /** Its agents, each with the framework of its task. */

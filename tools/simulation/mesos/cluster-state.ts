@@ -252,9 +252,18 @@ export function runningAnywhere({ frameworks, recovered }: ClusterState): readon
   return liveTasks({ frameworks: [...frameworks, ...recovered.flatMap((agent) => agent.frameworks)] });
 }
 
+/** The used resources by agent. `/state` and the allocator ask for each agent, and must not search all tasks each time. */
+const usage = new WeakMap<readonly Framework[], Map<string, Resources>>();
+
 /** Resources that an agent's tasks use. */
 export function usedOf(state: ClusterState, agent: string): Resources {
-  return sum(liveTasks(state).filter((task) => task.agent === agent));
+  let used = usage.get(state.frameworks);
+  if (used === undefined) {
+    usage.set(state.frameworks, (used = new Map()));
+    for (const task of liveTasks(state))
+      used.set(task.agent, plus(used.get(task.agent) ?? NOTHING, task.resources));
+  }
+  return used.get(agent) ?? NOTHING;
 }
 
 /** Resources of an agent that are on offer. */
