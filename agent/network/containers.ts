@@ -11,7 +11,7 @@ export const LOAD_RULES = ["sh", "-c", "cat | nft --file -"] as const;
 /** Has a control group for each container. */
 const groupsFolder = ({ root }: Machine): string => `${root}/sys/fs/cgroup/mesos`;
 
-const networkFile = ({ root }: Machine, container: string): string =>
+export const networkFile = ({ root }: Machine, container: string): string =>
   `${root}/var/lib/mesos/agent/isolators/network/cni/${container}/ns`;
 
 /** The ids of all containers. A new one gets its network a moment later, and before the feed lists it. */

@@ -63,10 +63,9 @@ export class SockShopStack extends TerraformStack {
       agentCount: settings.agentCount + groupedAgents(groups),
       agentResources: sizeOfAll(settings, groups),
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
-      repair: variables.repair,
+      ...{ repair: variables.repair, forget: settings.forgetCluster },
       protection: protectionOf(settings),
       fixedAddresses: settings.fixedAddresses || undefined,
-      forget: settings.forgetCluster,
     });
     warnOfOldDefaults(cluster, settings);
     const shop = new SockShop(this, "SockShop", {
