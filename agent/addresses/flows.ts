@@ -30,15 +30,13 @@ function keptBy(service: ServiceAddress | undefined, isOpen: boolean): readonly 
   return [...targets, ...draining, ...(isOpen ? stopping : [])];
 }
 
-/** Whether a change can leave flows without their replica. */
-export function endsReplicas(before: Services, after: Services): boolean {
-  const loses = (name: string, isOpen: boolean): boolean => {
-    const kept = new Set(keptBy(after.get(name), isOpen));
-    return keptBy(before.get(name), isOpen).some((replica) => !kept.has(replica));
-  };
-  return [...after].some(
-    ([name, one]) => one !== before.get(name) && (loses(name, true) || loses(name, false)),
-  );
+/** Whether a change stops a replica, which can end any flow, or takes the open connections away from one. */
+export function endsFlows(before: Services, after: Services, kind: "any" | "open"): boolean {
+  return [...after].some(([name, service]) => {
+    if (service === before.get(name)) return false;
+    const kept = new Set(keptBy(service, kind === "open"));
+    return keptBy(before.get(name), kind === "open").some((replica) => !kept.has(replica));
+  });
 }
 
 export interface StaleFlows {
@@ -46,24 +44,32 @@ export interface StaleFlows {
   readonly filters: readonly string[];
   /** The commands that make the kernel forget them. A datagram, or a connection that is not open yet, then gets another replica. */
   readonly deletions: readonly Words[];
+  /** Whether a connection stays only for the grace period of its replica. */
+  readonly lingers: boolean;
 }
 
 /** @param listing the output of `LIST_FLOWS` */
 export function staleFlows(listing: string, services: Services): StaleFlows {
-  if (listing === "") return { filters: [], deletions: [] };
+  if (!listing.includes("src=")) return { filters: [], deletions: [], lingers: false };
   const byAddress = new Map([...services.values()].map((one) => [one.address, one]));
   const isKept = new Map<string, boolean>();
   const sockets: string[] = [];
+  let lingers = false;
   for (const [, protocol, state, address = "", ownPort, port, replica = ""] of listing.matchAll(FLOW)) {
     const [service, isOpen] = [byAddress.get(address), state === "ESTABLISHED"];
     if (service === undefined) continue;
     const options = `--proto ${protocol} --orig-dst ${address} --reply-src ${replica}${state ? ` --state ${state}` : ""}`;
     if (!isKept.has(options)) isKept.set(options, keptBy(service, isOpen).includes(replica));
+    if (isOpen && service.stopping?.includes(replica)) lingers = true;
     if (isOpen && !isKept.get(options)) sockets.push(`( dst ${address}:${port} and sport = :${ownPort} )`);
   }
   const filters: string[] = [];
   // `ss` reads lines of at most 1,023 characters.
   while (sockets.length > 0) filters.push(`${sockets.splice(-SOCKETS_PER_FILTER).join(" or\n")}\n`);
   const stale = [...isKept].filter(([, kept]) => !kept);
-  return { filters, deletions: stale.map(([options]) => ["conntrack", "--delete", ...options.split(" ")]) };
+  return {
+    filters,
+    lingers,
+    deletions: stale.map(([options]) => ["conntrack", "--delete", ...options.split(" ")]),
+  };
 }

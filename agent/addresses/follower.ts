@@ -4,31 +4,25 @@ import type { Tables } from "../../launcher/feed/table";
 import { MEMBERS } from "../../launcher/protection/tables";
 import type { Follower, StartFollower } from "../follower";
 import type { Machine } from "../machine";
-import { containersOf, hasOwnNetwork, LOAD_RULES, runIn } from "../network/containers";
+import { hasOwnNetwork, runIn } from "../network/containers";
 import { watchHostTables } from "../network/host-rules";
-import { END_SOCKETS, endsReplicas, LIST_FLOWS, staleFlows } from "./flows";
+import { END_SOCKETS, endsFlows, LIST_FLOWS, staleFlows } from "./flows";
+import { type Network, networksOf, type Result, runInEach } from "./networks";
 import { addRoute, removeRoute } from "./route";
 import { allRules, changedRules, NO_RULES, type Services, TABLE_NAME } from "./rules";
 
-/** The id of a container, or undefined for the agent. */
-type Network = string | undefined;
-
-/** How many networks are changed side by side. Each takes a process. */
-const AT_ONCE = 8;
 /** The pause while Weave's bridge has no address, in seconds. */
 const BRIDGE_SEC = 5;
 
-interface Change {
-  /** Undefined if all rules must be loaded. */
-  readonly commands?: string;
-  readonly endsFlows: boolean;
-}
+const LOAD = ["nft", "--file", "-"];
 
 export const followAddresses: StartFollower = (machine, wake) => new Addresses(machine, wake);
 
 class Addresses implements Follower {
   /** The services that each network has, where that is known. */
-  private readonly loaded = new Map<Network, Services>();
+  private loaded = new Map<Network, Services>();
+  /** The networks that had open connections to a replica that is being stopped. Listing flows takes the kernel about 10 ms for each. */
+  private readonly lingering = new Set<Network>();
   /** Whether any network has rules. Undefined at first: an earlier process may have left some. */
   private isUsed?: boolean;
   /** Whether the agent's own table may have been deleted. Undefined until that is watched. */
@@ -47,14 +41,15 @@ class Addresses implements Follower {
     if (services.size === 0) return this.remove();
     this.isUsed = true;
     await this.checkOwnTable();
-    const errors = await this.load(services);
+    const failures = await this.load(services);
     this.cancelWait?.();
     if (!(await addRoute(machine))) this.cancelWait = machine.clock.after(BRIDGE_SEC, this.wake);
     // The network of a container that is being made or removed cannot be entered.
     const matters = (one: Network) =>
       one === undefined || (tables.get(MEMBERS)?.has(one) && hasOwnNetwork(machine, one));
-    for (const [network, error] of errors)
-      if (matters(network)) throw new Error(`cannot load the addresses of services: ${error}`);
+    for (const { network, output } of failures)
+      if (matters(network))
+        throw new Error(`cannot load the addresses of services: ${output.trim().slice(0, 300)}`);
   }
 
   /** A reload of the host's firewall may delete it. So does `allRules`, for a moment. */
@@ -70,52 +65,55 @@ class Addresses implements Follower {
     });
   }
 
-  private networks(): Network[] {
-    return [...containersOf(this.machine).filter((one) => hasOwnNetwork(this.machine, one)), undefined];
-  }
-
-  /** @returns the errors */
-  private async load(services: Services): Promise<Map<Network, string>> {
-    const networks = new Set(this.networks());
-    for (const network of this.loaded.keys()) if (!networks.has(network)) this.loaded.delete(network);
-    const due = [...networks].filter((one) => this.loaded.get(one) !== services);
-    // Nearly all networks have the same services, and share the change.
-    const earlier = new Set(due.map((one) => this.loaded.get(one)));
-    const changes = new Map([...earlier].map((before) => [before, changeOf(before, services)]));
-    const errors = new Map<Network, string>();
+  /** @returns the networks that have not got them */
+  private async load(services: Services): Promise<Result[]> {
+    const { machine, loaded, lingering } = this;
+    const networks = networksOf(machine);
+    const earlier = networks.map((one) => loaded.get(one));
+    const unknown = networks.filter((one) => !loaded.has(one));
     const stale: Network[] = [];
-    await inBatches(due, async (network) => {
-      const { commands, endsFlows } = changes.get(this.loaded.get(network)) as Change;
-      this.loaded.set(network, services);
-      const error = await this.loadInto(network, services, commands);
-      if (error === undefined) return void (endsFlows && stale.push(network));
-      this.loaded.delete(network);
-      errors.set(network, error);
-    });
-    // Afterwards, as new connections are more urgent.
-    await inBatches(stale, (network) => this.endFlows(network, services));
-    return errors;
+    // Nearly always, all networks have the same services.
+    for (const before of new Set(earlier)) {
+      if (before === undefined || before === services) continue;
+      const group = networks.filter((_, index) => earlier[index] === before);
+      const commands = changedRules(before, services);
+      if (commands === undefined) unknown.push(...group);
+      else if (commands !== "")
+        unknown.push(...(await this.nft(group, commands)).map(({ network }) => network));
+      if (endsFlows(before, services, "any")) stale.push(...group);
+      else if (endsFlows(before, services, "open")) stale.push(...group.filter((one) => lingering.has(one)));
+    }
+    const failures = await this.loadAll(unknown, services);
+    this.loaded = new Map(networks.map((one) => [one, services]));
+    for (const { network } of failures) this.loaded.delete(network);
+    for (const one of lingering) if (!this.loaded.has(one)) lingering.delete(one);
+    // Last, as new connections are more urgent.
+    await this.endFlows([...new Set([...stale, ...unknown])], services);
+    return failures;
   }
 
-  /** @returns the error, if even loading all rules fails */
-  private async loadInto(
-    network: Network,
-    services: Services,
-    commands?: string,
-  ): Promise<string | undefined> {
-    if (commands === "") return undefined;
-    const text = commands ?? allRules(services, network === undefined ? "agent" : "container");
-    const { code, stderr } = await runIn(this.machine, network, LOAD_RULES, text);
-    if (code === 0) return undefined;
-    return commands === undefined ? stderr.trim().slice(0, 300) : this.loadInto(network, services);
+  private async loadAll(networks: readonly Network[], services: Services): Promise<Result[]> {
+    const containers = networks.filter((one) => one !== undefined);
+    return [
+      ...(containers.length > 0 ? await this.nft(containers, allRules(services, "container")) : []),
+      ...(networks.includes(undefined) ? await this.nft([undefined], allRules(services, "agent")) : []),
+    ];
+  }
+
+  /** @returns the failures */
+  private async nft(networks: readonly Network[], commands: string): Promise<Result[]> {
+    return (await runInEach(this.machine, networks, LOAD, commands)).filter(({ hasFailed }) => hasFailed);
   }
 
   /** These commands fail for flows and containers that have ended meanwhile. */
-  private async endFlows(network: Network, services: Services): Promise<void> {
-    const { stdout } = await runIn(this.machine, network, LIST_FLOWS);
-    const { filters, deletions } = staleFlows(stdout, services);
-    for (const filter of filters) await runIn(this.machine, network, END_SOCKETS, filter);
-    for (const command of deletions) await runIn(this.machine, network, command);
+  private async endFlows(networks: readonly Network[], services: Services): Promise<void> {
+    for (const { network, output } of await runInEach(this.machine, networks, LIST_FLOWS)) {
+      const { filters, deletions, lingers } = staleFlows(output, services);
+      if (lingers) this.lingering.add(network);
+      else this.lingering.delete(network);
+      for (const filter of filters) await runIn(this.machine, network, END_SOCKETS, filter);
+      for (const command of deletions) await runIn(this.machine, network, command);
+    }
   }
 
   private async hasOwnTable(): Promise<boolean> {
@@ -125,18 +123,8 @@ class Addresses implements Follower {
   private async remove(): Promise<void> {
     if (!(this.isUsed ??= await this.hasOwnTable())) return;
     await removeRoute(this.machine);
-    await inBatches(this.networks(), (one) => runIn(this.machine, one, LOAD_RULES, NO_RULES));
+    await this.nft(networksOf(this.machine), NO_RULES);
     this.loaded.clear();
     this.isUsed = false;
   }
-}
-
-function changeOf(before: Services | undefined, after: Services): Change {
-  if (before === undefined) return { endsFlows: true };
-  return { commands: changedRules(before, after), endsFlows: endsReplicas(before, after) };
-}
-
-async function inBatches(all: readonly Network[], work: (one: Network) => Promise<unknown>): Promise<void> {
-  for (let first = 0; first < all.length; first += AT_ONCE)
-    await Promise.all(all.slice(first, first + AT_ONCE).map(work));
 }

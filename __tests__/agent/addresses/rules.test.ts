@@ -1,4 +1,4 @@
-import { endsReplicas, staleFlows } from "../../../agent/addresses/flows";
+import { endsFlows, staleFlows } from "../../../agent/addresses/flows";
 import { allRules, changedRules } from "../../../agent/addresses/rules";
 import type { ServiceAddress } from "../../../launcher/addresses/table";
 
@@ -29,11 +29,13 @@ describe("a change", () => {
   });
 
   it.each([
-    [{ targets: [A] }, { targets: [B], draining: [A] }, false],
-    [{ draining: [A] }, { stopping: [A] }, true],
-    [{ stopping: [A] }, {}, true],
-  ])("from %j to %j looks for stale flows: %s", (before, after, expected) => {
-    expect(endsReplicas(db(before), db(after))).toBe(expected);
+    [{ targets: [A] }, { targets: [B], draining: [A] }, []],
+    [{ draining: [A] }, { stopping: [A] }, ["any"]],
+    [{ stopping: [A] }, {}, ["open"]],
+  ])("from %j to %j can end these flows: %j", (before, after, expected) => {
+    expect((["any", "open"] as const).filter((kind) => endsFlows(db(before), db(after), kind))).toEqual(
+      expected,
+    );
   });
 });
 
@@ -45,6 +47,7 @@ it("lets a connection that is not open yet try another replica, and leaves closi
 
   expect(staleFlows(listing, db({ targets: [B] }))).toEqual({
     filters: [],
+    lingers: false,
     deletions: [
       `conntrack --delete --proto tcp --orig-dst 241.0.0.1 --reply-src ${A} --state SYN_SENT`.split(" "),
     ],
