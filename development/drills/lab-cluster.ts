@@ -36,7 +36,7 @@ shift`;
 
 /** Joins the control group of that process. */
 const JOIN_GROUP = `
-group=$(cut -d : -f 3 "/proc/$pid/cgroup") || { echo "nsenter: cannot open /proc/$pid" >&2; exit 1; }
+group=$(sed -n "s/^0:://p" "/proc/$pid/cgroup") || { echo "nsenter: cannot open /proc/$pid" >&2; exit 1; }
 echo $$ >"/sys/fs/cgroup$group/cgroup.procs" || exit 99`;
 
 /** Runs a command in its namespaces. Arguments: options of nsenter, `--` and the command. */
