@@ -29,7 +29,8 @@ export class CountingMesos extends RunningTasks {
     const kinds = new Map<string, Requests>();
     for (const one of this.seen) {
       const key = `${one.path} ${one.isOfAgents} ${one.isReusing}`;
-      const askers = one.isOfAgents ? this.state.agents.length : 1;
+      // Only the few agents that a change concerns fetch their own rules again.
+      const askers = one.isOfAgents && !/\/[\d.]+$/.test(one.path) ? this.state.agents.length : 1;
       kinds.set(key, { ...one, perSec: (kinds.get(key)?.perSec ?? 0) + askers / seconds });
     }
     return [...kinds.values()];

@@ -50,7 +50,7 @@ export class LauncherMachine extends MachineFolder {
     cpSync(built, this.root, { recursive: true });
     const words = this.setting("lib/mesos-launcher.service", "ExecStart").split(" ").slice(1);
     const args = words.map((word) => word.replace("@LAUNCHER_ROOT@", this.root));
-    return () => void this.start(process.execPath, args);
+    return () => void this.start(process.execPath, args, true);
   }
 
   /** The same for the launcher of `SCRIPTS_RELEASE`. Like systemd, this restarts each of its units after a pause. */
@@ -70,10 +70,11 @@ export class LauncherMachine extends MachineFolder {
     return () => this.names.forEach(startUnit);
   }
 
-  protected start(program: string, args: readonly string[]): ChildProcess {
+  /** @param detached whether it gets a session of its own, like a service */
+  protected start(program: string, args: readonly string[], detached = false): ChildProcess {
     const env = { ...this.mesos.environment, CDKTF_MESOS_SYSTEM_FOLDER: this.folder };
     const log = openSync(join(this.folder, "log"), "a");
-    const child = spawn(program, args, { env, stdio: ["ignore", log, log] });
+    const child = spawn(program, args, { env, detached, stdio: ["ignore", log, log] });
     this.processes.add(child);
     return child.on("exit", () => this.processes.delete(child));
   }
