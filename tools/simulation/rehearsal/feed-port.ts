@@ -2,19 +2,28 @@ import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import type { Machine } from "./machine";
 import type { Cluster } from "./mesos/cluster";
+import type { NodeSettings } from "./mesos/node-settings";
 
 /** Port of each master on which its launcher serves the feed. */
-export const FEED_PORT = 5052;
+const FEED_PORT = 5052;
 
-/** Passes an agent's connections to the launcher at the address that it has called. They end when either machine loses its power. */
-export function forwardFeed(agent: Machine, cluster: Cluster): void {
-  agent.listener(FEED_PORT)?.on("connection", (socket) => {
-    socket.on("error", () => socket.destroy());
-    const address = socket.localAddress ?? "";
-    const master = cluster.masters.includes(address) ? cluster.nodes.get(address)?.machine : undefined;
-    if (master === undefined) socket.resetAndDestroy();
-    else forward(socket, master).catch(() => socket.destroy());
-  });
+/** The launchers of other machines that a node may call, each as `ADDRESS:PORT`. */
+export function feedPorts(node?: NodeSettings, address?: string): string[] {
+  return (node?.masters ?? [])
+    .filter((master) => master !== address)
+    .map((master) => `${master}:${FEED_PORT}`);
+}
+
+/** Passes a node's connections to those launchers. They end when either machine loses its power. */
+export function forwardFeed(node: Machine, cluster: Cluster): void {
+  for (const address of cluster.masters) {
+    node.listener(`${address}:${FEED_PORT}`)?.on("connection", (socket) => {
+      socket.on("error", () => socket.destroy());
+      const master = cluster.nodes.get(address)?.machine;
+      if (master === undefined) socket.resetAndDestroy();
+      else forward(socket, master).catch(() => socket.destroy());
+    });
+  }
 }
 
 async function forward(socket: Socket, master: Machine): Promise<void> {

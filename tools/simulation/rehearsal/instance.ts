@@ -4,7 +4,7 @@ import type { UserDataFile } from "../../stacks/user-data";
 import type { CloudMachine } from "../aws/account/loopback-cloud";
 import { NamespaceMode } from "../aws/account/namespace";
 import { authorize, HOMES } from "./authorized-keys";
-import { FEED_PORT, forwardFeed } from "./feed-port";
+import { feedPorts, forwardFeed } from "./feed-port";
 import { Machine } from "./machine";
 import type { Cluster } from "./mesos/cluster";
 import type { Clusters, Membership } from "./mesos/clusters";
@@ -81,13 +81,13 @@ export class Instance implements CloudMachine {
   public static async launch(options: InstanceOptions): Promise<Instance> {
     const { directory, id, mode, clusters, files, address } = options;
     const folder = path.join(directory, id);
-    const role = nodeSettings(files ?? [])?.role;
+    const node = nodeSettings(files ?? []);
     const within = (await clusters.switch(mode))?.entrance;
     const ports = [
       ...API_PORTS,
       ...(within === undefined ? [] : NETWORK_PORTS),
-      ...(role === "master" ? [ROUTER_PORT] : []),
-      ...(role === "agent" ? [FEED_PORT] : []),
+      ...(node?.role === "master" ? [ROUTER_PORT] : []),
+      ...feedPorts(node, address),
     ];
     const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports, within });
     try {

@@ -30,11 +30,11 @@ export interface MachineOptions {
    */
   readonly address?: string;
   /**
-   * Ports on which the rehearsal listens in the machine, besides the one for its stand-ins.
+   * Ports on which the rehearsal listens in the machine, besides the one for its stand-ins. `ADDRESS:PORT` is for one address only.
    *
    * @default - none
    */
-  readonly ports?: readonly number[];
+  readonly ports?: readonly (number | string)[];
   /**
    * The entrance of the switch to which it may be linked.
    *
@@ -161,7 +161,7 @@ export class Machine {
   }
 
   /** Listener on one of the ports it was booted with. A connection's local address is the one the client called. */
-  public listener(port: number): net.Server | undefined {
+  public listener(port: number | string): net.Server | undefined {
     const index = (this.options.ports ?? []).indexOf(port);
     return index < 0 ? undefined : this.listeners[index + 1];
   }
