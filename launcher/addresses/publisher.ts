@@ -15,9 +15,6 @@ const NO_ROWS = new Map<string, ServiceAddress>();
 /** The states from which no task returns. One that is lost or unreachable may. */
 const ENDS = ["TASK_FINISHED", "TASK_FAILED", "TASK_KILLED"];
 
-/** The share of `STABLE_SEC` after which a task without a health check gets connections: it must serve before its predecessor is ended. */
-const STEADY_SHARE = 0.9;
-
 export function addressesPart(launcher: Launcher, outlet: Outlet): Part {
   return new Publisher(launcher, outlet);
 }
@@ -71,7 +68,7 @@ class Publisher implements Part {
     const served = new Set<string>();
     const rows = assignments.map(({ name, address }): [string, ServiceAddress] => {
       const own = liveOf.get(name) ?? [];
-      const targets = targetsOf(own, leaving, host.clock.now(), STEADY_SHARE * host.periods.STABLE_SEC);
+      const targets = targetsOf(own, leaving, host.clock.now(), host.periods.STABLE_SEC);
       for (const { framework } of targets) served.add(framework);
       const draining = addressesOf(own.filter(({ framework }) => !served.has(framework)));
       const stopping = addressesOf(stoppingOf.get(name) ?? []);

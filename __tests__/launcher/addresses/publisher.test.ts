@@ -80,9 +80,9 @@ describe("the targets", () => {
     expect(master.served).toEqual(targets.map((one) => `F-${one.slice(-1)}`));
   });
 
-  it("have a task without a check before the launcher ends its predecessor", async () => {
+  it("have a task without a check once it is steady", async () => {
     await master.see([replica(1), replica(2, NEW)]);
-    await master.host.clock.pass(master.host.periods.STABLE_SEC - 0.1);
+    await master.host.clock.pass(master.host.periods.STABLE_SEC);
 
     expect(master.step()?.targets).toEqual([ONE, TWO]);
   });
