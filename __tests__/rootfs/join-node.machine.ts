@@ -28,6 +28,7 @@ describe("join-node", () => {
   function machine(role: "master" | "agent"): void {
     sandbox = new NodeSandbox(role);
     sandbox.settings();
+    sandbox.command("node", "echo v18.19.0");
   }
 
   function handOver(values: Record<string, string>): string {
@@ -260,6 +261,16 @@ describe("join-node", () => {
       ["daemon-reload"],
       ["start", "--no-block", "cdktf-mesos.target"],
     ]);
+  });
+
+  it("installs Node on an agent that has booted with the user-data of an earlier release", async () => {
+    machine("agent");
+    sandbox.write("opt/cdktf-mesos/bin/install-node", "#!/bin/sh\necho installing $WEAVE_PASSWORD\n", 0o755);
+    expect((await join()).stdout).toBe("");
+
+    sandbox.write("opt/cdktf-mesos/lib/programs.sh", "find_node() { false; }\n");
+
+    expect(await join()).toMatchObject({ code: 0, stdout: "installing\n" });
   });
 
   it("gives no name to an agent that joined without one", async () => {

@@ -8,8 +8,8 @@ import { Received } from "./received";
 
 /** The pauses between two rounds of all masters, in seconds: while a launcher answers, and otherwise. */
 const PAUSE = { shortSec: 0.25, longSec: 1 };
-/** For this long without any launcher, one may only be restarting. */
-const ABSENT_SEC = 5;
+/** For this long, a launcher that has answered may only be restarting or busy. Agents that poll would slow its master down further. */
+const ABSENT_SEC = 30;
 
 /**
  * Keeps followers up to date for as long as the program runs.

@@ -99,9 +99,9 @@ describe("an agent that follows the feed", () => {
     expect(agent.mayStart(id)).toBe(true);
   });
 
-  it("stops holding back open tasks a minute after the last launcher has gone", async () => {
+  it("stops holding back open tasks 90 seconds after the last launcher has gone", async () => {
     for (const master of MASTERS) cluster.kill(master);
-    await cluster.clock.pass(50);
+    await cluster.clock.pass(75);
     expect(agent.files.exists(`${STATE}/follows`)).toBe(true);
 
     await cluster.clock.pass(20);

@@ -17,7 +17,7 @@ describe.each(ROLES)("the files of a(n) %s", (role) => {
 
   const removeAllButBoot = () => {
     for (const file of nodeFiles(role)) {
-      if (!isBootFile(file)) rmSync(join(sandbox.directory, file.path));
+      if (!isBootFile(file)) rmSync(join(sandbox.directory, file.path), { force: true });
     }
   };
 
