@@ -6,6 +6,9 @@ import { nodeNetwork } from "../../../launcher/system/node-network";
 import type { Host } from "../../../launcher/system/ports";
 import { MASTER } from "../launcher/bench-mesos";
 
+/** With more, this one process would miss the time limit for their greetings. */
+const AT_ONCE = 100;
+
 /** Connects agents to both topics of the feed. They confirm each version at once, and apply nothing. */
 export async function connectAgents(
   secrets: Pick<Host, "files" | "paths">,
@@ -30,7 +33,8 @@ export async function connectAgents(
   }
 
   // The others claim the tables of the first, because this one process would need a minute to read them for all.
-  for (const some of [addresses.slice(0, 1), addresses.slice(1)])
+  const queue = [...addresses];
+  for (let some = queue.splice(0, 1); some.length > 0; some = queue.splice(0, AT_ONCE))
     for (const topic of ["network", "routes"] as const)
       await Promise.all(
         some.map((address) => new Promise<void>((done) => void follow(topic, address, done))),

@@ -5,18 +5,25 @@ import { AGENT_PORT } from "../../../tools/simulation/mesos/http/mesos-release";
 import { framework, type Labels } from "../large-cluster";
 import { SimulatedMesos } from "../launcher/simulated-mesos";
 
+/** Further agents are full with one task. The simulator would stall for seconds while 1,000 offers are declined. */
+const WITH_ROOM = 50;
+
 /** The simulated Mesos with the tasks of the large cluster, whose launcher has just restarted. To start them would take minutes. */
 export class RunningTasks extends SimulatedMesos {
   /** @param labelsOf gives more labels for the task of a number */
   constructor(tasks: number, agentCount?: number, labelsOf?: (number: number) => Labels) {
     super(tasks, agentCount);
-    const { agents } = this.state;
+    const agents = this.state.agents.map((one, index) =>
+      index < WITH_ROOM
+        ? one
+        : { ...one, total: { ...one.total, scalars: { ...one.total.scalars, cpus: 0.2, mem: 256 } } },
+    );
     const frameworks = Array.from({ length: tasks }, (_, number) => {
       const one = framework(agents[number % agents.length] as Agent, number, labelsOf?.(number));
       const info = { ...one.info, principal: undefined, failoverSec: FAILOVER_SEC };
       return { ...one, info, process: undefined, active: false };
     });
-    this.step({ state: { ...this.state, frameworks }, effects: [] });
+    this.step({ state: { ...this.state, agents, frameworks }, effects: [] });
     // The agents report no refused connections.
     createServer((_, response) => response.end()).listen(AGENT_PORT);
   }
