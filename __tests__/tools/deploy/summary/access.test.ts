@@ -86,3 +86,14 @@ describe("after a failed deploy, which has removed the record of the policies", 
     expect(items(application(Protection.OFF))).toContain("change web: protection from enforce to off");
   });
 });
+
+test.each([
+  [true, "gets a fixed address"],
+  [false, "loses its fixed address"],
+])("a plan with fixedAddress %s says that the service %s, and restarts none", async (fixedAddress, text) => {
+  const before = application(Protection.ENFORCE, { fixedAddress: !fixedAddress });
+  const answers = await (await TestMaster.with(before)).answers();
+  const plan = { ...planOf(before, application(Protection.ENFORCE, { fixedAddress })), answers };
+  expect(itemsOf(plan, "access")).toEqual([`change web: ${text}`]);
+  expect(itemsOf(plan, "services")).toEqual([]);
+});
