@@ -24,6 +24,7 @@ ulimits: { nofile: 1000 }
 extra_hosts: ["mail:192.0.2.25"]
 deploy:
   replicas: 2
+  endpoint_mode: dnsrr
   update_config: { order: stop-first }
   resources: { limits: { memory: 1g }, reservations: { memory: 300m, cpus: "0.5" } }`),
     );
@@ -52,6 +53,7 @@ deploy:
       },
       ...{
         replicas: 2,
+        fixedAddress: false,
         updateStrategy: UpdateStrategy.STOP_FIRST,
         memoryMiB: 300,
         memoryLimitMiB: 1024,
