@@ -75,7 +75,7 @@ export const NODE_JS_DOWNLOADS: Readonly<Record<string, DownloadRoute>> = {
  *
  * @param version the versions that may be installed, the preferred one first
  */
-function aventer(name: string, version: string): AptRoute[] {
+export function aventer(name: string, version: string): AptRoute[] {
   const repositories = [
     [`${COPY}/rpm.aventer.biz/Ubuntu`, `${COPY}/www.aventer.biz`],
     ["http://rpm.aventer.biz/Ubuntu", "https://www.aventer.biz"],
