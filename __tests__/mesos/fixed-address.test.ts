@@ -6,6 +6,8 @@ import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import { DefaultsVersion } from "../../lib/mesos/task-properties/defaults-version";
 import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
+import { WeaveNetwork } from "../../lib/weave/weave-network";
+import { ADDRESS_RANGE } from "../../launcher/addresses/table";
 import { importedCluster, testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 
@@ -32,6 +34,23 @@ describe("a fixed address", () => {
     const { amendments } = Launcher.of(declare(web, options).cluster);
 
     expect(amendments.text().match(/"graceSec":\d+/g)).toEqual(expected);
+  });
+
+  it("is not turned on by a text", () => {
+    const no = "no" as unknown as boolean;
+
+    expect(() => declare({ fixedAddress: no }, {})).toThrow(`'fixedAddress' must be true or false, got "no"`);
+    expect(() => declare({}, { fixedAddresses: no })).toThrow(
+      `'fixedAddresses' must be true or false, got "no"`,
+    );
+  });
+
+  it("must not be in Weave's range", () => {
+    const { node } = new WeaveNetwork(testStack(), "Weave", { ipRange: "240.0.0.0/12" });
+
+    expect(node.metadata.map(({ data }) => data)).toEqual([
+      expect.stringContaining(`overlaps ${ADDRESS_RANGE}`),
+    ]);
   });
 
   it("is no part of a definition", () => {

@@ -42,6 +42,7 @@ describe("a host name without a link", () => {
     ["environment.HOST", { environment: { HOST: DB, AGAIN: DB } }],
     ["command", { command: ["web", `--db=${DB}`] }],
     ["args", { args: [`postgres://me@${DB}/notes`] }],
+    ["args", { args: [`tasks.${DB}`] }],
     ["shellCommand", { shellCommand: `exec web ${DB}` }],
   ])("in %s gets one warning with the line to add", (property, web) => {
     expect(warnings(web)).toEqual([

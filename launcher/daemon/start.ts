@@ -3,6 +3,7 @@ import type { LauncherClient } from "../commands/command";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
 import { Feed } from "../feed/feed";
+import { laggardsPart } from "../feed/laggards";
 import { jobsPart } from "../jobs/job-runner";
 import { onlyService } from "../model/view";
 import { namesPart } from "../names/publisher";
@@ -31,6 +32,7 @@ export function startLauncher(host: Host): LauncherClient {
     namesPart(launcher, network),
     protectionPart(launcher, network),
     feed,
+    laggardsPart(launcher, feed),
     damagePart(launcher),
     eventsPart(launcher),
   ]);

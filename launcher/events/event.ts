@@ -2,7 +2,15 @@
 export interface ClusterEvent {
   /** In seconds since 1970. */
   readonly time: number;
-  readonly kind: TaskEventKind | "waiting" | "refused" | "damaged" | "leader" | "agent-lost" | "agent-back";
+  readonly kind:
+    | TaskEventKind
+    | "waiting"
+    | "refused"
+    | "damaged"
+    | "leader"
+    | "agent-lost"
+    | "agent-back"
+    | "agent-behind";
   /** The name of the service or the job. */
   readonly service?: string;
   readonly task?: string;

@@ -33,6 +33,7 @@ import { ImageRights, mayBeInEcr } from "./task-definitions/image-rights";
 import { StartOrder } from "./task-definitions/start-order";
 import type { TaskSpec } from "./task-properties/task-rules";
 import { DefaultsVersion, validateDefaultsVersion } from "./task-properties/defaults-version";
+import { validateFlag } from "./task-properties/flag-check";
 import { validateProtection } from "./task-properties/protection-checks";
 import type { Protection } from "./task-properties/protection-options";
 import { TaskPolicies } from "./task-policies";
@@ -167,6 +168,7 @@ export class Launcher extends Construct implements ClusterLauncher {
     validatePlainText(this, "repair", repair);
     validateDefaultsVersion(this, defaultsVersion);
     if (protection !== undefined) validateProtection(this, "protection", protection);
+    validateFlag(this, "fixedAddresses", fixedAddresses ?? false);
     this.protection = protection;
     this.fixedAddresses = fixedAddresses;
     this.ssh = props.ssh;

@@ -6,7 +6,7 @@ import type { TaskSpec } from "./task-properties/task-rules";
 
 /** A task's host name, maybe with a port. One that follows a variable or an escape may be only the end of a name, so it is left out. */
 const HOST_NAME = new RegExp(
-  String.raw`(?<![\w.$%}\\-])([a-z][a-z0-9-]*)\.${TASK_DOMAIN.replace(/\./g, "\\.")}(?![\w-])(?::(\d{1,5})\b)?`,
+  String.raw`(?<![\w.$%}\\-])(?:tasks\.)?([a-z][a-z0-9-]*)\.${TASK_DOMAIN.replace(/\./g, "\\.")}(?![\w-])(?::(\d{1,5})\b)?`,
   "g",
 );
 

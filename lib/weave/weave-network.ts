@@ -101,6 +101,9 @@ export class WeaveNetwork extends Construct {
   }
 }
 
+/** The range from which the launcher gives services their addresses. */
+const FIXED_ADDRESSES = "240.0.0.0/5";
+
 function validateRange(scope: Construct, range: string): void {
   const cidr = Token.isUnresolved(range) ? undefined : parseCidr(range);
   if (cidr === undefined || cidr.prefix > 24) {
@@ -108,6 +111,12 @@ function validateRange(scope: Construct, range: string): void {
     throw new ValidationError(
       scope,
       `'ipRange' must be a literal network of at least a /24, like "10.32.0.0/12", got ${got}`,
+    );
+  }
+  if (cidrsOverlap(cidr, parseCidr(FIXED_ADDRESSES) as Cidr)) {
+    Annotations.of(scope).addWarning(
+      `'ipRange' ${JSON.stringify(range)} overlaps ${FIXED_ADDRESSES}, so tasks cannot reach each other if any service has a fixed ` +
+        "address; choose a private range, or set 'fixedAddresses' to false",
     );
   }
 }

@@ -1,6 +1,7 @@
 import { followFeed } from "../../../agent/feed/follow";
 import { COMMANDS } from "../../../launcher/commands";
 import type { Command } from "../../../launcher/commands/command";
+import { laggardsFile } from "../../../launcher/feed/laggards";
 import { LABELS } from "../../../launcher/model/definition";
 import { REPLICAS } from "../../../launcher/routes/tables";
 import { ProtectedAgent, SECRET_FILE } from "../../agent/protection/protected-agent";
@@ -114,4 +115,19 @@ test("a deploy names the router that does not confirm", async () => {
     code: 5,
     stderr: expect.stringContaining("do not serve it: 10.0.1.2\n"),
   });
+});
+
+test("the launcher names a router that hangs and an agent that does not connect, until they follow", async () => {
+  await start(0.01, 100, "polls");
+  host.leadBy({ slaves: [agentJson(1, { resources: { "level-3": 1 } }), agentJson(2), agentJson(3)] });
+  await host.pass(40);
+  expect(host.files.read(laggardsFile(host.paths))).toBe(
+    "10.0.1.1 mesos-network\n10.0.1.2 mesos-router-follow\n",
+  );
+  expect((await run("events")).stdout.match(/agent-behind/g)).toHaveLength(2);
+
+  new ProtectedAgent("10.0.1.1", host).start();
+  await host.pass(300);
+
+  expect(host.files.exists(laggardsFile(host.paths))).toBe(false);
 });

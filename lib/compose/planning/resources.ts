@@ -67,6 +67,12 @@ export function scalingOf(service: ComposeService): Properties {
       ["deploy", "mode"],
       "one replica runs, as under Compose; for more, set the properties replicas and spread",
     );
+  if (endpoint_mode !== undefined && !["vip", "dnsrr"].includes(endpoint_mode))
+    service.report(
+      "decided",
+      ["deploy", "endpoint_mode"],
+      "it is neither vip nor dnsrr, so the default of the cluster applies",
+    );
   const order = update_config?.order;
   return {
     replicas: replicasOf(service),

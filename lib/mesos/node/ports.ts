@@ -18,7 +18,7 @@ export interface PortRule {
 /** Port of a Mesos master. */
 export const MESOS_MASTER_PORT = 5050;
 
-/** Port where the launcher of a master serves the feed that agents follow. */
+/** Port where the launcher of a master serves the feed that agents follow. On loopback it stays free for `ServiceCheck`'s tunnel. */
 export const FEED_PORT = 5052;
 
 /** Port where ZooKeeper serves its clients. */

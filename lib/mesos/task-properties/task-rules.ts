@@ -6,6 +6,7 @@ import {
   type TaskDefaults,
   validateDefaultsVersion,
 } from "./defaults-version";
+import { validateFlag } from "./flag-check";
 import { validateGroupName } from "../placement/groups";
 import { validateCapabilities, validateUlimits } from "./limit-checks";
 import type { FilesArchive } from "./files-archive";
@@ -126,7 +127,7 @@ export const TASK_RULES = {
   },
   defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
   replicas: { kind: "number", check: wholeNumber(1, 1000), default: () => 1 },
-  fixedAddress: { kind: "flag", default: defaultFixedAddress },
+  fixedAddress: { kind: "flag", check: validateFlag, default: defaultFixedAddress },
   spread: { kind: "flag", default: () => false },
   agentGroup: { kind: "text", check: validateGroupName },
   updateStrategy: {

@@ -36,6 +36,7 @@ const WORDS: Readonly<Record<string, string>> = {
   unhealthy: "is unhealthy",
   moving: "is moving to another agent",
   waiting: "waits to start",
+  "agent-behind": "does not follow changes",
   damaged: "has a damaged file",
   leader: "is the leading master",
   "agent-lost": "does not answer the leading master",

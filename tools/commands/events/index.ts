@@ -38,7 +38,7 @@ asked. With a service or job, events of masters and agents are left out.
   time             in seconds since 1970
   kind             started, healthy, unhealthy, moving, ended, failed, waiting,
                    refused (a connection), damaged (a file of a master), leader,
-                   agent-lost or agent-back
+                   agent-lost, agent-back or agent-behind
   service, task    the name of the service or job, and the id of the task
   framework        differs for each start of a task
   machine          address of the agent, or of the leading master

@@ -16,6 +16,9 @@ const ASK_DAMAGE =
   'sudo find "$PWD"/launcher.js "$PWD"/bin "$PWD"/lib "$PWD"/images/blobs "$PWD"/images/manifests -type f -empty; ' +
   'if test -e bin/damaged-files; then sudo bin/damaged-files; fi; } 2>/dev/null | sed "s/^/damaged /"; fi; ';
 
+/** Prints `behind ADDRESS UNIT` for each agent whose confirmations the leader's launcher lacks. */
+const ASK_BEHIND = 'sed "s/^/behind /" /run/cdktf-mesos/behind 2>/dev/null || true; ';
+
 /** Prints `down UNIT` for each unit that should run and does not, and the use of the disks. Machines of a rehearsal have neither. */
 const ASK =
   "test -d /run/systemd/system || exit 0; " +
@@ -23,7 +26,7 @@ const ASK =
   'systemctl is-enabled --quiet "$unit" && ! systemctl is-active --quiet "$unit" && echo "down $unit"; ' +
   "done; df -P / /var/log /var/lib/mesos";
 
-/** Remarks of `status` on machines: masters that do not answer, units that do not run, damaged files, and full disks. */
+/** Remarks of `status` on machines: masters that do not answer, units that do not run, agents that are behind, damaged files, and full disks. */
 export async function machineRemarks(cluster: DeployedCluster): Promise<string[]> {
   // we know nothing about machines that a program describes in its own outputs
   if (cluster.name === undefined) return [];
@@ -31,7 +34,7 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
   const runs = await onEach(
     cluster,
     [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)],
-    ASK_DAMAGE + ASK,
+    ASK_DAMAGE + ASK_BEHIND + ASK,
   );
   return runs.flatMap((run) => {
     const name = names.get(run.host) ?? run.host;
@@ -42,6 +45,7 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
     const hasFolders = cluster.volumes?.some(({ host, disk }) => host === run.host && disk === undefined);
     return [
       ...unitRemarks(name, run),
+      ...behindRemarks(run),
       ...damageRemarks(name, run),
       ...(hasFolders === true ? [] : diskRemarks(name, run)),
     ];
@@ -71,6 +75,18 @@ function unitRemarks(name: string, { stdout }: RemoteRun): string[] {
   if (units.length === 0) return [];
   const log = `npx ${COMMAND} ssh ${name} -- sudo journalctl -n 50 -u ${units.join(" -u ")}`;
   return [`${name} does not run ${units.join(", ")}; to see why, run: ${log}`];
+}
+
+function behindRemarks({ stdout }: RemoteRun): string[] {
+  const lines = [...stdout.matchAll(/^behind (\S+) (\S+)$/gm)];
+  const [, address, unit] = lines[0] ?? [];
+  if (address === undefined) return [];
+  const count = new Set(lines.map(([, one]) => one)).size;
+  const who = count === 1 ? `the agent ${address} does` : `${count} agents, such as ${address}, do`;
+  return [
+    `${who} not follow changes, and may send connections to replicas that have ended; ` +
+      `to see why, run there: sudo journalctl -n 50 -u ${unit}`,
+  ];
 }
 
 function damageRemarks(name: string, { stdout }: RemoteRun): string[] {

@@ -59,7 +59,9 @@ function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks:
 /** Only the masters know whether a service has a fixed address now. */
 function addressParts(old: Declaration | undefined, now: Amendment): string[] {
   if (old === undefined || (old.address === undefined) === (now.address === undefined)) return [];
-  return [now.address ? "gets a fixed address" : "loses its fixed address"];
+  return [
+    now.address ? "gets a fixed address" : "loses its fixed address, so restart its clients afterwards",
+  ];
 }
 
 /** @param hasLinks whether the links of both are known; a stack without policies records none */

@@ -50,6 +50,12 @@ describe("the remarks of status on machines", () => {
     ]);
   });
 
+  it("name an agent that the leader's launcher finds behind", async () => {
+    expect(await remarks({ m2: { stdout: "behind 10.0.1.7 mesos-network\n" } })).toEqual([
+      expect.stringMatching(/^the agent 10.0.1.7 does not follow changes, .* -u mesos-network$/),
+    ]);
+  });
+
   it("name the damaged files of each master, with the fix", async () => {
     expect(
       await remarks({ m1: { stdout: "damaged /l/a\n" }, m3: { stdout: "damaged /l/b\ndamaged /l/c\n" } }),

@@ -89,7 +89,7 @@ describe("after a failed deploy, which has removed the record of the policies", 
 
 test.each([
   [true, "gets a fixed address"],
-  [false, "loses its fixed address"],
+  [false, "loses its fixed address, so restart its clients afterwards"],
 ])("a plan with fixedAddress %s says that the service %s, and restarts none", async (fixedAddress, text) => {
   const before = application(Protection.ENFORCE, { fixedAddress: !fixedAddress });
   const answers = await (await TestMaster.with(before)).answers();
