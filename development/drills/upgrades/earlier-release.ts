@@ -13,6 +13,9 @@ export const LAST_WITH_DOCKER = "602a229d";
 /** A commit whose agents offer no level, and whose groups that AWS scales have a single secret. */
 export const BEFORE_LEVELS = "c4a5093d";
 
+/** The last release whose agents poll the masters, and run Mesos-DNS. */
+export const BEFORE_FEED = "77708a9c";
+
 /**
  * Makes the app of an earlier commit the project of a lab. Nothing is deployed yet.
  *

@@ -1,12 +1,14 @@
 import "../../../lib/app/plain-packages";
 import { App } from "cdktf";
-import { HealthCheck, type HostCluster, MesosTask, TaskFile } from "../../../lib";
+import { HealthCheck, type HostCluster, MesosTask, Protection, TaskFile } from "../../../lib";
 import { addHostCluster, type HostAddresses } from "../hosts/host-stack";
 
 /** `context.labUpgrade` in the cdktf.json of the lab's copy of the project. */
 export interface UpgradeContext extends HostAddresses {
   /** Whether to add the tasks that an earlier commit cannot declare. */
   readonly hasNewTasks?: boolean;
+  readonly isProtected?: boolean;
+  readonly fixedAddresses?: boolean;
 }
 
 /** Both images have Bash, and the first has Node.js. */
@@ -29,7 +31,12 @@ exec sleep infinity`;
 function main(): void {
   const app = new App();
   const declared = app.node.getContext("labUpgrade") as UpgradeContext;
-  const cluster = addHostCluster(app, declared, { clusterName: "upgrade", router: { cidrs: ["0.0.0.0/0"] } });
+  const cluster = addHostCluster(app, declared, {
+    clusterName: "upgrade",
+    router: { cidrs: ["0.0.0.0/0"] },
+    protection: declared.isProtected ? Protection.ENFORCE : undefined,
+    fixedAddresses: declared.fixedAddresses,
+  });
   // With a replica on each agent, both have pulled its image.
   new MesosTask(cluster, "Web", {
     ...server(cluster, "web"),
@@ -49,7 +56,7 @@ function addNewTasks(cluster: HostCluster): void {
   // An old agent could run this one, but the refused deploy must not start it.
   new MesosTask(cluster, "Plain", server(cluster, "plain"));
   const files = { "/etc/greeting": TaskFile.fromText("hello") };
-  new MesosTask(cluster, "Pulled", {
+  const pulled = new MesosTask(cluster, "Pulled", {
     ...server(cluster, "pulled"),
     files,
     application: "blog",
@@ -67,6 +74,7 @@ function addNewTasks(cluster: HostCluster): void {
       spread: true,
     },
     command: ["/bin/bash", "-c", READ, "bash", "api"],
+    links: [pulled.link()],
   });
 }
 

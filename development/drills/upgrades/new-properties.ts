@@ -9,11 +9,11 @@ import { killTask } from "../cluster/recoveries";
 import { changeContext, useProgram } from "../edit-project";
 import { addressesByRole, bootHosts } from "../hosts/boot-hosts";
 import { takeAddresses } from "../hosts/footprint";
-import { inContainer, LabCluster, mustSucceed } from "../lab-cluster";
+import { inContainer, LabCluster } from "../lab-cluster";
 import { BEFORE_LEVELS, startEarlierProgram } from "./earlier-release";
 import { keepingIdentities } from "./identities";
 import type { UpgradeContext } from "./main";
-import type { Steps } from "./steps";
+import { cdktfMesos, routeAnswers, type Steps } from "./steps";
 
 /** Upgrades hosts of your own whose agents have no level, and adds tasks that need one. */
 export async function newProperties(place: LabPlace): Promise<Steps> {
@@ -70,13 +70,6 @@ export async function newProperties(place: LabPlace): Promise<Steps> {
   };
 }
 
-/** @throws Error with the output of the command, if it fails */
-async function cdktfMesos(project: SimulatedProject<Lab>, ...args: string[]): Promise<string> {
-  const { code, output } = await project.cdktfMesos(args);
-  if (code !== 0) throw new Error(`cdktf-mesos ${args.join(" ")} ended with ${code}:\n${output}`);
-  return output;
-}
-
 /** @throws Error unless a deploy has failed, and has named all agents, both properties and the fix */
 function requireRefusal({ code, output }: CommandRun, { agents }: LabCluster): void {
   // Terraform wraps the lines of an error.
@@ -96,16 +89,6 @@ async function agentIds(cluster: LabCluster): Promise<string> {
     .map(({ id }) => id)
     .sort()
     .join(", ");
-}
-
-/** Asks the router of each agent. */
-async function routeAnswers({ agents }: LabCluster): Promise<void> {
-  for (const agent of agents) {
-    await within(30, `the router of ${agent.address}`, async () => {
-      const answer = await mustSucceed(agent, "curl", "--silent", "--show-error", `http://${agent.address}/`);
-      if (answer !== "web answers") throw new Error(`the route must lead to web, got: ${answer}`);
-    });
-  }
 }
 
 /** Waits until `logs` shows a text so many times. */

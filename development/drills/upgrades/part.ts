@@ -7,6 +7,7 @@ import { LAST_WITH_DOCKER } from "./earlier-release";
 import { liveFirewall } from "./live-firewall";
 import { newProperties } from "./new-properties";
 import { ownDocker } from "./own-docker";
+import { pollingAgents } from "./polling-agents";
 import { scaledGroup } from "./scaled-group";
 import type { Upgrade } from "./steps";
 
@@ -26,6 +27,11 @@ const DRILLS: readonly Upgrade[] = [
     name: "live-firewall",
     title: "a deploy corrects the firewall of live hosts, and their tasks keep running",
     start: liveFirewall,
+  },
+  {
+    name: "polling-agents",
+    title: "protected tasks keep running while their agents change to the feed, and get fixed addresses",
+    start: pollingAgents,
   },
   {
     name: "scaled-group",
