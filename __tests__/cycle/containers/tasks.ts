@@ -9,7 +9,13 @@ export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
   const stack = TerraformStack.of(cluster);
   const volume = cluster.addVolume("shared");
   const often = { intervalSec: 1 };
-  const common = { cluster, application: "blog", ports: [8080], tmpfs: [{ path: "/scratch", sizeMiB: 8 }] };
+  const common = {
+    cluster,
+    application: "blog",
+    networks: ["default"],
+    ports: [8080],
+    tmpfs: [{ path: "/scratch", sizeMiB: 8 }],
+  };
   const settings = {
     ...{
       workingDirectory: "/usr/src/app",
