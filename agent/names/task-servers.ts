@@ -4,7 +4,7 @@ import { groupBy } from "../../launcher/model/view";
 import type { Application, NamedTask } from "../../launcher/names/tables";
 import type { Machine } from "../machine";
 import type { Fixed } from "./cluster";
-import { hostsFile, serverLines } from "./hosts";
+import { type Hosts, hostsFile, serverLines } from "./hosts";
 import { ALIASES_FOLDER } from "./paths";
 import { aliasHosts, ownHosts, serviceHosts } from "./short-names";
 
@@ -43,7 +43,8 @@ export class TaskServers {
     fixed: Fixed,
   ): void {
     if (containers.length === 0) return;
-    const common = serviceHosts(tasks, fixed);
+    // Made once, as they are nearly all the lines of each container.
+    const common = linesOf(serviceHosts(tasks, fixed));
     const byApplication = groupBy(tasks, ({ names }) => names?.[0] ?? "");
     for (const id of containers) {
       const [name = "", address = "", ...aliases] =
@@ -53,10 +54,10 @@ export class TaskServers {
       const shared = aliasHosts(application, members, fixed);
       const service = members.find(({ addresses }) => addresses.includes(address))?.service;
       // Aliases come first, as dnsmasq gives an address the first of its names. They also win over services.
-      const own = [...shared, ...ownHosts({ address, aliases, service }, shared, fixed)];
-      const hosts = new Map([...own, ...common, ...own]);
-      this.replace(id, "servers", serverLines(hosts.keys(), [""]));
-      this.replace(id, "hosts", hostsFile(hosts));
+      const own = new Map([...shared, ...ownHosts({ address, aliases, service }, shared, fixed)]);
+      const lines = linesOf(own).concat(common.filter((one) => !own.has(one.name)));
+      for (const file of ["servers", "hosts"] as const)
+        this.replace(id, file, lines.map((one) => one[file]).join(""));
     }
   }
 
@@ -84,4 +85,13 @@ export class TaskServers {
   private fileOf(id: string, name: string): string {
     return `${this.folder}/containers/${id}/application/${name}`;
   }
+}
+
+/** The lines of each name in both files. */
+function linesOf(all: Hosts): Record<"name" | "servers" | "hosts", string>[] {
+  return [...all].map((one) => ({
+    name: one[0],
+    servers: serverLines([one[0]], [""]),
+    hosts: hostsFile(new Map([one])),
+  }));
 }

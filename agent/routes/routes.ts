@@ -55,7 +55,9 @@ export function parseServices(text: string): Service[] {
   return (text.match(/[^\n]+/g) ?? []).map((line) => {
     const task = line.split(" ", 1)[0] as string;
     try {
-      return { ...JSON.parse(line.slice(task.length), (_, value) => value ?? undefined), task };
+      // A reviver makes the parser several times slower.
+      const reviver = line.includes("null") ? (_: string, value: unknown) => value ?? undefined : undefined;
+      return { ...JSON.parse(line.slice(task.length), reviver), task };
     } catch {
       // The parser's message quotes the line, which may have a private key.
       throw new Error(`the routes of ${task} are not valid JSON`);
