@@ -1,8 +1,12 @@
+import { archiveParts } from "../../lib/mesos/cluster/group-files";
 import { nodeArchive, type NodeRole } from "../../lib/mesos/node/node-files";
 
-/** Shell commands that install the files of a role on a machine that has booted, as `Join` does. */
-export function receiveFiles(role: NodeRole): string {
-  return `
-    printf %s ${nodeArchive(role)} >/run/node-files
+/** Shell commands that install files on a machine that has booted, as `Join` does. The script's arguments after the first have them. */
+export const RECEIVE_FILES = `
+    printf %s "\${@:2}" >/run/node-files
     /opt/cdktf-mesos/bin/receive-files /run/node-files`;
+
+/** The files of a role in several arguments, because Linux allows 128 KiB for each. */
+export function fileArguments(role: NodeRole): string[] {
+  return archiveParts(nodeArchive(role));
 }

@@ -9,7 +9,7 @@ import { readSynthesized } from "../../../tools/stacks/stack-files";
 import { type UserDataFile, userDataFiles } from "../../../tools/stacks/user-data";
 import { createInstance } from "../create-instance";
 import { secretLines } from "../secret-lines";
-import { receiveFiles } from "../receive-files";
+import { fileArguments, RECEIVE_FILES } from "../receive-files";
 import { type InstanceTemplate, synthesizedMachines } from "../synthesized-user-data";
 
 /** Options of a cluster to boot. */
@@ -121,13 +121,13 @@ export async function join(node: ClusterNode, handed: string, logs: string): Pro
   const script = `
     set -e
     timeout ${JOIN_SEC} cloud-init status --wait >/dev/null || [ $? -ne 1 ]
-    ${receiveFiles(node.role)}
+    ${RECEIVE_FILES}
     umask 077
     printf '%s\\n' "$1" >/run/join.env
     cp /run/join.env /run/handed.env
     /opt/cdktf-mesos/bin/join-node /run/join.env
     /opt/cdktf-mesos/bin/node-status --wait ${JOIN_SEC}`;
-  const { code, stdout, stderr } = await bash(node, script, handed);
+  const { code, stdout, stderr } = await bash(node, script, handed, ...fileArguments(node.role));
   if (code === 0) return;
   await keepLogs(node.machine, path.join(logs, node.machine.id));
   throw new Error(`lab: machine ${node.machine.id} must become a node, got ${stdout}${stderr}`);

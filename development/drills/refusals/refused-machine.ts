@@ -7,7 +7,7 @@ import type { Circumstances, Lab, LabCommandResult, LabMachine } from "../../../
 import { within } from "../../../tools/simulation/lab/within";
 import { createInstance } from "../create-instance";
 import { bash, runScript } from "../lab-cluster";
-import { receiveFiles } from "../receive-files";
+import { fileArguments, RECEIVE_FILES } from "../receive-files";
 import { secretLines } from "../secret-lines";
 import type { PlannedMachine } from "./planned-machines";
 
@@ -80,9 +80,13 @@ export class RefusedMachine {
 
   /** Gives it its files and secrets, as `Join` does. */
   public join(secret: string): Promise<LabCommandResult> {
-    const script = `${receiveFiles(this.planned.role)}
+    const script = `${RECEIVE_FILES}
       umask 077; printf '%s\\n' "$1" >/run/join.env; timeout 60 ${BIN}/join-node /run/join.env`;
-    return this.bash(script, secretLines(this.planned.role, secret).join("\n"));
+    return this.bash(
+      script,
+      secretLines(this.planned.role, secret).join("\n"),
+      ...fileArguments(this.planned.role),
+    );
   }
 
   /**
