@@ -117,8 +117,6 @@ function bundle(entryPoints, outdir, isLean) {
     minifyWhitespace: isLean,
     // Node prints the line of an error.
     lineLimit: isLean ? 200 : 0,
-    // Then no line looks like a comment of the shell, which some archives leave out.
-    supported: { "template-literal": !isLean },
     bundle: true,
     platform: "node",
     // Ubuntu 22.04 has this version.

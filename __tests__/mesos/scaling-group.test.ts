@@ -1,9 +1,11 @@
+import { gunzipSync } from "node:zlib";
 import { AutoscalingGroup } from "@cdktf/provider-aws/lib/autoscaling-group";
 import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { LaunchTemplate } from "@cdktf/provider-aws/lib/launch-template";
 import { SecretsmanagerSecretVersion } from "@cdktf/provider-aws/lib/secretsmanager-secret-version";
 import { TerraformVariable } from "cdktf";
 import { MesosTask } from "../../lib/mesos/mesos-task";
+import { programText } from "../../lib/machine/programs";
 import { leanAgentArchive } from "../../lib/mesos/node/node-files";
 import type { ScalingGroupProps } from "../../lib/mesos/agent-group";
 import { userDataFiles } from "../../tools/stacks/user-data";
@@ -93,6 +95,10 @@ describe("a group that AWS scales", () => {
       expect.stringContaining("_FilesValue1_"),
       expect.stringContaining("_FilesValue2_"),
     ]);
+  });
+
+  it("gets the agent's program unchanged", () => {
+    expect(gunzipSync(Buffer.from(leanAgentArchive(), "base64")).includes(programText("agent"))).toBe(true);
   });
 
   it("has room for 45 KB of logins in its secret", () => {

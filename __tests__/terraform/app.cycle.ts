@@ -35,8 +35,8 @@ function passwords(secret: string, role?: NodeRole): string[] {
   );
 }
 
-/** Where machines keep name and password for Mesos' pages, for root alone. */
-const LOGIN = "/etc/cdktf-mesos/secrets/curl";
+/** Where machines keep the passwords of Mesos' pages and of Weave, for root alone. */
+const LOGIN = /\/etc\/cdktf-mesos\/secrets\/(curl|weave)$/;
 
 /** Checksum of what a machine is handed. */
 function handedChecksum(role: NodeRole, secret: string): string {
@@ -122,7 +122,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     const canaries = [ACCESS_KEY, SECRET_KEY, ...secrets, ...secrets.flatMap((secret) => passwords(secret))];
     for (const folder of [directory, project.directory]) {
       for (const canary of canaries)
-        expect(filesWith(folder, canary).filter((file) => !file.endsWith(LOGIN))).toEqual([]);
+        expect(filesWith(folder, canary).filter((file) => !LOGIN.test(file))).toEqual([]);
     }
     for (const canary of canaries) expect(printed).not.toContain(canary);
   }

@@ -265,8 +265,10 @@ describeTerraform("secrets travel once", () => {
     expect(scripts(agent()).filter((script) => leftAt(script) === 0)).toEqual([]);
     expect(found()).toEqual([
       "demo-agent-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-agent-1:/etc/cdktf-mesos/secrets/weave 600 in 700",
       IN_MEMORY,
       "demo-master-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-master-1:/etc/cdktf-mesos/secrets/weave 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/files-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/quiet-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/victim-1-GENERATION.json 600 in 700",
@@ -289,8 +291,10 @@ describeTerraform("secrets travel once", () => {
   it("holds secrets nowhere but in definitions of tasks and logins of machines, which only root reads", () => {
     expect(found()).toEqual([
       "demo-agent-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-agent-1:/etc/cdktf-mesos/secrets/weave 600 in 700",
       IN_MEMORY,
       "demo-master-1:/etc/cdktf-mesos/secrets/curl 600 in 700",
+      "demo-master-1:/etc/cdktf-mesos/secrets/weave 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/files-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/quiet-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/victim-1-GENERATION.json 600 in 700",

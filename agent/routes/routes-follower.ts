@@ -109,15 +109,19 @@ export class RoutesFollower implements Follower {
     const { files, clock, root, secret } = this.router;
     const folder = `${root}/var/lib/dpkg`;
     if (!files.exists(folder)) return;
-    const read = (): void => {
-      this.wanted = { ...this.wanted, packages: idOf(secret, files.read(`${folder}/status`) ?? "") };
+    // A package that is installed again leaves the same list, so the time of a change counts too.
+    const read = (changedAt = 0): void => {
+      this.wanted = {
+        ...this.wanted,
+        packages: idOf(secret, `${changedAt} ${files.read(`${folder}/status`)}`),
+      };
     };
     let cancel: (() => void) | undefined;
     this.router.watch(folder, (name) => {
       if (name !== "status") return;
       cancel?.();
       cancel = clock.after(PACKAGES_SEC, () => {
-        read();
+        read(clock.now());
         this.wake();
       });
     });

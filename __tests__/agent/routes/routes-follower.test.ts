@@ -98,9 +98,8 @@ describe("routes", () => {
     );
   });
 
-  it("are reloaded once after packages have changed", async () => {
+  it("are reloaded once after dpkg has run, even if it has installed the same versions again", async () => {
     for (let count = 0; count < 20; count++) {
-      agent.files.put("/var/lib/dpkg/status", `${count}`);
       agent.changePackages?.("status");
       await agent.clock.pass(1);
     }

@@ -121,6 +121,8 @@ export function leanAgentArchive(): string {
 
 /** A file without its comments, which take over a quarter of its space. */
 export function lean(file: MachineFile): MachineFile {
+  // A bundle has none, and such a line may be part of its code.
+  if (file.path.endsWith(".js")) return file;
   return { ...file, content: file.content.replace(/^ *#(?: .*)?\n/gm, "") };
 }
 
