@@ -367,7 +367,7 @@ export const KEY_CASES: Readonly<Record<NodeRole, readonly KeyCase[]>> = {
     },
     fact("NODE_ZONE", "elsewhere", agentRefuses()),
     fact("NODE_TYPE", "m5.large", agentRefuses()),
-    fact("NODE_RESOLVERS", "10.0.16.250", { read: JOIN, check: TASK, words: "TASK_FAILED" }),
+    fact("NODE_RESOLVERS", "10.0.16.250", { read: restart("mesos-dns"), check: TASK, words: "TASK_FAILED" }),
     fact("MESOS_MASTERS_URL", "zk://10.0.0.4:2181/elsewhere", {
       read: restart("mesos-agent"),
       check: STATUS,
