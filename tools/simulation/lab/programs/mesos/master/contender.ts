@@ -104,6 +104,9 @@ export class Contender {
   private async rule(): Promise<void> {
     const { quorum, fetchTimeoutSec, leads } = this.options;
     log("I", "master.cpp:2187", "Elected as the leading master!");
+    // The replica of an earlier process has gone with its leadership, and must not count.
+    const names = await this.zoo.names(REPLICAS);
+    this.replicas = await Promise.all(names.map((name) => readStatus(this.zoo, name)));
     const readable = new Promise<true>((resolve) => {
       this.read = () => resolve(true);
       if (isReadable(this.replicas, quorum)) resolve(true);
