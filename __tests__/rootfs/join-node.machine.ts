@@ -29,6 +29,7 @@ describe("join-node", () => {
     sandbox = new NodeSandbox(role);
     sandbox.settings();
     sandbox.command("node", "echo v18.19.0");
+    sandbox.command("dnsmasq", "true");
   }
 
   function handOver(values: Record<string, string>): string {
