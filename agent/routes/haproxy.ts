@@ -82,7 +82,7 @@ export class Haproxy {
     if ((await this.ask())?.configuration === id) return;
     await outputOf(router, `systemctl reload-or-restart ${UNIT}`);
     const end = router.clock.elapsed() + RELOAD_SEC;
-    for (let pauseSec = ASK_AGAIN_SEC; (await this.ask())?.configuration !== id; pauseSec *= 1.2) {
+    for (let pauseSec = ASK_AGAIN_SEC; (await this.ask())?.configuration !== id; pauseSec *= 1.5) {
       if (router.clock.elapsed() >= end)
         throw new Error(`HAProxy does not serve the current routes ${RELOAD_SEC}s after its reload`);
       await router.clock.sleep(pauseSec);

@@ -1,8 +1,9 @@
 /** Publishes the tables of names. Every master does, from its own view. */
 import type { Haste, Launcher, Part } from "../daemon/part";
+import { followsFeed } from "../feed/feed";
 import type { Outlet } from "../feed/outlet";
 import type { MasterState } from "../model/mesos-json";
-import { isSettled } from "../model/view";
+import { isSettled, type View } from "../model/view";
 import { applicationsFolder, tableFile } from "./name-files";
 import { nameTable } from "./name-table";
 import { applicationRows, processRows, taskRows } from "./rows";
@@ -16,6 +17,7 @@ export function namesPart(launcher: Launcher, outlet: Outlet): Part {
   const folder = applicationsFolder(paths);
   let declared: string[][] = [];
   let published = "";
+  let written: View | undefined;
   let fed: MasterState | undefined;
 
   /** Another stack may have tasks in the same application. */
@@ -28,10 +30,14 @@ export function namesPart(launcher: Launcher, outlet: Outlet): Part {
     const { view } = launcher;
     feed();
     if (declared.length === 0 || view.leader === undefined) return undefined;
-    const text = nameTable(view, [...declared, ...installed().map(({ names }) => names)]);
-    if (text !== published) files.write(tableFile(paths), text, 0o644);
-    published = text;
-    return view.tasks.some(({ names }) => names !== undefined) ? { viewSec: VIEW_SEC } : undefined;
+    if (view !== written) {
+      const text = nameTable(view, [...declared, ...installed().map(({ names }) => names)]);
+      if (text !== published) files.write(tableFile(paths), text, 0o644);
+      [published, written] = [text, view];
+    }
+    // Agents that poll need a recent table from every master.
+    const isPolled = !view.agents.every(followsFeed) && view.tasks.some(({ names }) => names !== undefined);
+    return isPolled ? { viewSec: VIEW_SEC } : undefined;
   }
 
   /** Without a leader, agents keep the names that they have. */
@@ -47,7 +53,7 @@ export function namesPart(launcher: Launcher, outlet: Outlet): Part {
   }
 
   function reload(name?: string): void {
-    fed = undefined;
+    fed = written = undefined;
     if (name !== undefined) return;
     const aliases = (file: string): string[] => files.read(`${folder}/${file}`)?.match(/\S+/g) ?? [];
     declared = files.list(folder).map((application) => [application, ...aliases(application)]);
