@@ -113,9 +113,12 @@ async function underLoad(event: RouteEvent, stack: RoutedStack, load: Load): Pro
 }
 
 async function showsRequests(stack: RoutedStack): Promise<void> {
-  await stack.expect(NOTES, 200);
-  const status = await stack.sockShop("status");
-  if (!/^notes\.example\.com +notes +[1-9]/m.test(status)) throw new Error("its table must have the route");
+  // The certificates of this drill are renewed every few minutes, and the reload for that resets the counters.
+  await within(60, "the requests", async () => {
+    await stack.expect(NOTES, 200);
+    const status = await stack.sockShop("status");
+    if (!/^notes\.example\.com +notes +[1-9]/m.test(status)) throw new Error("its table must have the route");
+  });
   const ask = `curl --silent http://${stack.agent.address}:6781/agent`;
   const metrics = await runScript(stack.agent, ask);
   if (!/^mesos_route_responses_total\{.*route="notes\.example\.com".*code="2xx"\} \d/m.test(metrics)) {
