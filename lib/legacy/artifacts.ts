@@ -8,11 +8,14 @@ import {
 
 export * from "../machine/artifacts";
 
+/** Mesosphere's last Mesos-DNS. */
 export const MESOSPHERE_DNS_URL =
   "https://github.com/mesosphere/mesos-dns/releases/download/v0.6.0/mesos-dns-v0.6.0-linux-amd64";
 
+/** The components of machines, with Mesos-DNS. */
 export type ArtifactName = CurrentName | "mesosDns";
 
+/** Their sources. */
 export const ARTIFACTS: Readonly<Record<ArtifactName, Artifact>> = {
   ...CURRENT,
   mesosDns: {

@@ -20,7 +20,7 @@ export function addHostCluster(
   addresses: HostAddresses,
   props: Pick<
     HostClusterProps,
-    "clusterName" | "router" | "agentResources" | "defaultsVersion" | "fixedAddresses"
+    "clusterName" | "router" | "agentResources" | "defaultsVersion" | "fixedAddresses" | "protection"
   >,
 ): HostCluster {
   const stack = new TerraformStack(app, "mesos");
