@@ -65,7 +65,7 @@ class Addresses implements Follower {
     });
   }
 
-  /** @returns the networks that have not got them */
+  /** @returns the networks in which loading has failed */
   private async load(services: Services): Promise<Result[]> {
     const { machine, loaded, lingering } = this;
     const networks = networksOf(machine);

@@ -1,4 +1,4 @@
-/** What the reports need of the machine, besides `Machine`. Tests simulate it. */
+/** Access to HTTP and to the tasks' sandboxes, which only the reports need. Tests simulate both. */
 
 export interface WebRequest {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";

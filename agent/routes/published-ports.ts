@@ -1,7 +1,7 @@
 import { type ForwardedPort, portRules, staleFlows, TABLE } from "./port-rules";
 import { outputOf, type Router } from "./router";
 
-/** While ports are published, this often it is checked that no reload of the host's firewall has removed their rules. */
+/** Seconds between two checks that no reload of the host's firewall has removed the rules of published ports. */
 const CHECK_SEC = 10;
 
 /** Has the kernel forward the published ports to their replicas. */

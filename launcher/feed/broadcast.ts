@@ -96,7 +96,7 @@ export class Broadcast implements Outlet {
     return confirmation;
   }
 
-  /** @param messages those made so far, by what their agents had */
+  /** @param messages the messages encoded so far, which agents with the same tables share */
   private update(subscriber: Subscriber, messages: Map<string, Buffer>): void {
     const { has } = subscriber;
     const { version } = this;

@@ -42,7 +42,7 @@ export class Feed implements Part, FeedHandlers {
     this.departures = new Departures(launcher, this.topics);
   }
 
-  /** It must come after those of the parts that set tables. */
+  /** Sends the changes, so it must run after the parts that set tables. */
   public step(): undefined {
     const { host, view } = this.launcher;
     // A cluster that this library has not set up has no secret, and no agent that follows.

@@ -63,7 +63,7 @@ export interface ToLauncher {
 
 export interface TableChange {
   readonly name: string;
-  /** That of the table afterwards. */
+  /** The hash of the table after this change. */
   readonly hash: string;
   readonly rows: readonly (readonly [key: string, row: unknown])[];
   /** The keys of the rows that are gone. If this is absent, `rows` is the whole table. */

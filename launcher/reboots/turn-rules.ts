@@ -27,7 +27,7 @@ export interface Turn extends Boot {
   readonly ageSec: number;
 }
 
-/** What the first master has found out about the machine that has its turn. */
+/** The state of the machine whose turn it is to reboot, as the first master sees it. */
 export interface Findings {
   /** The id of its current boot, if it answers. */
   readonly boot?: string;

@@ -9,7 +9,7 @@ import { CERTIFICATES, REPLICAS, ROUTES, rowsOfLines } from "./tables";
 
 /** Puts the content of the shared files into the feed. Other processes write two of them, whose ids show a change. */
 export class FedTables {
-  /** What each table was last made from. */
+  /** The id or the lines from which each table was last built. */
   private readonly sources = new Map<string, unknown>();
 
   constructor(

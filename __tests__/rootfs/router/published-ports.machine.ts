@@ -22,7 +22,7 @@ const DNS = { port: 53, taskPort: 5353, cidrs, protocol: PortProtocol.UDP };
 
 let agent: PrivateNetwork, outside: PrivateNetwork, tasks: PrivateNetwork;
 let machine: RouterMachine;
-/** What the master shares, as a launcher without a feed does. */
+/** The files that the master shares, as a launcher without a feed writes them. */
 const shared: Record<string, string> = { routes: "", copies: "" };
 let time = 1;
 const sockets: net.Socket[] = [];
