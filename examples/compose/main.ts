@@ -11,7 +11,7 @@ new NullProvider(stack, "Null");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "blog",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   network: new Network(stack, "Network", { networkName: "blog" }),
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },

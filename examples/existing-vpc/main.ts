@@ -10,7 +10,7 @@ new NullProvider(stack, "Null");
 
 new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   network: Network.fromAttributes(stack, "Network", {
     vpcId: "vpc-0123456789abcdef0",
     vpcCidr: "172.31.0.0/16",

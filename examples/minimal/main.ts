@@ -10,7 +10,7 @@ new NullProvider(stack, "Null");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "minimal",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   network: new Network(stack, "Network", { networkName: "minimal" }),
   agentCount: 1,
   agentType: "t3.small",

@@ -8,7 +8,7 @@ new NullProvider(stack, "Null");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "metal",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   masters: [{ host: "192.168.1.11" }],
   agents: [{ host: "192.168.1.12" }, { host: "192.168.1.13" }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },

@@ -45,7 +45,7 @@ const bastion = new Instance(stack, "Bastion", {
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   network,
   masterCount: 3,
   keyName: KEY_NAME,

@@ -11,7 +11,7 @@ new AwsProvider(machines, "Aws", { region: "eu-west-1" });
 new NullProvider(machines, "Null");
 const mesos = new MesosCluster(machines, "Mesos", {
   clusterName: "payments",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
   network: new Network(machines, "Network", { networkName: "payments" }),
   agentCount: 2,
   keyName: "my-key-pair",

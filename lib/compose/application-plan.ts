@@ -5,6 +5,7 @@ import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
 import { originalProject } from "../mesos/images/image-plan";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
+import { DefaultsVersion, validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { validateProtection } from "../mesos/task-properties/protection-checks";
 import { Protection } from "../mesos/task-properties/protection-options";
 import { defaultProtection, TASK_RULES } from "../mesos/task-properties/task-rules";
@@ -43,6 +44,7 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   envFiles: "texts",
   profiles: "texts",
   protection: "number",
+  defaultsVersion: "number",
 };
 
 /** The options of a service that are properties of a task. */
@@ -123,17 +125,23 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const folder = originalProject(scope) ?? resolve();
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
+  const guesses = (props.defaultsVersion ?? props.cluster._launcher.defaultsVersion) < DefaultsVersion.V10;
   const found = new Findings();
   const read = readProject(
     { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read);
-  const isProtected = (props.protection ?? defaultProtection(props)) === Protection.ENFORCE;
+  const isProtected =
+    (props.protection ?? defaultProtection({ cluster: props.cluster })) === Protection.ENFORCE;
   const services =
     read === undefined
       ? []
-      : planServices(read, { applicationName, services: options, project: folder, isProtected }, found);
+      : planServices(
+          read,
+          { applicationName, services: options, project: folder, isProtected, guesses },
+          found,
+        );
   return {
     applicationName,
     folder,
@@ -154,6 +162,7 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
   validateKinds(scope, props, { required: { cluster: "object" }, optional: PROPS });
   refuseUnknown(scope, "props", props, ["cluster", ...Object.keys(PROPS)]);
   if (props.protection !== undefined) validateProtection(scope, "protection", props.protection);
+  if (props.defaultsVersion !== undefined) validateDefaultsVersion(scope, props.defaultsVersion);
   validateKnown(scope, "applicationName", props.applicationName);
   for (const property of ["files", "envFiles", "profiles"] as const) {
     validateKnownList(scope, property, props[property]);

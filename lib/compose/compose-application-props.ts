@@ -1,4 +1,5 @@
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
+import type { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import type { Protection } from "../mesos/task-properties/protection-options";
 import type { IVolume } from "../mesos/volumes/volume";
 import type { ComposeServiceOptions } from "./planning/compose-service-options";
@@ -53,4 +54,11 @@ export interface ComposeApplicationProps {
    * @default - that of the cluster, which is `ENFORCE` since `DefaultsVersion.V8`
    */
   readonly protection?: Protection;
+  /**
+   * Version of the rules by which its files become tasks, so that you can take the applications of a live cluster to `V10` one by one.
+   * That step restarts its services, and keeps the data in its volume. Protection and fixed addresses still follow the cluster.
+   *
+   * @default - that of the cluster
+   */
+  readonly defaultsVersion?: DefaultsVersion;
 }

@@ -18,7 +18,7 @@ const PATIENT = { cpus: 0.1, startTimeoutSec: 1800 };
 function main(): void {
   const app = new App();
   const cluster = addHostCluster(app, app.node.getContext("labKernel") as HostAddresses, {
-    ...{ clusterName: "notes", defaultsVersion: DefaultsVersion.V9 },
+    ...{ clusterName: "notes", defaultsVersion: DefaultsVersion.V10 },
     router: { cidrs: ["0.0.0.0/0"] },
   });
   new MesosTask(cluster, "Database", {

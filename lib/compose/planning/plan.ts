@@ -35,6 +35,8 @@ export interface PlanOptions {
   readonly project: string;
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
+  /** Whether it has a version before `V10`, which guess from names. */
+  readonly guesses: boolean;
 }
 
 /** Keys whose values Mesos or the deploy must read, so that they cannot be secrets. */
@@ -109,7 +111,14 @@ function servicesOf(
   const taken = new Map<string, string>();
   const services = [...membersOf(find(tree, "services"))].flatMap(([name, keys]) => {
     const taskName = taskNameOf(options.applicationName, name);
-    const service = new ComposeService(name, taskName, keys, own(options.services, name) ?? {}, findings);
+    const service = new ComposeService(
+      name,
+      taskName,
+      keys,
+      own(options.services, name) ?? {},
+      findings,
+      options.guesses,
+    );
     if (!/^[\w.-]+$/.test(name))
       service.report("refused", [], "a name must have only letters, digits and ._-; rename it");
     else if (taken.has(taskName))

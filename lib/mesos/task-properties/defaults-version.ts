@@ -28,6 +28,11 @@ export enum DefaultsVersion {
   V8 = 8,
   /** As `V8`, and each service has a fixed address: see `fixedAddresses`. Agents of earlier releases must be renewed first. */
   V9 = 9,
+  /**
+   * As `V9`, and a `ComposeApplication` decides nothing by names: it keeps all that its tasks may write to, treats every variable as a
+   * secret, and follows `restart` and the labels for proxies. Only its services restart. Agents of earlier releases must be renewed first.
+   */
+  V10 = 10,
 }
 
 /** Defaults that differ between versions. */
@@ -55,10 +60,11 @@ export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
   [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
   [DefaultsVersion.V8]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
   [DefaultsVersion.V9]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V10]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
 };
 
 /** The version for new clusters. */
-export const NEWEST_DEFAULTS = DefaultsVersion.V9;
+export const NEWEST_DEFAULTS = DefaultsVersion.V10;
 
 /** @throws ValidationError when this release does not know the version */
 export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {

@@ -11,7 +11,7 @@ new NullProvider(stack, "Null");
 // One master and two agents. Before you deploy, put in your key pair, its private key and your own address.
 const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: ["203.0.113.7/32"],
-  clusterName: "my-app", agentCount: 2, router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V9,
+  clusterName: "my-app", agentCount: 2, router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
   network: new Network(stack, "Network", { networkName: "my-app" }),
 });
 new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });

@@ -19,7 +19,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   network: new Network(stack, "Network", { networkName: "my-app" }),
   agentType: "t3.medium",
   agentCount: 2,
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
 });
 new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
 

@@ -14,7 +14,7 @@ const cluster = new HostCluster(stack, "Mesos", {
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
   router: { cidrs: ["203.0.113.7/32"] }, // only you reach the routes; for everyone, write "0.0.0.0/0"
   clusterName: "my-app",
-  defaultsVersion: DefaultsVersion.V9,
+  defaultsVersion: DefaultsVersion.V10,
 });
 
 new ComposeApplication(stack, "Application", { cluster });
