@@ -9,6 +9,7 @@ const generated = [
   "lib/**/*.js",
   "lib/**/*.d.ts",
   ".lab/",
+  "__tests__/compose/cases/",
   ".rehearsal/",
 ];
 
