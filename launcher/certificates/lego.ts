@@ -4,6 +4,8 @@ import type { Master } from "./master";
 
 const LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 const ORDER_SEC = 600;
+/** How long lego waits for a new record to reach all of Cloudflare's name servers. */
+const PROPAGATION_SEC = 30;
 
 /** Gives the chain in PEM, or the reason why there is none. The account is found by its key, so nothing of it is kept. */
 export async function order(master: Master, name: string): Promise<{ chain: string } | { refusal: string }> {
@@ -12,7 +14,7 @@ export async function order(master: Master, name: string): Promise<{ chain: stri
   files.makeFolder(master.orderFolder, 0o700);
   try {
     const request = await writeRequest(master, name);
-    const last = request.code === 0 ? await runLego(master, name) : request;
+    const last = request.code === 0 ? await runWithProvider(master, name) : request;
     if (last.code !== 0) return { refusal: reasonIn(last) };
     const parts = files.list(results).filter((file) => file.endsWith(".crt"));
     return { chain: parts.map((file) => files.read(`${results}/${file}`)).join("\n") };
@@ -33,7 +35,24 @@ async function writeRequest({ host, keys, orderFolder }: Master, name: string): 
   return finished;
 }
 
-function runLego(master: Master, name: string): Promise<Finished> {
+/** Debian and Ubuntu build lego without Cloudflare, so it calls a program of ours instead. */
+async function runWithProvider(master: Master, name: string): Promise<Finished> {
+  const { dnsProvider } = master.settings;
+  const finished = await runLego(master, name, dnsProvider);
+  if (dnsProvider !== "cloudflare" || !/unrecognized DNS provider/.test(finished.stdout + finished.stderr))
+    return finished;
+  return runLego(master, name, "exec", {
+    EXEC_PATH: `${master.host.paths.router}/bin/cloudflare-record`,
+    EXEC_POLLING_INTERVAL: String(PROPAGATION_SEC),
+  });
+}
+
+function runLego(
+  master: Master,
+  name: string,
+  provider?: string,
+  defaults: Record<string, string> = {},
+): Promise<Finished> {
   const { host, settings, orderFolder } = master;
   const server = settings.acmeServer ?? LETS_ENCRYPT;
   // lego wants a mail address, and this one exists by custom (RFC 2142).
@@ -42,15 +61,19 @@ function runLego(master: Master, name: string): Promise<Finished> {
   host.files.makeFolder(account, 0o700);
   host.files.write(`${account}/${email}.key`, master.keys.accountKey);
   // lego would ask the provider's name servers whether they have the record, but machines on AWS may not connect to port 53.
-  const challenge = settings.dnsProvider
-    ? ["--dns", settings.dnsProvider, "--dns.disable-cp"]
+  const challenge = provider
+    ? ["--dns", provider, "--dns.disable-cp"]
     : ["--http", "--http.webroot", orderFolder];
   const lego = [
     ...["lego", "--accept-tos", "--server", server, "--email", email],
     ...["--path", orderFolder, "--csr", `${orderFolder}/request`, ...challenge, "run"],
   ];
   // To follow a CNAME is the default since lego 4.9.
-  const environment = { LEGO_EXPERIMENTAL_CNAME_SUPPORT: "true", ...variablesIn(master.routerFile("dns")) };
+  const environment = {
+    LEGO_EXPERIMENTAL_CNAME_SUPPORT: "true",
+    ...defaults,
+    ...variablesIn(master.routerFile("dns")),
+  };
   return host.processes.run("timeout", [String(ORDER_SEC), ...lego], { environment });
 }
 
@@ -66,9 +89,10 @@ function variablesIn(lines: string): Record<string, string> {
   );
 }
 
-/** The words of the authority, or else the last ones of the program. */
+/** The words of Cloudflare or the authority, or else the last ones of the program. */
 function reasonIn({ code, stdout, stderr }: Finished): string {
   const output = `${stdout}\n${stderr}`;
-  const lines = output.match(/(?<= acme: error: ).+/g) ?? output.match(/.+/g);
+  const lines =
+    output.match(/Cloudflare .+/) ?? output.match(/(?<= acme: error: ).+/g) ?? output.match(/.+/g);
   return lines?.pop() ?? `the order exited with ${code}`;
 }

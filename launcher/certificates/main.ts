@@ -1,5 +1,5 @@
 /**
- * The bundle that the router brings to masters begins here: `node certificates.js keep|restore|status`. It is a program of its own, so
+ * The bundle that the router brings to masters begins here: `node certificates.js keep|restore|status|cloudflare`. It is a program of its own, so
  * that it works with a launcher of any release and without one, and only its unit reads the secrets of the DNS provider.
  */
 import { dirname } from "path";
@@ -9,6 +9,7 @@ import { askMesos } from "../system/mesos-http";
 import { nodeHost } from "../system/node-host";
 import type { Host } from "../system/ports";
 import { savedCertificates } from "./chains";
+import { changeRecord } from "./cloudflare";
 import { Keeper, uncertified } from "./keeper";
 import { Master } from "./master";
 
@@ -21,6 +22,7 @@ const COMMANDS: Readonly<Record<string, (master: Master) => unknown>> = {
     for await (const more of process.stdin) lines += more;
     await master.store(await savedCertificates(master, lines));
   },
+  cloudflare: ({ host }) => changeRecord(host.processes, process.env, process.argv.slice(3)),
   status: (master) => process.stdout.write(`${JSON.stringify({ uncertified: uncertified(master) })}\n`),
 };
 
@@ -38,7 +40,8 @@ const log = (line: string): void => void process.stderr.write(`certificates: ${l
 
 async function main(name = ""): Promise<void> {
   const command = COMMANDS[name];
-  if (command === undefined) throw new Error(`the command must be keep, restore or status, got '${name}'`);
+  if (command === undefined)
+    throw new Error(`the command must be keep, restore, status or cloudflare, got '${name}'`);
   // Tests keep the files of the system in a folder of their own.
   const system = process.env.CDKTF_MESOS_SYSTEM_FOLDER;
   await command(new Master(await nodeHost(pathsOf(__dirname, system), log), system));

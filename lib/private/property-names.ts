@@ -43,7 +43,7 @@ export const PROPERTY_NAMES = {
   ProcessOptions: "workingDirectory stopSignal",
   ProtectionOptions: "protection networks clusterAccess",
   PublishedPort: "port cidrs taskPort protocol",
-  RouterOptions: "cidrs trustedProxies acmeEmail acmeServer dnsProvider dnsEnvironment dnsVersion keyVersion sharedAddress",
+  RouterOptions: "cidrs trustedProxies behindCloudflare acmeEmail acmeServer dnsProvider dnsEnvironment dnsVersion keyVersion sharedAddress",
   ScalingGroupProps: "agentType minCount maxCount agentResources:MachineSize spot subnetIds",
   ServiceCheckProps: "cluster address",
   SockShopProps: "cluster registry pinDigests cpus copies environment startTimeoutSec monitoring monitoringOptions:MonitoringOptions clusterMetrics services:SockShopServiceOptions* volumes routes:TaskRoute*",

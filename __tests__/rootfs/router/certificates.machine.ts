@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import * as http from "node:http";
 import { programText } from "../../../lib/machine/programs";
+import { CloudflareApi } from "./cloudflare-api";
 import { selfSigned } from "./own-certificate";
 import { PrivateNetwork } from "./private-network";
 import { becomes, RouterMachine } from "./router-machine";
@@ -28,10 +29,11 @@ const machines: RouterMachine[] = [];
 class Master extends RouterMachine {
   readonly address = `127.0.1.${machines.push(this)}`;
 
-  constructor(settings: object = {}) {
+  constructor(settings: object = {}, more: Record<string, string> = {}) {
     super(network, { ...SETTINGS, ...settings });
     const variables = {
-      ...{ EXEC_PATH: authority.path("bin/provider"), EXEC_POLLING_INTERVAL: "1", TOKEN: "a secret $token" },
+      ...{ EXEC_POLLING_INTERVAL: "1", TOKEN: "a secret $token", ...more },
+      ...("dnsProvider" in settings ? {} : { EXEC_PATH: authority.path("bin/provider") }),
       LEGO_CA_CERTIFICATES: authority.path("chain.pem"),
     };
     const lines = Object.entries(variables).map(([name, value]) => `${name} ${btoa(value)}\n`);
@@ -206,6 +208,45 @@ describe("the certificate of a single name", () => {
     const master = await new Master({ dnsProvider: undefined }).keep(["single.test"]);
 
     expect((await master.certificate()).subjectAltName).toBe("DNS:single.test");
+  });
+});
+
+describe("an order with Cloudflare, which the distribution's lego lacks", () => {
+  const api = new CloudflareApi("flare.test", "the-token", (call, host, value) =>
+    authority.output(`curl --silent --data '${JSON.stringify({ host, value })}' 127.0.0.1:8055/${call}-txt`),
+  );
+  const ordering = (name: string, token: string) =>
+    new Master(
+      { dnsProvider: "cloudflare" },
+      { CLOUDFLARE_BASE_URL: "http://127.0.0.1:8056", CF_DNS_API_TOKEN: token },
+    ).keep([name]);
+  beforeAll(() => network.serve(api.server, "127.0.0.1", 8056));
+
+  it("adds its record in the zone of the name, and removes only that", async () => {
+    const others = [{ id: "other", name: "_acme-challenge.eu.flare.test", content: '"of another client"' }];
+    api.records = [...others];
+    const master = await ordering("*.eu.flare.test", "the-token");
+
+    expect((await master.certificate()).subjectAltName).toBe("DNS:*.eu.flare.test");
+    expect(api.records).toEqual(others);
+  });
+
+  it.each([
+    [
+      "a.flare.test",
+      "wrong",
+      "Cloudflare answers: Invalid access token; check CF_DNS_API_TOKEN in 'router.dnsEnvironment'",
+    ],
+    [
+      "a.else.test",
+      "the-token",
+      "Cloudflare has no zone for _acme-challenge.a.else.test that the token may read",
+    ],
+  ])("says why %s gets no certificate", async (host, token, reason) => {
+    const master = await ordering(host, token);
+    await becomes(() => master.status(), { uncertified: [{ host, reason }] });
+
+    expect(master.read(STORE)).toBe("");
   });
 });
 

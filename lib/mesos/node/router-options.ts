@@ -12,6 +12,13 @@ export interface RouterOptions {
    */
   readonly trustedProxies?: string[];
   /**
+   * Whether requests come through Cloudflare's proxy. Its networks then count as `trustedProxies`, so tasks and the `cidrs` of routes see
+   * the client's address. The `cidrs` of the router must let Cloudflare in.
+   *
+   * @default false
+   */
+  readonly behindCloudflare?: boolean;
+  /**
    * Mail address of the account at the certificate authority.
    *
    * @default - hostmaster@ and the name of the route
@@ -28,7 +35,8 @@ export interface RouterOptions {
    * DNS provider by which the masters prove that a name is yours (DNS-01), by its code in lego, like `route53`. Wildcard names need it, and
    * so do routers that the internet cannot reach.
    *
-   * For `route53`, give the cluster's `masterRoleArn` the rights that lego lists.
+   * For `route53`, give the cluster's `masterRoleArn` the rights that lego lists. For `cloudflare`, put `CF_DNS_API_TOKEN` into
+   * `dnsEnvironment`: a token that may read the zone and edit its DNS.
    *
    * @default - the authority asks the routers on port 80 (HTTP-01)
    * @see https://go-acme.github.io/lego/dns/

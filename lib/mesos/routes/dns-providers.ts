@@ -2,11 +2,11 @@ import { Token } from "cdktf";
 import type { RouterOptions } from "../node/router-options";
 
 /**
- * The DNS providers that work with lego 4.9.1 as Debian builds it. `lego dnshelp` lists 33 more, such as `cloudflare`, which are not in
- * the program. `hetzner` is, but the API that it calls no longer exists.
+ * The DNS providers that work with lego 4.9.1 as Debian builds it. `lego dnshelp` lists more, which are not in the program.
+ * `hetzner` is, but the API that it calls no longer exists. For `cloudflare`, see `launcher/certificates/cloudflare.ts`.
  */
 const DNS_PROVIDERS: readonly string[] = `
-  allinkl arvancloud autodns bluecat checkdomain clouddns cloudns cloudxns conoha constellix desec
+  allinkl arvancloud autodns bluecat checkdomain clouddns cloudflare cloudns cloudxns conoha constellix desec
   digitalocean dnsmadeeasy dode domeneshop dreamhost duckdns dyn dynu easydns epik exec gandi gandiv5
   gcloud gcore glesys godaddy hostingde hosttech httpreq hurricane hyperone infomaniak internetbs inwx
   ionos iwantmyname joker lightsail loopia luadns mydnsjp mythicbeasts namecheap nearlyfreespeech netcup

@@ -26,7 +26,7 @@ const TEXTS = {
   sharedAddress: { form: /^[\d.]+$/, rule: 'an IPv4 address like "192.168.1.100"' },
 } as const;
 
-const PROPERTIES = ["cidrs", "trustedProxies", "dnsEnvironment", ...Object.keys(TEXTS)];
+const PROPERTIES = ["cidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", ...Object.keys(TEXTS)];
 
 /** @throws ValidationError naming the property, the value and the rule */
 export function validateRouter(scope: Construct, router: RouterOptions): void {
@@ -35,6 +35,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
   validateCidrs(scope, "router.cidrs", router.cidrs);
   validateNetworks(scope, "router.trustedProxies", router.trustedProxies);
+  validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
   for (const [name, { form, rule }] of Object.entries(TEXTS)) {
     const text = router[name as keyof typeof TEXTS];
     validateKind(scope, `router.${name}`, text, { kind: "text" });
