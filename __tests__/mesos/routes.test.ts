@@ -445,7 +445,7 @@ describe("the routers of a cluster", () => {
     expect(() => hosts(testStack(), { ...OFFICE, ...options })).toThrow(`test/Cluster: ${message}`);
   });
 
-  it.each(["cloudflare", "hetzner"])(
+  it.each(["azure", "hetzner"])(
     "refuse the DNS provider %s on AWS, and warn of it on hosts",
     (dnsProvider) => {
       const [stack, router] = [testStack(), { ...OFFICE, dnsProvider }];
@@ -464,10 +464,19 @@ describe("the routers of a cluster", () => {
     [MachineImage.debian13(), 1],
     [MachineImage.fromId("ami-0123456789abcdef0", "admin"), 0],
   ])("refuse such a provider unless the image may have another lego: %#", (image, refusals) => {
-    const cluster = testCluster(testStack(), { image, router: { ...OFFICE, dnsProvider: "cloudflare" } });
+    const cluster = testCluster(testStack(), { image, router: { ...OFFICE, dnsProvider: "azure" } });
     addTask(cluster, { routes: [{ host: "a.com" }] });
 
     expect(cluster.node.validate()).toHaveLength(refusals);
+  });
+
+  it.each([true, false])("trust Cloudflare's networks with behindCloudflare: %s", (behindCloudflare) => {
+    const stack = testStack();
+    hosts(stack, { ...OFFICE, behindCloudflare });
+
+    expect(/trustedProxies[^\]]*104\.16\.0\.0\/13/.test(JSON.stringify(stack.toTerraform()))).toBe(
+      behindCloudflare,
+    );
   });
 
   it("share no address on AWS", () => {

@@ -130,7 +130,7 @@ describe("configure-node", () => {
     await configure();
 
     const file = sandbox.path("etc/sysctl.d/60-cdktf-mesos.conf");
-    expect(sandbox.calls("sysctl")).toEqual([["--quiet", "--ignore", `--load=${file}`]]);
+    expect(sandbox.calls("sysctl")).toEqual([["--quiet", "--ignore", "--pattern=^net", `--load=${file}`]]);
     expect(sandbox.read("etc/sysctl.d/60-cdktf-mesos.conf")).toMatch(/^net\.ipv4\.tcp_retries2 = 6$/m);
   });
 

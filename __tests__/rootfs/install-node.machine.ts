@@ -632,12 +632,12 @@ describe("install-node", () => {
   it("ends where Mesos' package brings no agent", async () => {
     sandbox.command("mesos-agent", "");
     sandbox.command("command", "");
-    const script = sandbox.path("opt/cdktf-mesos/lib/role.sh");
+    const script = sandbox.path("opt/cdktf-mesos/lib/role-agent.sh");
     sandbox.write(
-      "opt/cdktf-mesos/lib/role.sh",
+      "opt/cdktf-mesos/lib/role-agent.sh",
       readFileSync(script, "utf8").replace(
-        "ROLE_PROGRAMS=(mesos-agent)",
-        "ROLE_PROGRAMS=(mesos-agent-of-no-package)",
+        "ROLE_PROGRAMS+=(mesos-agent)",
+        "ROLE_PROGRAMS+=(mesos-agent-of-no-package)",
       ),
     );
 

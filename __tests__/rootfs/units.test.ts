@@ -68,10 +68,13 @@ describe.each(["master", "agent"] as const)("units of a(n) %s", (role) => {
   const atBoot = services.filter(([name]) => !ON_DEMAND.includes(name));
 
   it("are those its role names", () => {
-    const text = readFileSync(shipped(`machine/rootfs/${role}/opt/cdktf-mesos/lib/role.sh`), "utf8");
-    const [, names = ""] = /^ROLE_UNITS=\((.*)\)$/m.exec(text) ?? [];
+    const text = ["common/opt/cdktf-mesos/lib/role.sh", `${role}/opt/cdktf-mesos/lib/role-${role}.sh`]
+      .map((file) => readFileSync(shipped(`machine/rootfs/${file}`), "utf8"))
+      .join("");
+    const names = text.match(/(?<=^ROLE_UNITS\+?=\()[^)]*/gm)?.join(" ") ?? "";
 
-    const sometimes = [...text.matchAll(/ enable ([\w-]+)/g)].map(([, name]) => name);
+    const joining = readFileSync(shipped("machine/rootfs/common/opt/cdktf-mesos/bin/join-node"), "utf8");
+    const sometimes = role === "agent" ? (joining.match(/(?<= enable )mesos-\w+/g) ?? []) : [];
 
     expect(atBoot.map(([name]) => name).sort()).toEqual(
       [...names.split(" "), ...sometimes].map((name) => `${name}.service`).sort(),

@@ -46,7 +46,7 @@ export async function askRouters(
   if (!replicas.some(({ routed }) => routed)) return [];
   const runs = await onEach(
     cluster,
-    [...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters],
+    [...new Set([...cluster.agents.slice(0, ASKED_AGENTS), ...cluster.masters])],
     ROUTER_STATUS,
   );
   return runs.flatMap(({ host, status, stdout }) =>

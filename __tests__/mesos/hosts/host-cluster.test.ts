@@ -28,7 +28,7 @@ function hostCluster(props: Partial<HostClusterProps> = {}, stack = hostStack())
 function settings(stack: TerraformStack): Record<string, Record<string, string>> {
   const files = resourcesOf(stack, NullResource).flatMap(({ provisioner = [] }) =>
     provisioner.flatMap(({ file }: { file?: { content: string; connection: { host: string } } }) =>
-      file?.content.startsWith("CLUSTER_NAME") ? [file] : [],
+      file?.content?.startsWith("CLUSTER_NAME") ? [file] : [],
     ),
   );
   return Object.fromEntries(
@@ -68,6 +68,34 @@ describe("HostCluster", () => {
       ...{ HOST_ADDRESS: "10.40.1.12", WEAVE_PEERS: "192.168.1.11" },
       MESOS_RESOURCES: "ports:[80-80,31000-32000];spread:[0-999999];level-1:1;level-2:1;level-3:1;level-4:1",
     });
+  });
+
+  it("sets a host in both lists up once, with the settings, ports and router of both roles", () => {
+    const cluster = hostCluster({ agents: [{ host: "192.168.1.11" }], router: { cidrs: ["0.0.0.0/0"] } });
+    const stack = TerraformStack.of(cluster);
+    const ids = cluster.node
+      .findAll()
+      .filter((one) => one instanceof NullResource)
+      .map(({ node }) => node.path.replace("home/Mesos/", ""));
+
+    expect(ids).toEqual([
+      "Master1/Node",
+      "Master1/Firewall",
+      "Join/Master1",
+      "Join/Ready",
+      "Routers/Check-Master1",
+      "Routers/Master1",
+    ]);
+    expect(settings(stack)["192.168.1.11"]).toMatchObject({
+      NODE_ROLE: "master agent",
+      MASTER_ID: "1",
+      MESOS_RESOURCES: expect.stringContaining("ports:"),
+    });
+    expect(rulesOf(stack, "Agent").match(/(?<=tcp dport )(?:2181|6783|443)/g)).toEqual([
+      "2181",
+      "6783",
+      "443",
+    ]);
   });
 
   it("connects hosts at their addresses for each other", () => {
@@ -266,9 +294,14 @@ describe("HostCluster", () => {
     ],
     ["no agent", { agents: [] }, "'agents' must name 1 to 1000 hosts, got 0"],
     [
-      "a master that is an agent too",
-      { agents: [{ host: "192.168.1.11" }] },
-      `'agents' must name each host once, got "192.168.1.11" again; a host is a master or an agent`,
+      "a master that is twice among the agents",
+      { agents: [{ host: "192.168.1.11" }, { host: "192.168.1.11" }] },
+      `'agents' must name each host once, got "192.168.1.11" again`,
+    ],
+    [
+      "a host with other settings for each role",
+      { agents: [{ host: "192.168.1.11", instanceId: "second" }] },
+      `'agents.instanceId' of "192.168.1.11" must be the same as in 'masters', got "second"; a host with both roles has its settings there`,
     ],
     [
       "a host in Weave's range",

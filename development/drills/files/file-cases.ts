@@ -87,9 +87,7 @@ const wanted = (file: string, name: string): FileCase => ({
 });
 
 const SCRIPTS: readonly FileCase[] = [
-  ...["node", "status", "report", "services", "checks", "role"].map((name) =>
-    named(STATUS, `${OPT}/lib/${name}.sh`),
-  ),
+  ...["node", "status", "report", "services", "role"].map((name) => named(STATUS, `${OPT}/lib/${name}.sh`)),
   ...["apt", "artifacts", "download", "network", "programs"].map((name) =>
     step(`${OPT}/lib/${name}.sh`, "install-node"),
   ),
@@ -180,6 +178,8 @@ const boots = (units: string): FileCase => ({
 const COMMON = [...SCRIPTS, ...SETTINGS, ...UPDATES, ...UNITS, ...NOTES];
 
 const MASTER: readonly FileCase[] = [
+  named(STATUS, `${OPT}/lib/checks-master.sh`),
+  { file: `${OPT}/lib/role-master.sh`, check: STATUS, words: "no file of a role" },
   named(STATUS, `${OPT}/lib/zookeeper.sh`),
   named(STATUS, `${OPT}/bin/check-ensemble`),
   named(CLUSTER, `${OPT}/lib/cluster.sh`),
@@ -217,6 +217,8 @@ const MASTER: readonly FileCase[] = [
 ];
 
 const AGENT: readonly FileCase[] = [
+  named(STATUS, `${OPT}/lib/checks-agent.sh`),
+  { file: `${OPT}/lib/role-agent.sh`, check: STATUS, words: "no file of a role" },
   { file: `${SECRETS}/curl`, check: STATUS, words: "^waiting +mesos-agent +curl" },
   mask("mesos-master"),
   {
@@ -445,6 +447,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         `${SECRETS}/docker.json`,
       ].map((file) => [file, "is only needed to pull an image, and those of this drill are simulated"]),
     ),
+    [`${OPT}/lib/master-ports.nft`]: "is for masters that run tasks, which the part one-server tests",
     "/etc/sysctl.d/60-cdktf-mesos.conf": "raises a limit that a machine of the lab cannot change",
     "/var/lib/cdktf-mesos/images-have-settings": "only saves the next start of Mesos some time",
     ...Object.fromEntries(

@@ -9,7 +9,8 @@ import { resolvedOnce } from "../../private/resolved-once";
 import type { TerraformData } from "../../private/terraform-data";
 import { terraformLiteral } from "../../private/terraform-literal";
 import type { MesosHost } from "../ssh/mesos-host";
-import { nodeArchive, type NodeRole } from "../node/node-files";
+import { nodeArchive } from "../node/node-files";
+import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../node/node-roles";
 import { keyText } from "../ssh/key-text";
 import { clusterSecret, handedSecrets } from "../node/node-secrets";
 import type { NodeOptions } from "../node/node-options";
@@ -22,15 +23,16 @@ import { rebootPlanCommand } from "./reboot-hours";
 export interface JoinProps {
   readonly clusterName: string;
   readonly masters: readonly MesosHost[];
+  /** A master that runs tasks is in this list too, as the same object. */
   readonly agents: readonly MesosHost[];
   /** EC2 instances of the masters and agents; none for a cluster of existing hosts. */
   readonly machines: readonly Machine[];
   /**
-   * References to the files of each role.
+   * References to the files of machines, by their roles with a space between.
    *
    * @default - those for machines on AWS
    */
-  readonly files?: Readonly<Record<NodeRole, string>>;
+  readonly files?: Readonly<Record<string, string>>;
   /**
    * Construct ids of the agents.
    *
@@ -77,6 +79,8 @@ export class Join extends Construct {
   public readonly masters: NullResource[];
   /** Terraform expression for the secret from which all passwords are derived. */
   private readonly secret: string;
+  /** The results of `handed`, which machines with the same roles share. */
+  private readonly secrets: Record<string, string> = {};
 
   constructor(
     scope: Construct,
@@ -121,18 +125,20 @@ export class Join extends Construct {
   }
 
   /** Terraform expression for the secrets of a machine, as lines `NAME="value"`. */
-  public handed(role: NodeRole): string {
-    return resolvedOnce(handedSecrets(role, this.secret, this.props.options));
+  public handed(roles: NodeRoles): string {
+    return (this.secrets[idOfRoles(roles)] ??= resolvedOnce(
+      handedSecrets(roles, this.secret, this.props.options),
+    ));
   }
 
   /**
-   * The files of a machine, of which all machines of the role share one copy. It is a file, because Terraform parses each text of a stack
+   * The files of a machine, of which all machines with its roles share one copy. It is a file, because Terraform parses each text of a stack
    * many times in a plan.
    */
-  private files(role: NodeRole): { content: string } | { source: string } {
-    if (this.props.files !== undefined) return { content: this.props.files[role] };
-    const name = role === "master" ? "MasterFiles" : "AgentFiles";
-    const archive = nodeArchive(role);
+  private files(roles: readonly NodeRole[]): { content: string } | { source: string } {
+    if (this.props.files !== undefined) return { content: this.props.files[roles.join(" ")] as string };
+    const name = `${idOfRoles(roles)}Files`;
+    const archive = nodeArchive(roles);
     const asset =
       (this.node.tryFindChild(name) as FilesAsset | undefined) ??
       new FilesAsset(this, name, { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") });
@@ -145,26 +151,28 @@ export class Join extends Construct {
     after: readonly ITerraformDependable[],
     group = "",
   ): NullResource[] {
-    const { agentAddresses, ssh, startTimeoutSec, options } = this.props;
-    const version = role === "agent" ? options.registryAuthVersion : undefined;
-    const logins: Record<string, string> =
-      version === undefined ? {} : { registry_auth: terraformLiteral(version) };
-    const handed = this.handed(role);
-    const files = this.files(role);
-    return hosts.map((machine, index) => {
-      const resource = new NullResource(this, `${group}${this.idOf(role, index)}`, {
-        triggers: { instance_id: machine.instanceId as string, ...logins },
+    const { agents, agentAddresses, ssh, startTimeoutSec } = this.props;
+    const fresh = hosts.flatMap((machine, index) => (this.joined.has(machine) ? [] : { machine, index }));
+    return fresh.map(({ machine, index }, number) => {
+      const roles = role === "master" ? rolesOf(machine, this.props) : [role];
+      const asked =
+        role === "master"
+          ? agentAddresses.filter((_, at) => !this.props.masters.includes(agents[at] as MesosHost))
+          : [];
+      const id = this.props.agentIds?.[index] ?? `Agent${number + 1}`;
+      const resource = new NullResource(this, role === "master" ? `Master${index + 1}` : `${group}${id}`, {
+        triggers: { instance_id: machine.instanceId as string, ...this.loginTriggers(roles) },
         dependsOn: [...after],
         provisioners: onNode(this, ssh, machine, [
           { type: "remote-exec", inline: awaitBoot(startTimeoutSec) },
           // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
-          { type: "file", content: handed, destination: `${UPLOADS}/join.env` },
-          { type: "file", ...files, destination: NODE_FILES },
+          { type: "file", content: this.handed(roles), destination: `${UPLOADS}/join.env` },
+          { type: "file", ...this.files(roles), destination: NODE_FILES },
           {
             type: "remote-exec",
             inline: [
               "set -eu",
-              receiveFiles(role === "master" ? agentAddresses.slice(0, ASKED_AGENTS) : []),
+              receiveFiles(asked.slice(0, ASKED_AGENTS)),
               `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
               `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
             ],
@@ -176,9 +184,9 @@ export class Join extends Construct {
     });
   }
 
-  private idOf(role: NodeRole, index: number): string {
-    if (role === "master") return `Master${index + 1}`;
-    return this.props.agentIds?.[index] ?? `Agent${index + 1}`;
+  private loginTriggers(roles: readonly NodeRole[]): Record<string, string> {
+    const version = roles.includes("agent") ? this.props.options.registryAuthVersion : undefined;
+    return version === undefined ? {} : { registry_auth: terraformLiteral(version) };
   }
 
   /**

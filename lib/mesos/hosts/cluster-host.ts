@@ -1,6 +1,6 @@
 import type { MesosHost } from "../ssh/mesos-host";
 
-/** A machine of your own that a `HostCluster` makes a master or an agent. */
+/** A machine of your own that a `HostCluster` makes a master, an agent, or both. */
 export interface ClusterHost extends MesosHost {
   /**
    * Address or host name at which the other hosts of the cluster reach this one, on port 6783. It may differ from `host`, which

@@ -11,7 +11,7 @@ export interface HostClusterProps extends LauncherOptions, NodeOptions {
   readonly clusterName: string;
   /** Hosts that become masters: 1, 3 or 5. Their number and order cannot change on a live cluster. */
   readonly masters: ClusterHost[];
-  /** Hosts that become agents, which run the tasks. They may change at any time. */
+  /** Hosts that become agents, which run the tasks. They may change at any time. A host that is also in `masters` has both roles, so one host is enough. */
   readonly agents: ClusterHost[];
   /** SSH access from the machine that runs Terraform to the hosts. The user may use sudo without a password. */
   readonly ssh: SshAccess;

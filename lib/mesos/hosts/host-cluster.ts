@@ -1,6 +1,5 @@
-import { type ITerraformDependable, Lazy, TerraformLocal } from "cdktf";
+import { type ITerraformDependable, Lazy } from "cdktf";
 import { Construct } from "constructs";
-import type { MachineFile } from "../../machine/cloud-config";
 import { addProperties } from "../../private/added-members";
 import { refuseErroredState } from "../../private/errored-state";
 import { TerraformData } from "../../private/terraform-data";
@@ -15,8 +14,8 @@ import { zooKeeperUrl } from "../cluster/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import type { IMesosCluster } from "../i-mesos-cluster";
 import { artifactsFile } from "../node/node-artifacts";
-import { archiveOf, nodeFiles, type NodeRole } from "../node/node-files";
-import { type OpenPort, type Role, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
+import { nodesOf, rolesOf } from "../node/node-roles";
+import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../node/ports";
 import { usableRegistryAuth } from "../cluster/registry-auth";
 import { Routers } from "../routes/routers";
 import { otherKeyFiles } from "../ssh/host-logins";
@@ -34,6 +33,7 @@ import { removeAgents, removeMaster } from "./host-removal";
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
 import { hostTraffic } from "./host-traffic";
+import { SharedHostFiles } from "./shared-host-files";
 import type { HostClusterProps } from "./host-cluster-props";
 
 /**
@@ -72,14 +72,14 @@ export class HostCluster extends Construct implements IMesosCluster {
     this.masterUrl = zooKeeperUrl(addresses, ZOOKEEPER_PORT);
 
     const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
-    const files = this.#createFiles(props);
+    const files = this.#createSharedFiles(props);
     const reach = this.#setUp(props, files);
     const join = new Join(this, "Join", {
       clusterName: this.clusterName,
       masters: this.masters,
       agents: this.agents,
       machines: [],
-      files: files.references,
+      files: files.archives,
       agentIds: plan.agents.map((agent) => agent.id),
       agentAddresses: plan.agents.map(({ address }) => address),
       ssh: plan.ssh,
@@ -149,7 +149,7 @@ export class HostCluster extends Construct implements IMesosCluster {
    * joins again whenever it is set up again.
    */
   #keepJoined(join: Join): void {
-    for (const { id, name, instanceId, machine } of [...this.#plan.masters, ...this.#plan.agents]) {
+    for (const { id, name, instanceId, machine } of nodesOf(this.#plan)) {
       if (instanceId === name) continue;
       join.resourceOf(machine).lifecycle = {
         ignoreChanges: ['triggers["instance_id"]'],
@@ -218,7 +218,7 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   /** Sets up every host, and returns the resources that exist once all are nodes. */
-  #setUp(props: HostClusterProps, files: NodeFiles): ITerraformDependable[] {
+  #setUp(props: HostClusterProps, shared: SharedHostFiles): ITerraformDependable[] {
     const { masters, agents, ssh, weave } = this.#plan;
     const { registryAuth, forget = false, gone = [] } = props;
     keepWeaveRange(this, weave.ipRange);
@@ -232,59 +232,41 @@ export class HostCluster extends Construct implements IMesosCluster {
         new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
       );
     }
-    const rules = this.#createRules(props);
     const removalProps = { ssh, forget, gone, dependsOn };
-    const setUp = (role: NodeRole, host: PlannedHost, removal: ITerraformDependable) =>
-      new HostSetup(this, host.id, {
-        clusterName: this.clusterName,
-        host,
-        ssh,
-        removal,
-        firewall: rules[role],
+    const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
+      const roles = rolesOf(host, this.#plan);
+      const { files, archive, rules } = shared.of(roles);
+      return new HostSetup(this, host.id, {
+        ...{ clusterName: this.clusterName, host, roles, ssh, removal, firewall: rules, files: archive },
         traffic: Lazy.stringValue({
           produce: () =>
             hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),
         }),
-        files: files.references[role],
-        settings: hostSettings(role, host, { ...props, ...this.#plan, files: files.lists[role] }),
+        settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
+        isAlone: masters.length === 1 && agents.every((one) => one === host) && masters[0] === host,
       }).done;
-    const agentRemoval = removeAgents(this, "AgentRemoval", agents, removalProps);
+    };
+    const others = agents.filter((host) => !masters.includes(host));
+    const agentRemoval = removeAgents(this, "AgentRemoval", others, removalProps);
     return [
       ...masters.flatMap((host, index) => {
         const member = { clusterName: this.clusterName, master: index + 1, masterCount: masters.length };
         const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
-        return setUp("master", host, removeMaster(this, `${host.id}Removal`, host, before, removalProps));
+        return setUp(host, removeMaster(this, `${host.id}Removal`, host, before, removalProps));
       }),
-      ...agents.flatMap((host) => setUp("agent", host, agentRemoval)),
+      ...others.flatMap((host) => setUp(host, agentRemoval)),
     ];
   }
 
-  /** The files of each role, of which all hosts share a copy. */
-  #createFiles(props: HostClusterProps): NodeFiles {
-    const artifacts = artifactsFile(this, props.artifacts ?? {}, { mirror: props.artifactMirror });
-    const lists = {
-      master: [...nodeFiles("master", "host"), artifacts],
-      agent: [...nodeFiles("agent", "host"), artifacts],
-    };
-    const refer = (id: string, list: readonly MachineFile[]) =>
-      new TerraformLocal(this, id, archiveOf(list)).asString;
-    return {
-      lists,
-      references: { master: refer("MasterFiles", lists.master), agent: refer("AgentFiles", lists.agent) },
-    };
-  }
-
-  /** References to the rules of each role's firewall. Ports may still be opened later. */
-  #createRules({ firewall = true }: HostClusterProps): Record<NodeRole, string> {
+  #createSharedFiles({
+    artifacts = {},
+    artifactMirror: mirror,
+    firewall = true,
+  }: HostClusterProps): SharedHostFiles {
     const { taskRange: tasks, nodeRange: nodes } = this.#plan;
-    const refer = (id: string, role: Role) => {
-      const produce = () =>
-        firewall
-          ? nftablesRules(role, { tasks, nodes }, this.#open, this.#routers.options)
-          : weaveOnlyRules();
-      return new TerraformLocal(this, id, Lazy.stringValue({ produce })).asString;
-    };
-    return { master: refer("MasterRules", "masters"), agent: refer("AgentRules", "agents") };
+    return new SharedHostFiles(this, artifactsFile(this, artifacts, { mirror }), (roles) =>
+      firewall ? nftablesRules(roles, { tasks, nodes }, this.#open, this.#routers.options) : weaveOnlyRules(),
+    );
   }
 }
 
@@ -294,9 +276,3 @@ export interface HostCluster {
 }
 
 addProperties(HostCluster, { defaultsVersion: (cluster) => cluster._launcher.defaultsVersion });
-
-/** The files of each role, as lists and as references to their archives. */
-interface NodeFiles {
-  readonly lists: Readonly<Record<NodeRole, readonly MachineFile[]>>;
-  readonly references: Readonly<Record<NodeRole, string>>;
-}

@@ -34,7 +34,7 @@ const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === 
 const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport ${METRICS_PORT}`];
 
 /**
- * Rules of nftables for hosts of a role, made from the table of ports.
+ * Rules of nftables for hosts with these roles, made from the table of ports.
  *
  * Only Weave's ports are open to other networks, because all other traffic between nodes is on Weave's network. `$ssh_ports` is
  * defined by the script `firewall`.
@@ -42,11 +42,12 @@ const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport 
  * @see https://wiki.nftables.org/wiki-nftables/index.php/Quick_reference-nftables_in_10_minutes
  */
 export function nftablesRules(
-  role: Role,
+  roles: Role | readonly Role[],
   { tasks, nodes }: HostRanges,
   open: readonly OpenPort[],
   router?: RouterOptions,
 ): string {
+  const isAgent = [roles].flat().includes("agents");
   const lines = [
     ONLY_IPSEC,
     "ct state established,related accept",
@@ -54,15 +55,13 @@ export function nftablesRules(
     "meta l4proto { icmp, ipv6-icmp, igmp } accept",
     "udp dport { 68, 546 } accept",
     "tcp dport $ssh_ports accept",
-    ...ownRules(role).map((rule) =>
+    ...ownRules(roles).map((rule) =>
       isWeave(rule) ? `${match(rule)} accept` : `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`,
     ),
-    ...(role === "agents" ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
-    ...(role === "agents" ? [tasks, nodes] : []).map(
-      (range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`,
-    ),
-    ...(role === "agents" && router ? routerRules(router) : []),
-    ...(role === "agents" ? open : []).flatMap(({ id, port, cidrs, why }) => [
+    ...(isAgent ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
+    ...(isAgent ? [tasks, nodes] : []).map((range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`),
+    ...(isAgent && router ? routerRules(router) : []),
+    ...(isAgent ? open : []).flatMap(({ id, port, cidrs, why }) => [
       `# ${why}`,
       `ip saddr { ${listed(cidrs)} } tcp dport ${port} accept comment "${id}"`,
     ]),
@@ -126,15 +125,17 @@ export function portsToOpen(
 }
 
 /** Ports that a node needs for itself, as `tcp/5050`. */
-export function portsInUse(role: Role): string {
-  const own = ownRules(role).flatMap(({ protocol, ports: [first, last] = [0, -1] }) =>
+export function portsInUse(roles: Role | readonly Role[]): string {
+  const own = ownRules(roles).flatMap(({ protocol, ports: [first, last] = [0, -1] }) =>
     Array.from({ length: last - first + 1 }, (_, index) => `${protocol}/${first + index}`),
   );
-  return [...own, ...(role === "agents" ? ["tcp/53", "udp/53", "tcp/80"] : [])].join(" ");
+  return [...own, ...([roles].flat().includes("agents") ? ["tcp/53", "udp/53", "tcp/80"] : [])].join(" ");
 }
 
-function ownRules(role: Role): PortRule[] {
-  return PORT_RULES.filter(({ to }) => to === role);
+/** Both roles have Weave's rules, which a host needs only once. */
+function ownRules(roles: Role | readonly Role[]): PortRule[] {
+  const rules = PORT_RULES.filter(({ to }) => [roles].flat().includes(to));
+  return [...new Map(rules.map((rule) => [rule.id, rule])).values()];
 }
 
 function isWeave({ id }: PortRule): boolean {

@@ -1,6 +1,7 @@
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import type { ITerraformDependable } from "cdktf";
 import { Construct } from "constructs";
+import { nodesOf } from "../node/node-roles";
 import { onNode } from "../ssh/connection";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
@@ -30,7 +31,7 @@ export function weavePeers(masters: readonly PlannedHost[], host: PlannedHost): 
 export class HostPeers extends Construct {
   constructor(scope: Construct, id: string, { masters, agents, ssh, joined }: HostPeersProps) {
     super(scope, id);
-    for (const host of [...masters, ...agents]) {
+    for (const host of nodesOf({ masters, agents })) {
       const peers = weavePeers(masters, host);
       if (peers === "") continue;
       new NullResource(this, host.id, {

@@ -19,6 +19,7 @@ import { WeaveNetwork } from "../../weave/weave-network";
 import { validateAgentResources } from "../cluster/agent-size";
 import { planRebootHours } from "../cluster/reboot-hours";
 import { validateSecret } from "../../private/secret-check";
+import { nodesOf } from "../node/node-roles";
 import { validateLogins } from "../ssh/host-logins";
 import { nameOf } from "../ssh/mesos-host";
 import { type ResolvedSshAccess, resolveSshAccess, validateHost } from "../ssh/ssh-access";
@@ -47,6 +48,7 @@ const MASTER_PLACES = 16;
 /** The props of a cluster of hosts with defaults applied, and the values computed from them. */
 export interface HostPlan {
   readonly masters: readonly PlannedHost[];
+  /** A host with both roles is the same object in both lists. */
   readonly agents: readonly PlannedHost[];
   readonly ssh: ResolvedSshAccess;
   readonly weave: WeaveNetwork;
@@ -83,7 +85,13 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   const range = parseCidr(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, props.ssh, "ubuntu");
-  validateLogins(scope, { masters: props.masters, agents: props.agents }, ssh);
+  const masterOf = props.agents.map((agent) => masterIndexOf(scope, agent, props.masters, ssh));
+  validateLogins(scope, { agents: props.agents }, ssh);
+  validateLogins(
+    scope,
+    { masters: props.masters, agents: props.agents.filter((_, index) => masterOf[index] === -1) },
+    ssh,
+  );
   validatePeers(scope, props.masters);
   validateGone(scope, props);
   validateSharedAddress(scope, props);
@@ -93,9 +101,12 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   );
   const agents = props.agents.map((host, index) => {
     const id = isKnown(nameOf(host)) ? nameOf(host) : `Agent${index + 1}`;
-    return planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))));
+    return (
+      masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))))
+    );
   });
-  refuseSamePlace(scope, [...masters, ...agents]);
+  const all = nodesOf({ masters, agents });
+  refuseSamePlace(scope, all);
   return {
     masters,
     agents,
@@ -104,8 +115,34 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
-    ssh: { ...ssh, hosts: [...masters, ...agents].map(({ machine }) => machine) },
+    ssh: { ...ssh, hosts: all.map(({ machine }) => machine) },
   };
+}
+
+/**
+ * The place of an agent's host among the masters, or -1.
+ *
+ * @throws ValidationError if the two entries of a host differ
+ */
+function masterIndexOf(
+  scope: Construct,
+  agent: ClusterHost,
+  masters: readonly ClusterHost[],
+  { port }: ResolvedSshAccess,
+): number {
+  const index = masters.findIndex(
+    (one) => one.host === agent.host && (one.port ?? port) === (agent.port ?? port),
+  );
+  const master = masters[index] ?? agent;
+  const key = (["name", "address", "instanceId", "user", "privateKeyFile"] as const).find(
+    (one) => agent[one] !== undefined && agent[one] !== master[one],
+  );
+  if (key === undefined) return index;
+  throw new ValidationError(
+    scope,
+    `'agents.${key}' of ${JSON.stringify(agent.host)} must be the same as in 'masters', got ${JSON.stringify(agent[key])}; ` +
+      "a host with both roles has its settings there",
+  );
 }
 
 function planned(given: ClusterHost, id: string, nodeAddress: string): PlannedHost {

@@ -2,7 +2,7 @@ import type { MachineFile } from "../../machine/cloud-config";
 import type { MachineSize } from "../../machine/instance-type";
 import { mesosResources } from "../placement/agent-offers";
 import { quorum } from "../cluster/master-addresses";
-import type { NodeRole } from "../node/node-files";
+import { listOfRoles, type NodeRoles } from "../node/node-roles";
 import { settingsFile } from "../node/node-user-data";
 import type { PlannedHost } from "./cluster-host";
 import { portsInUse } from "./host-firewall";
@@ -13,7 +13,7 @@ import type { HostPlan } from "./host-plan";
 interface ClusterFacts extends Pick<HostPlan, "masters" | "weave" | "taskRange"> {
   readonly clusterName: string;
   readonly agentResources?: MachineSize;
-  /** All files of the role. */
+  /** All files of the host. */
   readonly files: readonly MachineFile[];
 }
 
@@ -21,10 +21,11 @@ interface ClusterFacts extends Pick<HostPlan, "masters" | "weave" | "taskRange">
 const PEERS = "@PEERS@";
 
 /** Text of the file with the settings of a host. */
-export function hostSettings(role: NodeRole, host: PlannedHost, cluster: ClusterFacts): string {
+export function hostSettings(given: NodeRoles, host: PlannedHost, cluster: ClusterFacts): string {
   const { masters, weave, taskRange } = cluster;
+  const roles = listOfRoles(given);
   const { content } = settingsFile(
-    role,
+    roles,
     {
       CLUSTER_NAME: cluster.clusterName,
       MASTERS: masters.map(({ nodeAddress }) => nodeAddress).join(" "),
@@ -34,10 +35,9 @@ export function hostSettings(role: NodeRole, host: PlannedHost, cluster: Cluster
       WEAVE_SUBNET: weave.ipRange,
       WEAVE_PEERS: PEERS,
       HOST_ADDRESS: host.nodeAddress,
-      HOST_PORTS: portsInUse(role === "master" ? "masters" : "agents"),
-      ...(role === "master"
-        ? { MASTER_ID: String(masters.indexOf(host) + 1) }
-        : { MESOS_RESOURCES: mesosResources(cluster.agentResources) }),
+      HOST_PORTS: portsInUse(roles.map((role) => `${role}s` as const)),
+      ...(roles.includes("master") && { MASTER_ID: String(masters.indexOf(host) + 1) }),
+      ...(roles.includes("agent") && { MESOS_RESOURCES: mesosResources(cluster.agentResources) }),
     },
     cluster.files,
   );

@@ -10,6 +10,8 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
+import { keepRoles } from "../live-cluster-rules/kept-roles";
+import type { NodeRole } from "../node/node-roles";
 import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory, UPLOADS } from "../ssh/connection";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import type { PlannedHost } from "./cluster-host";
@@ -19,6 +21,10 @@ import { ROOT } from "./host-removal";
 export interface HostSetupProps {
   readonly clusterName: string;
   readonly host: PlannedHost;
+  /** With them, a plan stops if a live master would get other roles. */
+  readonly roles?: readonly NodeRole[];
+  /** Whether it is the only host. Its owner's firewall is checked again when that changes. */
+  readonly isAlone?: boolean;
   /** Text of the file with its settings. */
   readonly settings: string;
   /** Reference to the archive with all its files. */
@@ -55,6 +61,7 @@ export class HostSetup extends Construct {
       dependsOn: [removal],
       provisioners: onNode(this, ssh, host.machine, this.adoption()),
     });
+    if (props.roles?.includes("master")) keepRoles(scope, node, host.name, props.roles.includes("agent"));
     this.adopted = node;
     const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);
@@ -113,7 +120,11 @@ export class HostSetup extends Construct {
   private createFirewall(after: NullResource[]): NullResource {
     const { host, ssh, firewall: rules, traffic } = this.props;
     return new NullResource(this, "Firewall", {
-      triggers: { rules: Fn.sha256(rules), instance_id: host.instanceId },
+      triggers: {
+        rules: Fn.sha256(rules),
+        instance_id: host.instanceId,
+        ...(this.props.isAlone && { alone: "true" }),
+      },
       dependsOn: after,
       provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...load(rules)]),
     });

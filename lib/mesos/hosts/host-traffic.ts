@@ -40,14 +40,18 @@ export function hostTraffic(
   router?: RouterOptions,
   ports: readonly ClusterPort[] = [],
 ): string {
-  const traffic = plan.masters.includes(host)
-    ? masterTraffic(host, plan)
-    : [
-        ...agentTraffic(plan),
-        ...open.map(published),
-        ...ports.map(forwarded),
-        ...sharedAddress(host, plan, router),
-      ];
+  const traffic = [
+    ...(plan.masters.includes(host) ? masterTraffic(host, plan) : []),
+    ...(plan.agents.includes(host)
+      ? [
+          ...trafficWithMasters(plan.masters.filter((master) => master !== host)),
+          ...taskTraffic(plan),
+          ...open.map(published),
+          ...ports.map(forwarded),
+          ...sharedAddress(host, plan, router),
+        ]
+      : []),
+  ];
   return traffic.map(line).join("");
 }
 
@@ -61,8 +65,11 @@ function line({ need, way, protocol, port, ends, purpose }: Traffic): string {
 /** Each agent must reach the only master. With several, it may reach another one. */
 function masterTraffic(host: PlannedHost, { masters, agents, taskRange }: HostPlan): Traffic[] {
   const others = masters.filter((master) => master !== host);
-  const peers = addresses([...others, ...agents]);
-  const [agent] = agents as [PlannedHost];
+  const otherAgents = agents.filter((one) => one !== host);
+  const peers = addresses([...new Set([...others, ...otherAgents])]);
+  const [agent = others[0]] = otherAgents;
+  const toTasks: Traffic = { ...onWeave("out-weave", 80, taskIn(taskRange), "tasks"), need: "wanted" };
+  if (agent === undefined) return [toTasks];
   const served = ({ to, id, from }: PortRule) =>
     to === "masters" && !id.startsWith("Weave") && (from.includes("agents") || others.length > 0);
   return [
@@ -73,20 +80,26 @@ function masterTraffic(host: PlannedHost, { masters, agents, taskRange }: HostPl
       onWeave("in-weave", port, (from.includes("agents") ? agent : (others[0] as PlannedHost)).nodeAddress),
     ),
     onWeave("out-weave", 5051, agent.nodeAddress),
-    { ...onWeave("out-weave", 80, taskIn(taskRange), "tasks"), need: "wanted" },
+    toTasks,
   ];
 }
 
 /** An agent connects to the masters by itself, so it also works if its Weave accepts no connections. */
-function agentTraffic({ masters, taskRange }: HostPlan): Traffic[] {
-  const [{ nodeAddress: master }] = masters as [PlannedHost];
-  const task = taskIn(taskRange);
-  const onward = { need: "needed", protocol: "tcp", port: 443 } as const;
+function trafficWithMasters(masters: readonly PlannedHost[]): Traffic[] {
+  const master = masters[0]?.nodeAddress;
+  if (master === undefined) return [];
   return [
     ...weave("out", addresses(masters), "to the masters", true),
     ...weave("in", addresses(masters), "from other hosts", false),
     onWeave("out-weave", MESOS_MASTER_PORT, master),
     onWeave("in-weave", 5051, master),
+  ];
+}
+
+function taskTraffic({ taskRange }: HostPlan): Traffic[] {
+  const task = taskIn(taskRange);
+  const onward = { need: "needed", protocol: "tcp", port: 443 } as const;
+  return [
     onWeave("in-weave", 5051, task, "tasks"),
     { ...onWeave("in-weave", 53, task, "tasks"), protocol: "udp" },
     { ...onWeave("in-weave", METRICS_PORT, task, "tasks"), need: "wanted" },

@@ -1,13 +1,12 @@
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { deterministicGzip, type Gzip, type MachineFile } from "../../machine/cloud-config";
 import { machineText } from "../../machine/machine-text";
 import { programText } from "../../machine/programs";
 import { rootfsFiles } from "../../machine/rootfs";
 import { tarGzip } from "../../machine/tar";
+import { idOfRoles, listOfRoles, type NodeRole, type NodeRoles } from "./node-roles";
 
-/** The role of a machine in its cluster. */
-export type NodeRole = "master" | "agent";
+export type { NodeRole };
 
 /** Where a node is: on a machine that this library creates on AWS, or on a host that was there before. */
 export type NodePlace = "cloud" | "host";
@@ -36,7 +35,8 @@ const BOOT_FILES: ReadonlySet<string> = new Set([
   ...[
     "apt.sh",
     "artifacts.sh",
-    "checks.sh",
+    "checks-agent.sh",
+    "checks-master.sh",
     "download.sh",
     "forget.sh",
     "network.sh",
@@ -44,6 +44,8 @@ const BOOT_FILES: ReadonlySet<string> = new Set([
     "place.sh",
     "programs.sh",
     "report.sh",
+    "role-agent.sh",
+    "role-master.sh",
     "role.sh",
     "services.sh",
     "status.sh",
@@ -72,16 +74,16 @@ export function isBootFile({ path }: MachineFile, joinsByRole = false): boolean 
   return BOOT_FILES.has(path) || (joinsByRole && ROLE_JOIN_FILES.has(path));
 }
 
-/** All files of a role in a place, including those for every node. */
-export function nodeFiles(role: NodeRole, place: NodePlace = "cloud"): MachineFile[] {
-  const directories = readdirSync(ROOTFS);
-  // A role may have no files of its own.
-  const files = ["common", role, place]
-    .filter((name) => directories.includes(name))
-    .flatMap((name) => rootfsFiles(join(ROOTFS, name)));
+/** All files of a machine with these roles in a place. A file that both roles have gets the lines of both. */
+export function nodeFiles(roles: NodeRoles, place: NodePlace = "cloud"): MachineFile[] {
+  const files = new Map<string, MachineFile>();
+  for (const part of ["common", ...listOfRoles(roles), place]) {
+    for (const file of rootfsFiles(join(ROOTFS, part)))
+      files.set(file.path, { ...file, content: (files.get(file.path)?.content ?? "") + file.content });
+  }
   return [
-    ...files,
-    ...PROGRAMS[role].map(programFile),
+    ...files.values(),
+    ...listOfRoles(roles).flatMap((role) => PROGRAMS[role].map(programFile)),
     place === "cloud" ? signatureFile() : spareDockerFile(),
   ];
 }
@@ -105,12 +107,12 @@ function spareDockerFile(): MachineFile {
 }
 
 /**
- * All files of a role as a gzipped tar archive in base64, which `receive-files` unpacks on the machine. They include
+ * All files of a machine as a gzipped tar archive in base64, which `receive-files` unpacks on the machine. They include
  * the boot files, so that all scripts of a node have the same version.
  */
-export function nodeArchive(role: NodeRole): string {
-  const archive = archives.get(role) ?? archiveOf(nodeFiles(role));
-  archives.set(role, archive);
+export function nodeArchive(roles: NodeRoles): string {
+  const archive = archives.get(idOfRoles(roles)) ?? archiveOf(nodeFiles(roles));
+  archives.set(idOfRoles(roles), archive);
   return archive;
 }
 
@@ -132,4 +134,4 @@ export function archiveOf(files: readonly MachineFile[], gzip?: Gzip): string {
 }
 
 /** Archives made so far. They are the same for every cluster on AWS. */
-const archives = new Map<NodeRole, string>();
+const archives = new Map<string, string>();

@@ -1,6 +1,6 @@
 import { Fn, Token } from "cdktf";
 import type { NodeOptions } from "./node-options";
-import type { NodeRole } from "./node-files";
+import { listOfRoles, type NodeRole, type NodeRoles } from "./node-roles";
 
 /** A password of a cluster, and the machines that need it. */
 export interface NodeSecret {
@@ -14,7 +14,7 @@ export interface NodeSecret {
   readonly roles: readonly NodeRole[];
 }
 
-/** All passwords of a cluster. A machine receives only those of its role. */
+/** All passwords of a cluster. A machine receives only those of its roles. */
 export const NODE_SECRETS: readonly NodeSecret[] = [
   { name: "WEAVE_PASSWORD", purpose: "weave", roles: ["master", "agent"] },
   { name: "ZOOKEEPER_SECRET", purpose: "zookeeper", roles: ["master"] },
@@ -52,15 +52,16 @@ export function clusterSecret({ clusterName, keyText, clusterSecret: given }: Se
  * @param options include the credentials for registries, which only agents get
  */
 export function handedSecrets(
-  role: NodeRole,
+  given: NodeRoles,
   secret: string,
   { registryAuth, tls = false }: Pick<NodeOptions, "registryAuth" | "tls"> = {},
 ): string {
-  const derived = NODE_SECRETS.filter(({ roles }) => roles.includes(role));
+  const own = listOfRoles(given);
+  const derived = NODE_SECRETS.filter(({ roles }) => own.some((role) => roles.includes(role)));
   const lines = [...derived, ...(tls ? [AUTHORITY_KEY] : [])].map(
     ({ name, purpose }) => `${name}="${Fn.sha256(`${purpose}:${secret}`)}"\n`,
   );
-  if (role === "agent" && registryAuth !== undefined) {
+  if (own.includes("agent") && registryAuth !== undefined) {
     lines.push(`REGISTRY_AUTH_JSON="${Fn.base64encode(registryAuth)}"\n`);
   }
   return lines.join("");

@@ -1,18 +1,19 @@
 import { type CloudConfig, type MachineFile } from "../../machine/cloud-config";
 import { NODE_ENV_PATH, nodeEnv } from "./node-env";
 import { sha256 } from "../../private/hash";
-import { isBootFile, lean, nodeFiles, type NodeRole } from "./node-files";
+import { isBootFile, lean, nodeFiles } from "./node-files";
+import { listOfRoles, type NodeRoles } from "./node-roles";
 
 /** Settings of a node, by the names that its scripts use. */
 export type NodeSettings = Readonly<Record<string, string>>;
 
 /** The file with the settings of a node, and a hash of all its files and settings, which shows if it is outdated. */
 export function settingsFile(
-  role: NodeRole,
+  roles: NodeRoles,
   values: NodeSettings,
   files: readonly MachineFile[],
 ): MachineFile {
-  const settings = { ...values, NODE_ROLE: role };
+  const settings = { ...values, NODE_ROLE: listOfRoles(roles).join(" ") };
   return {
     path: NODE_ENV_PATH,
     mode: "0644",
@@ -24,9 +25,9 @@ export function settingsFile(
  * User-data of a node: the files it needs to boot, the sources of its programs, its settings, and the command that
  * boots it. The other files, and these in full, are in `nodeArchive`.
  */
-export function nodeUserData(role: NodeRole, values: NodeSettings, artifacts: MachineFile): CloudConfig {
-  const files = nodeFiles(role);
-  const env = settingsFile(role, values, [...files, artifacts]);
+export function nodeUserData(roles: NodeRoles, values: NodeSettings, artifacts: MachineFile): CloudConfig {
+  const files = nodeFiles(roles);
+  const env = settingsFile(roles, values, [...files, artifacts]);
   const joinsByRole = values.JOIN_SECRET !== undefined;
   const boot = files.filter((file) => isBootFile(file, joinsByRole)).map(tight);
   const command = `/opt/cdktf-mesos/bin/${joinsByRole ? "join-by-role" : "boot-node"}`;

@@ -26,6 +26,7 @@ import type { MesosHost } from "../ssh/mesos-host";
 import { onDestroy } from "../ssh/on-destroy";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 import { definitionText } from "../task-definitions/task-definition";
+import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
 import { dnsProviderProblem } from "./dns-providers";
 import { PublishedPorts } from "./published-ports";
 import { validateRouter } from "./router-checks";
@@ -86,12 +87,11 @@ export class Routers extends Construct {
   public hasRoutes = false;
   /** The published ports of all tasks. */
   public readonly published = new PublishedPorts(() =>
-    [...this.machines.values()].flatMap((machine) =>
-      this.props.masters.includes(machine) ? [] : (machine.port ?? this.props.ssh.port),
-    ),
+    [...this.agents].map((machine) => machine.port ?? this.props.ssh.port),
   );
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
+  private readonly agents = new Set<MesosHost>();
   private files?: TerraformAsset;
   private programs?: TerraformAsset;
   private libraries?: TerraformAsset;
@@ -143,21 +143,29 @@ export class Routers extends Construct {
         `'cluster' must have no other load balancer in front of its routers, got ${front.path}; remove one of the two`,
       );
     }
+    if (balancer.proxies !== undefined && this.options?.behindCloudflare) {
+      throw new ValidationError(
+        scope,
+        "'cluster' must not have 'router.behindCloudflare', because tasks would see Cloudflare's address as the client's; use a NetworkLoadBalancer",
+      );
+    }
     this.front ??= { path: scope.node.path, balancer };
   }
 
   /**
    * Installs the router on the masters and these agents.
    *
-   * @param agents by the end of their construct ids
+   * @param agents by the end of their construct ids; a master among them gets both parts at once
    * @param after the result of `checkPorts`
    */
   public install(agents: ReadonlyMap<string, MesosHost>, after: readonly ITerraformDependable[] = []): void {
     if (this.options === undefined) return;
+    for (const agent of agents.values()) this.agents.add(agent);
     for (const [index, master] of this.props.masters.entries()) {
       if (!this.machines.has(`Master${index + 1}`)) this.installOn(`Master${index + 1}`, master, after);
     }
-    for (const [key, agent] of agents) this.installOn(`Agent-${key}`, agent, after);
+    for (const [key, agent] of agents)
+      if (!this.props.masters.includes(agent)) this.installOn(`Agent-${key}`, agent, after);
   }
 
   /**
@@ -194,7 +202,13 @@ export class Routers extends Construct {
   private installOn(id: string, machine: MesosHost, after: readonly ITerraformDependable[]): void {
     const { ssh, masters, join: nodes, clusterName } = this.props;
     const isMaster = masters.includes(machine);
-    const settings = Lazy.stringValue({ produce: () => definitionText(this.settings(isMaster)) });
+    const settings = Lazy.stringValue({
+      produce: () =>
+        definitionText({
+          ...(isMaster && this.settings(true)),
+          ...(this.agents.has(machine) && this.settings(false)),
+        }),
+    });
     this.programs ??= scriptDirectory(this, "Programs", join(bundledLibrary(), "machine/bundles"));
     this.libraries ??= scriptDirectory(this, "Libraries", join(__dirname, "../launcher/lib"));
     const steps = [
@@ -243,7 +257,11 @@ export class Routers extends Construct {
     const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined, networkBalancer };
     if (isMaster)
       return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
-    const trustedProxies = [...(options.trustedProxies ?? []), ...(proxies ?? [])];
+    const trustedProxies = [
+      ...(options.trustedProxies ?? []),
+      ...(options.behindCloudflare ? CLOUDFLARE_NETWORKS : []),
+      ...(proxies ?? []),
+    ];
     const { all } = this.published;
     return {
       ...{ ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers },

@@ -22,10 +22,9 @@ export function validateLogins(
       validateLogin(scope, property, machine);
       const [name, place] = [nameOf(machine), `${machine.host} ${machine.port ?? ssh.port}`];
       if (places.has(place)) {
-        const why = "agents" in lists ? "; a host is a master or an agent" : "";
         throw new ValidationError(
           scope,
-          `'${property}' must name each host once, got ${JSON.stringify(machine.host)} again${why}`,
+          `'${property}' must name each host once, got ${JSON.stringify(machine.host)} again`,
         );
       }
       if (names.has(name)) {

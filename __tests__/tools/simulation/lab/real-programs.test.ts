@@ -86,9 +86,9 @@ it("a package gets another dependency, whether it has one or not", () => {
   expect(addDependency("Package: a\n", "nodejs")).toBe("Depends: nodejs\nPackage: a\n");
 });
 
-it.each(["master", "agent"])("real programs are tried with the packages of a %s", (role) => {
+it("real programs are tried with the packages of a node", () => {
   const script = readFileSync(
-    join(REPOSITORY, `lib/machine/rootfs/${role}/opt/cdktf-mesos/lib/role.sh`),
+    join(REPOSITORY, "lib/machine/rootfs/common/opt/cdktf-mesos/lib/role.sh"),
     "utf8",
   );
   const packages = readFileSync(join(REPOSITORY, "tools/simulation/lab/packages/node.txt"), "utf8")

@@ -42,7 +42,7 @@ place_time() {
 # Some images have the resolver listen for names of neighbours, to all the network.
 place_resolver() {
   printf '[Resolve]\nLLMNR=no\nMulticastDNS=no\n'
-  role_resolver
+  each_role resolver
 }
 
 # Each service of a deploy logs in several times, and a greeting can take longer than the login.

@@ -8,7 +8,7 @@ forget_services() {
   systemctl disable --quiet --now mesos-launcher.service 2>/dev/null || true
   systemctl stop cdktf-mesos.target "${ROLE_UNITS[@]}" '*@mesos-tasks.*' 'mesos-aliases*' 'mesos-dns@*'
   systemctl disable --quiet cdktf-mesos.target "${ROLE_UNITS[@]}"
-  nft list tables 2>/dev/null | sed -En 's/^table \w+ cdktf_mesos_(task_|addresses)/delete &/p' | nft --file - 2>/dev/null || true
+  nft list tables 2>/dev/null | sed -En 's/^table \w+ cdktf_mesos_(task_|addresses|masters)/delete &/p' | nft --file - 2>/dev/null || true
 }
 
 # Unmounts file systems of containers, the innermost first.

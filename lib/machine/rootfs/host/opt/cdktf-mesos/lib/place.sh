@@ -16,7 +16,7 @@ PLACE_OWN_MIB=1024
 place_facts() {
   # shellcheck disable=SC2153 # of node.env
   address=$HOST_ADDRESS zone=none type=host
-  if [[ $NODE_ROLE == agent ]]; then
+  if [[ $NODE_ROLE == *agent* ]]; then
     printf 'MESOS_RESOURCES="%s"\n' "$(place_offer)"
   fi
 }

@@ -45,7 +45,7 @@ renewal_retire() {
     rm "/etc/systemd/system/$unit"
   done
   rm -f "$ROOT"/bin/{follow-aliases,follow-protection,heed-notices,keep-logs,send-logs,tell-metrics}
-  rm -f "$ROOT"/lib/{log-batches.jq,{aliases,protection,reboots,reboot-hours,reboot-obstacles,reboot-turn}.sh}
+  rm -f "$ROOT"/lib/{log-batches.jq,{aliases,checks,protection,reboots,reboot-hours,reboot-obstacles,reboot-turn}.sh}
   rm -f "$NODE_SECRETS/mesos-dns.json" "$NODE_STATE/artifacts/mesosDns"
 }
 

@@ -42,8 +42,10 @@ cluster_agents() {
 }
 
 # Each machine must be connected to all others. Between hosts of your own, others may pass the packets on.
-cluster_mesh() {
-  local wanted=$1 more=$2
+cluster_mesh() { # AGENTS_AND_MASTERS MORE
+  local wanted more=$2 both
+  both=$(cluster_ask_leader /slaves | jq --arg masters "$MASTERS" '($masters | split(" ")) as $all | $all - ($all - [.slaves[].hostname]) | length') || true
+  wanted=$(($1 - ${both:-0}))
   weave_report | jq --raw-output --argjson wanted "$wanted" --argjson more "$more" --arg subnet "${WEAVE_SUBNET:-}" '
     (.Router.Peers // []) as $peers
     | ($peers | map({(.Name): .NickName}) | add // {}) as $names

@@ -1,8 +1,6 @@
 # shellcheck shell=bash
-# Checks of a master. Sourced after node.sh and status.sh.
+# Checks of a master. Sourced after node.sh, services.sh and status.sh.
 
-# shellcheck source=/dev/null # of all nodes
-source "$ROOT/lib/services.sh"
 # shellcheck source=zookeeper.sh
 source "$ROOT/lib/zookeeper.sh"
 
@@ -35,7 +33,7 @@ quorum() {
 }
 
 # Another list or quorum than the other masters' is nothing that waiting cures.
-role_checks_before_secrets() {
+master_checks_before_secrets() {
   local words
   if words=$("$ROOT/bin/check-ensemble" 2>&1); then
     status_add ensemble ok "no master says otherwise"
@@ -57,8 +55,7 @@ zookeeper_detail() {
   return 1
 }
 
-role_checks() {
-  status_unit weave weave_detail
+master_checks() {
   status_unit zookeeper zookeeper_detail
   status_unit mesos-master master_detail
 }

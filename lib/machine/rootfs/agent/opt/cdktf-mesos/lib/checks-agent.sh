@@ -1,8 +1,5 @@
 # shellcheck shell=bash
-# Checks of an agent. Sourced after node.sh and status.sh.
-
-# shellcheck source=/dev/null # of all nodes
-source "$ROOT/lib/services.sh"
+# Checks of an agent. Sourced after node.sh, services.sh and status.sh.
 
 # An agent has an id as soon as a master has registered it, and keeps it when it restarts. "master_hostname" is missing without a
 # master, but also when the master's name cannot be looked up. The metric tells these apart.
@@ -27,12 +24,8 @@ dns_detail() {
   echo "leader.weave.local is ${answer%% *}"
 }
 
-role_checks_before_secrets() {
-  : # an agent has none
-}
-
 # One master that takes the password, or refuses it, is enough.
-check_password() {
+agent_check_password() {
   local master words
   for master in ${MASTERS:-}; do
     if words=$(mesos_refuses_us "$master"); then
@@ -44,9 +37,7 @@ check_password() {
   if words=$("$ROOT/bin/node-weave" refused); then status_add password failed "$words"; fi
 }
 
-role_checks() {
-  check_password
-  status_unit weave weave_detail
+agent_checks() {
   status_unit mesos-network echo running
   status_unit mesos-dns dns_detail
   status_unit mesos-agent agent_detail
