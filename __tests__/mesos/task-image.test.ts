@@ -166,6 +166,13 @@ describe("TaskImage.fromFolder", () => {
       "src/main.js",
     ]);
     expect(fs.statSync(join(files, "context/src/main.js")).mode & 0o777).toBe(0o644);
+    const modes = () =>
+      ["..", "arguments", "Dockerfile"].map((name) => fs.statSync(join(files, name)).mode & 0o777);
+    expect(modes()).toEqual([0o700, 0o600, 0o600]);
+    // As an earlier release has left them.
+    for (const name of ["..", "arguments"]) fs.chmodSync(join(files, name), 0o755);
+    expect(synth()).toEqual(resources);
+    expect(modes()).toEqual([0o700, 0o600, 0o600]);
     expect(fs.readFileSync(join(files, "arguments"), "utf8")).toBe(
       "--target=run\0--build-arg=A=$(a) ${b}\n\0",
     );

@@ -9,7 +9,8 @@ import type { ImagePlan } from "./image-plan";
  * A copy of all that a build needs, in the synthesized stack. So the image has the files of its tag, also if somebody edits the folder
  * during a deploy. A `TerraformAsset` could leave nothing out.
  *
- * It has the folder `context`, the `Dockerfile`, and the `arguments` for the builder, each followed by a NUL.
+ * It has the folder `context`, the `Dockerfile`, and the `arguments` for the builder, each followed by a NUL. All may hold secrets, so
+ * only the owner can enter the folder around them. The files in `context` have the permissions that they get in the image.
  */
 export class BuildFiles extends Construct {
   /** Relative to the stack's folder. */
@@ -30,11 +31,14 @@ export class BuildFiles extends Construct {
 }
 
 function write(versions: string, { tag, folder, entries, dockerfile, args }: ImagePlan): void {
-  if (fs.existsSync(join(versions, tag))) return;
+  // An earlier release may have left a copy that others can read.
+  if (fs.existsSync(join(versions, tag)) && (fs.statSync(versions).mode & 0o077) === 0) return;
   fs.rmSync(versions, { recursive: true, force: true });
+  fs.mkdirSync(join(versions, ".."), { recursive: true });
+  fs.mkdirSync(versions, { mode: 0o700 });
   const unfinished = join(versions, "new");
   copyContext(folder, entries, join(unfinished, "context"));
-  fs.writeFileSync(join(unfinished, "Dockerfile"), dockerfile);
-  fs.writeFileSync(join(unfinished, "arguments"), args.map((arg) => `${arg}\0`).join(""));
+  fs.writeFileSync(join(unfinished, "Dockerfile"), dockerfile, { mode: 0o600 });
+  fs.writeFileSync(join(unfinished, "arguments"), args.map((arg) => `${arg}\0`).join(""), { mode: 0o600 });
   fs.renameSync(unfinished, join(versions, tag));
 }

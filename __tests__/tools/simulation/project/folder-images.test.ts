@@ -10,7 +10,7 @@ const BUILDER = `#!/usr/bin/env bash
 case $* in
   *gone*) echo "no such image" >&2; exit 1 ;;
   save*) echo "$2" ;;
-  build*) echo "$HOME $PWD $2"; echo "unknown instruction" >&2; exit 3 ;;
+  build*) echo "$HOME $PWD $2 $TOKEN"; echo "unknown instruction" >&2; exit 3 ;;
 esac
 `;
 
@@ -67,7 +67,7 @@ describe("images from folders", () => {
   const call = (name: string, ...args: string[]) =>
     promisify(execFile)(join(directory, "offered/bin", name), args, {
       cwd: directory,
-      env: { PATH: process.env.PATH, HOME: "/sandbox" },
+      env: { PATH: process.env.PATH, HOME: "/sandbox", TOKEN: "c\nd" },
     });
 
   it("are built in the user's environment, which also provides the other images, and nothing is pushed", async () => {
@@ -80,9 +80,9 @@ describe("images from folders", () => {
       "ghcr.io/me/gone:1 cannot run here, so tasks that need it may fail: no such image",
       "own.example/a:1 cannot run here, so tasks that need it may fail: no such registry",
     ]);
-    await expect(call("podman", "build", "a b")).rejects.toMatchObject({
+    await expect(call("podman", "build", "a b", "--build-arg=TOKEN")).rejects.toMatchObject({
       code: 3,
-      stdout: `/home/me ${directory} a b\n`,
+      stdout: `/home/me ${directory} a b c\nd\n`,
       stderr: "unknown instruction\n",
     });
     await expect(call("podman", "push", "web")).rejects.toThrow("a rehearsal does not run 'podman push'");

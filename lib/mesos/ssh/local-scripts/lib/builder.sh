@@ -21,13 +21,43 @@ builder_choose() {
   return 1
 }
 
+# Whether the builder would read a build argument from our environment, and do nothing else with it: builder_takes_variable NAME
+builder_takes_variable() {
+  case $1 in
+    # These would steer the builder itself.
+    PATH | HOME | USER | LOGNAME | TMPDIR | SSH_AUTH_SOCK | XDG_* | LD_* | DYLD_* | SSL_CERT_* | GODEBUG | AWS_PROFILE | \
+      HTTP_PROXY | HTTPS_PROXY | ALL_PROXY | NO_PROXY | http_proxy | https_proxy | all_proxy | no_proxy | \
+      DOCKER_HOST | DOCKER_CONTEXT | DOCKER_CONFIG | DOCKER_API_VERSION | DOCKER_BUILDKIT | DOCKER_CERT_PATH | DOCKER_TLS* | \
+      BUILDKIT_* | BUILDX_* | BUILDAH_* | CONTAINERS_* | CONTAINER_HOST | CONTAINER_CONNECTION | STORAGE_DRIVER | STORAGE_OPTS | \
+      REGISTRY_AUTH_FILE | SOURCE_DATE_EPOCH) return 1 ;;
+    # A shell cannot set these, nor its own, such as UID.
+    *[.-]* | BASH* | PWD | OLDPWD | SHLVL | _) return 1 ;;
+  esac
+  ! declare -p "$1" &>/dev/null || [[ $(declare -p "$1") == 'declare -x '* ]]
+}
+
+# A program of Windows does not get our environment, nor one that a script starts by sudo. podman reads it since 3.1.
+builder_reads_environment() {
+  [[ $builder != *.exe ]] && ! grep -Iqsw -e sudo -e doas -e ssh -e flatpak-spawn "$(command -v "$builder")" \
+    && [[ ! $("$builder" --version 2>/dev/null </dev/null) =~ ^podman\ version\ ([12]|3\.0)\. ]]
+}
+
 # Builds for the agents, also on a computer with another processor: builder_build IMAGE FILES
 #
 # FILES has the context, the Dockerfile and more arguments. The tag "built" keeps the layers for the next build.
 builder_build() {
   local image=$1 files=$2 argument arguments=(--platform linux/amd64 --tag "$1" --tag "${1%:*}:built" --file "$2/Dockerfile")
+  local build_name build_variables=() is_private=''
+  if grep -aq -e --build-arg= "$files/arguments" && builder_reads_environment; then is_private=yes; fi
   while IFS= read -r -d '' argument; do
     if [[ $argument == --pull && ${builder##*/} != docker ]]; then argument=--pull-always; fi
+    # Every user of this computer can read the arguments of a process.
+    build_name=${argument#--build-arg=}
+    build_name=${build_name%%=*}
+    if [[ -n $is_private && $argument == --build-arg=*=?* ]] && builder_takes_variable "$build_name"; then
+      build_variables+=("${argument#--build-arg=}")
+      argument=--build-arg=$build_name
+    fi
     arguments+=("$argument")
   done <"$files/arguments"
   case ${builder##*/} in
@@ -36,7 +66,10 @@ builder_build() {
     podman) arguments+=(--format docker) ;;
   esac
   echo "${image##*/}: building with ${builder##*/}" >&2
-  "$builder" build "${arguments[@]}" "$files/context" </dev/null >&2 && return
+  (
+    if ((${#build_variables[@]} > 0)); then export "${build_variables[@]}"; fi
+    exec "$builder" build "${arguments[@]}" "$files/context"
+  ) </dev/null >&2 && return
   echo "${image##*/}: the build has failed, see above; nothing that runs has changed" >&2
   return 1
 }
