@@ -1,7 +1,12 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { App } from "cdktf";
+import { type ComposeServiceOptions, DefaultsVersion, Protection } from "../../lib";
+import { TASK_DOMAIN } from "../../lib/mesos/task-definitions/task-domain";
 import { declare, type Declared, inspect, web } from "./application";
+
+const V9 = { defaultsVersion: DefaultsVersion.V9 };
+const V10 = { defaultsVersion: DefaultsVersion.V10 };
 
 /** Synthesizes a stack, and returns its configuration and the contents of its secret files. */
 function synthesized({ stack }: Declared): { configuration: string; secrets: string[] } {
@@ -99,8 +104,10 @@ it.each([
   ["KEYCLOAK_URL=http://keycloak:8080", false],
   ["MAIL_FROM=me@example.com", false],
   ["TAG=${UNSET:-1}", false],
-])("%s is a secret: %s", (variable, isSecret) => {
-  expect(inspect(web(`environment: ["${variable}"]`)).services[0]?.secrets).toHaveLength(isSecret ? 1 : 0);
+])("before V10, %s is a secret: %s", (variable, isSecret) => {
+  expect(inspect(web(`environment: ["${variable}"]`), {}, V9).services[0]?.secrets).toHaveLength(
+    isSecret ? 1 : 0,
+  );
 });
 
 it.each([
@@ -145,17 +152,18 @@ it("the keys with which the deploy reaches AWS are not passed on", () => {
   });
 });
 
-it("a key that cannot be secret takes a variable, unless that looks like a password", () => {
+it("a key that cannot be secret takes a variable of any name", () => {
   const { findings } = inspect("services:\n  web:\n    image: app:$TAG\n    user: $TOKEN", {
     ".env": "TAG=1\nTOKEN=canary",
   });
 
   expect(findings.decided).toEqual([
     expect.stringContaining("compose.yaml:3: web: image: the value of TAG is in the Terraform configuration"),
+    expect.stringContaining(
+      "compose.yaml:4: web: user: the value of TOKEN is in the Terraform configuration",
+    ),
   ]);
-  expect(findings.refused).toEqual([
-    expect.stringContaining("compose.yaml:4: web: user: cannot keep the value of TOKEN secret"),
-  ]);
+  expect(findings.refused).toEqual([]);
 });
 
 it.each([
@@ -169,4 +177,119 @@ it.each([
 
   expect(found.findings.refused).toHaveLength(1);
   expect(JSON.stringify(found)).not.toContain("canary");
+});
+
+it("before V10, one warning names the variables that are plain by a guess", () => {
+  const yaml = web(
+    "environment: { SK: canary, PASSWORD: a, LOG: b, NONE: '' }",
+    "  db: { image: app:1, environment: { TZ: UTC } }",
+  );
+
+  expect(
+    inspect(yaml, {}, { ...V9, services: { web: { plainVariables: ["LOG"] } } }).findings.warning,
+  ).toEqual([
+    "compose.yaml:4: web, db: environment: Terraform's configuration and plans have SK, TZ in clear text; DefaultsVersion.V10 corrects that",
+  ]);
+});
+
+describe("with V10", () => {
+  const specOf = (keys: string, env = "", options: ComposeServiceOptions = {}) =>
+    declare(web(keys), { ".env": env }, { ...V10, services: { web: options } }).spec("web");
+
+  it.each([false, true])("every value is a secret, whatever its name (job: %s)", (job) => {
+    const names = [
+      "LICENSE",
+      "discovery.type",
+      "a-b",
+      "2FA",
+      "Logging:Level",
+      "list[0]",
+      'a"\\%{',
+      "PATH",
+      "LD_PRELOAD",
+    ];
+    const variables = Object.fromEntries(names.map((name, index) => [name, `canary\n${index}`]));
+    const yaml = web(`environment: ${JSON.stringify({ ...variables, ONE: 1, EMPTY: "" })}`);
+
+    const { configuration, secrets } = synthesized(declare(yaml, {}, { ...V10, services: { web: { job } } }));
+
+    expect(configuration).not.toMatch(/canary|Y2FuYXJ5/);
+    expect(secrets).toEqual(["1", ...Object.values(variables)]);
+    const [, upload = ""] = /"content": (".*filebase64.*")/.exec(configuration) ?? [];
+    const uploaded = JSON.parse((JSON.parse(upload) as string).replace(/\$\{sensitive.*?\}/g, "")) as object;
+    expect(Object.keys(uploaded)).toEqual([...names, "ONE"]);
+  });
+
+  it("a value is secret where it is repeated, also in another service", () => {
+    const declared = declare(
+      web(
+        "command: serve --join=canary-one 1 true\nhealthcheck: { test: check canary-one }\nconfigs: [a]",
+        "  client: { image: app:1, environment: { JOIN: canary-one, A: 1, B: true } }\nconfigs: { a: { content: join canary-one } }",
+      ),
+      {},
+      V10,
+    );
+
+    const { configuration, secrets } = synthesized(declared);
+
+    expect(configuration).not.toContain("canary");
+    expect(secrets).toContain("join canary-one");
+    expect(declared.spec("web").args).toEqual(["serve", "$(CDKTF_MESOS_WORD_COMMAND_2)", "1", "true"]);
+  });
+
+  it("a plain variable does not make the text around it plain", () => {
+    const spec = specOf(
+      "environment: [A=a, B=$HOST, 'C=${UNSET:-c}', D=canary/$HOST, E=canary=$HOST, F=]",
+      "HOST=db",
+      {
+        plainVariables: ["A", "HOST", "UNSET"],
+      },
+    );
+
+    expect([spec.environment, Object.keys(spec.secrets)]).toEqual([
+      { A: "a", B: "db", C: "c", F: "" },
+      ["D", "E"],
+    ]);
+  });
+
+  it.each([
+    [undefined, 3],
+    ["mine", 2],
+  ])("with the secretsVersion %s, an edit of the Compose file updates the task", (secretsVersion, count) => {
+    const version = (written: number, outside: number) =>
+      specOf(`environment: [A=${written}, B]`, `B=${outside}`, { secretsVersion }).secretsVersion;
+
+    expect(version(2, 8)).not.toBe(version(1, 8));
+    expect(new Set([version(1, 8), version(1, 8), version(2, 8), version(1, 9)]).size).toBe(count);
+  });
+
+  it("a secret heap still sets the size", () => {
+    expect(specOf("environment: { JAVA_OPTS: -Xmx1g }").memoryMiB).toBeGreaterThanOrEqual(1024);
+  });
+
+  it("a missing link is still noticed, but not in .env", () => {
+    const url = (name: string) => `http://${name}.${TASK_DOMAIN}:80`;
+    const declared = declare(
+      web(`environment: [A=${url("api")}, B]`),
+      { ".env": `B=${url("canary")}` },
+      { ...V10, protection: Protection.ENFORCE },
+    );
+
+    synthesized(declared);
+
+    const manifest = fs.readFileSync(join(App.of(declared.stack).outdir, "manifest.json"), "utf8");
+    expect(manifest).toContain("'environment.A' has the host name of");
+    expect(manifest).not.toContain("canary");
+  });
+
+  it.each([
+    ['{ A: "canary\\0" }', "the value of A must have no NUL"],
+    ["{ canary name: a }", "the name of a variable must have only ASCII"],
+    [`{ A: a, B: ${"canary".repeat(7000)} }`, "put large ones such as B into files"],
+  ])("refuses variables that no task could get (%#)", (variables, text) => {
+    const { refused } = inspect(web(`environment: ${variables}`)).findings;
+
+    expect(refused).toEqual([expect.stringContaining(text)]);
+    expect(refused.join()).not.toContain("canary");
+  });
 });

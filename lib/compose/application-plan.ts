@@ -34,6 +34,8 @@ export interface ApplicationPlan {
   readonly keepsData: boolean;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
+  /** Takes the values of `.env` and the shell out of a text that is no finding. */
+  hide(text: string): string;
 }
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
@@ -127,11 +129,13 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   validateFiles(scope, { files, envFiles }, absolute);
   const guesses = (props.defaultsVersion ?? props.cluster._launcher.defaultsVersion) < DefaultsVersion.V10;
   const found = new Findings();
+  found.hidden.allow(applicationName);
+  const hide = (text: string) => found.hidden.hide(text);
   const read = readProject(
     { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
     found,
   );
-  if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read);
+  if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
   const isProtected =
     (props.protection ?? defaultProtection({ cluster: props.cluster })) === Protection.ENFORCE;
   const services =
@@ -149,6 +153,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     keepsData:
       membersOf(find(read?.tree, "volumes")).size > 0 ||
       services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME)),
+    hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
 }
@@ -215,12 +220,13 @@ function validateNames(
   scope: Construct,
   options: Record<string, ComposeServiceOptions>,
   { tree, inactive }: ReadProject,
+  hide: (text: string) => string,
 ): void {
   const services = membersOf(find(tree, "services"));
   const refuse = (property: string, what: string, got: string, known: readonly unknown[]) =>
     new ValidationError(
       scope,
-      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${known.join(", ") || "none"}`,
+      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${hide(known.join(", ")) || "none"}`,
     );
   for (const [name, { mounts = {} }] of Object.entries(options)) {
     if (inactive.includes(name)) continue;

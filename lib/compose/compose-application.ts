@@ -13,7 +13,8 @@ import { findingLines, type Level } from "./reading/findings";
 /**
  * The services of a Compose file, as tasks and jobs on a cluster. Each synth reads the file, which stays their source.
  *
- * Values from `.env`, `env_file` and the shell, and those that look like passwords, are secrets. `ports` opens nothing: give a service
+ * Values from `.env`, `env_file` and the shell are secrets, and since `DefaultsVersion.V10` so are all values of `environment`.
+ * `ports` opens nothing: give a service
  * `routes` or `publishedPorts`.
  */
 export class ComposeApplication extends Construct {
@@ -28,6 +29,7 @@ export class ComposeApplication extends Construct {
     super(scope, id);
     const plan = applicationPlan(this, props);
     const { volume, services } = declareApplication(this, props, plan);
+    hideValues(this, plan);
     report(this, plan);
     this.applicationName = plan.applicationName;
     this.volume = volume;
@@ -61,6 +63,12 @@ export class ComposeApplication extends Construct {
       `'service' must name a ${word} of the application, got ${JSON.stringify(service)}; there are ${names.join(", ") || "none"}`,
     );
   }
+}
+
+/** The warnings of tasks quote their properties, and the manifest keeps them. */
+function hideValues(scope: Construct, plan: ApplicationPlan): void {
+  for (const entry of scope.node.findAll().flatMap(({ node }) => node.metadata))
+    if (typeof entry.data === "string") Object.assign(entry, { data: plan.hide(entry.data) });
 }
 
 function report(scope: Construct, plan: ApplicationPlan): void {

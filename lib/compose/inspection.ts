@@ -3,7 +3,7 @@ import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { NEWEST_DEFAULTS } from "../mesos/task-properties/defaults-version";
-import { applicationPlan } from "./application-plan";
+import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication, VOLUME_GIB } from "./declaration";
@@ -69,6 +69,7 @@ export function inspectCompose(
   const scope = new Construct(stack, "Application");
   const plan = applicationPlan(scope, props);
   const { volume } = declareApplication(scope, props, plan);
+  const isRefused = plan.findings().some(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(
       plan.findings().filter((one) => one.level === level),
@@ -76,7 +77,9 @@ export function inspectCompose(
     );
   return {
     applicationName: plan.applicationName,
-    services: plan.services.map((planned) => inspected(planned, plan.folder)),
+    services: plan.services
+      .map((planned) => inspected(planned, plan.folder))
+      .map((service) => (isRefused ? withoutValues(service, plan) : service)),
     web: webPortOf(plan.services),
     volumeGiB: volume && VOLUME_GIB,
     findings: {
@@ -85,6 +88,16 @@ export function inspectCompose(
       decided: lines("decided"),
       "no effect": lines("no effect"),
     },
+  };
+}
+
+/** The images and paths of a file that can run are in Terraform's configuration anyway. In a refused one, they may be misplaced secrets. */
+function withoutValues(service: InspectedService, plan: ApplicationPlan): InspectedService {
+  return {
+    ...service,
+    image: plan.hide(service.image),
+    secrets: service.secrets.map((name) => plan.hide(name)),
+    data: service.data.map((one) => ({ ...one, path: plan.hide(one.path), folder: plan.hide(one.folder) })),
   };
 }
 

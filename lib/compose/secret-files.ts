@@ -5,13 +5,24 @@ import { App, Aspects, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { TaskSecret } from "../mesos/task-properties/task-secret";
 import { sha256 } from "../private/hash";
+import type { PlannedService } from "./planning/plan";
+import type { ComposeService } from "./planning/service";
+
+/** Comes before the hash in a `secretsVersion`. By this, the summary of a plan tells the hash from the user's own version. */
+const VALUES_MARK = "#values:";
+
+interface SecretFile {
+  readonly value: Buffer;
+  /** Whether it is written in the Compose file itself. */
+  readonly isLiteral: boolean;
+}
 
 /**
  * The secrets that a synth has read, as files in the stack's folder that only their owner can read. Terraform reads them when it uploads
  * them, so that they are in neither the configuration, a plan nor the state.
  */
 export class SecretFiles extends Construct {
-  private readonly values = new Map<string, Map<string, Buffer>>();
+  private readonly values = new Map<string, Map<string, SecretFile>>();
   /** Relative to the stack's folder. */
   private readonly path: string;
 
@@ -28,20 +39,36 @@ export class SecretFiles extends Construct {
   }
 
   /** @param name of a variable, or the path of a file */
-  public add(taskName: string, name: string, value: Buffer): TaskSecret {
+  public add({ service: { taskName }, literals }: PlannedService, name: string, value: Buffer): TaskSecret {
+    const isLiteral = literals.has(value.toString());
     const file = `${taskName}.${sha256(name).slice(0, 16)}`;
-    this.values.set(taskName, (this.values.get(taskName) ?? new Map<string, Buffer>()).set(file, value));
-    return TaskSecret._fromFile(`${this.path}/${file}`);
+    this.values.set(
+      taskName,
+      (this.values.get(taskName) ?? new Map<string, SecretFile>()).set(file, { value, isLiteral }),
+    );
+    return TaskSecret._fromFile(`${this.path}/${file}`, isLiteral ? value.toString() : undefined);
+  }
+
+  /** The `secretsVersion` of a task. One that the user gives stands for the values from outside the Compose file: an edit of that always counts. */
+  public versionOf({
+    taskName,
+    guesses,
+    options: { secretsVersion: given },
+  }: ComposeService): string | undefined {
+    const files = [...(this.values.get(taskName) ?? [])].filter(
+      ([, { isLiteral }]) => isLiteral || given === undefined,
+    );
+    const hash = this.hashOf(taskName, files);
+    if (hash === undefined) return given;
+    return guesses ? hash : `${given ?? ""}${VALUES_MARK}${hash}`;
   }
 
   /**
-   * A text that changes with the secrets of a task, in all but one of a million cases. It becomes a part of the state, so it is too short to
+   * A text that changes with these secrets, in all but one of a million cases. It becomes a part of the state, so it is too short to
    * single out a good password, and slow to compute.
    */
-  public versionOf(taskName: string): string | undefined {
-    const values = [...(this.values.get(taskName) ?? [])].map(
-      ([file, value]) => `${file} ${value.toString("base64")}`,
-    );
+  private hashOf(taskName: string, files: readonly [string, SecretFile][]): string | undefined {
+    const values = files.map(([file, { value }]) => `${file} ${value.toString("base64")}`);
     if (values.length === 0) return undefined;
     return scryptSync(values.sort().join("\n"), `${this.node.path} ${taskName}`, 3, { N: 2 ** 12 })
       .toString("hex")
@@ -53,7 +80,7 @@ export class SecretFiles extends Construct {
     if (this.values.size === 0) return;
     fs.mkdirSync(join(folder, ".."), { recursive: true });
     fs.mkdirSync(folder, { mode: 0o700 });
-    for (const [file, value] of [...this.values.values()].flatMap((files) => [...files]))
+    for (const [file, { value }] of [...this.values.values()].flatMap((files) => [...files]))
       fs.writeFileSync(join(folder, file), value, { mode: 0o600 });
   }
 }

@@ -12,7 +12,7 @@ import type { SecretFiles } from "./secret-files";
 /** Options that the plan has used, and that no task gets as they are. */
 const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
   ...(["skip", "ignoreKeys", "job", "mounts", "plainVariables", "restartWhenUnhealthy"] as const),
-  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits"] as const),
+  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits", "secretsVersion"] as const),
 ];
 
 /**
@@ -26,16 +26,16 @@ export function serviceProps(
   volume: IVolume | undefined,
 ): Properties {
   const { service, properties, mounts } = planned;
-  const { taskName, options } = service;
+  const { options } = service;
   const secrets = [...planned.secrets].map(([name, value]) => [
     name,
-    secretFiles.add(taskName, name, Buffer.from(value)),
+    secretFiles.add(planned, name, Buffer.from(value)),
   ]);
   const files = [
     ...mounts
       .filter(({ kind }) => kind === ComposeMount.FILES)
       .map(({ path, source }) => [path, TaskFile.fromPath(source)]),
-    ...planned.files.map((file) => [file.path, taskFile(file, taskName, secretFiles)]),
+    ...planned.files.map((file) => [file.path, taskFile(file, planned, secretFiles)]),
   ];
   const given = Object.entries(defined(options)).filter(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
@@ -43,7 +43,7 @@ export function serviceProps(
   return defined({
     // A newer version must not restart the services of a file that has not changed.
     defaultsVersion: DefaultsVersion.V7,
-    secretsVersion: secretFiles.versionOf(taskName),
+    secretsVersion: secretFiles.versionOf(service),
     ...properties,
     ...Object.fromEntries(given),
     environment: { ...properties.environment, ...options.environment },
@@ -55,11 +55,11 @@ export function serviceProps(
 
 function taskFile(
   { path, content, options }: PlannedFile,
-  taskName: string,
+  planned: PlannedService,
   secretFiles: SecretFiles,
 ): TaskFile {
   if ("secret" in content)
-    return TaskFile.fromSecret(secretFiles.add(taskName, path, content.secret), options);
+    return TaskFile.fromSecret(secretFiles.add(planned, path, content.secret), options);
   return "text" in content
     ? TaskFile.fromText(content.text, options)
     : TaskFile.fromPath(content.source, options);

@@ -1,3 +1,4 @@
+import { FILE_PREFIX, WORD_VARIABLE } from "./task-definitions/definition-format";
 import { linkAdvice, outcomeOf } from "./task-definitions/policy-advice";
 import type { Policy } from "./task-definitions/policy-format";
 import { TASK_DOMAIN } from "./task-definitions/task-domain";
@@ -39,13 +40,21 @@ export function unlinkedNames(
 
 function plainTexts({
   environment = {},
+  secrets = {},
   command = [],
   args = [],
   shellCommand = "",
 }: TaskSpec): (readonly [string, string])[] {
-  const variables = Object.entries(environment).filter(([name]) => name.toLowerCase() !== "no_proxy");
+  const literals = Object.entries(secrets)
+    .filter(([name]) => !name.startsWith(FILE_PREFIX))
+    .map(([name, { _literal = "" }]) => [name, _literal] as const);
+  const variables = [...Object.entries(environment), ...literals].filter(
+    ([name]) => name.toLowerCase() !== "no_proxy",
+  );
   return [
-    ...variables.map(([name, value]) => [`environment.${name}`, value] as const),
+    ...variables.map(
+      ([name, value]) => [name.startsWith(WORD_VARIABLE) ? "command" : `environment.${name}`, value] as const,
+    ),
     ...command.map((word) => ["command", word] as const),
     ...args.map((word) => ["args", word] as const),
     ["shellCommand", shellCommand],

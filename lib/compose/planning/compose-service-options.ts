@@ -50,8 +50,8 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly mounts?: Record<string, ComposeMount>;
   /**
-   * Names of variables that are no secrets, although they come from `.env` or look like passwords: those in `environment`, or those that
-   * the file uses, like `TAG` in `${TAG}`.
+   * Names of variables that are no secrets, so that Terraform's configuration and plans may have their values: those in `environment`, or
+   * those that the file uses, like `LEVEL` in `LOG: ${LEVEL}`. Since `DefaultsVersion.V10`, all other variables are secrets.
    *
    * @default - none
    */
@@ -105,7 +105,8 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly secrets?: Record<string, TaskSecret>;
   /**
-   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets.
+   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets. Since `DefaultsVersion.V10`, so does
+   * a new value that is written in the Compose file itself.
    *
    * @default - 20 bits of a slow hash of the secrets from the file, so that a new value updates the task
    */

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { TaskImage } from "../../mesos/images/task-image";
 import { find, membersOf } from "../reading/tree";
-import { hasPassword, isSecretName } from "./secrets";
+import { hasPassword, isSecretName } from "./passwords";
 import type { ComposeService } from "./service";
 
 /** The images of an application's services. Those with the same `build` share one. */

@@ -12,7 +12,7 @@ import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
 import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
-import { ServiceSecrets } from "./secrets";
+import { secretsOf } from "./secrets";
 import { ComposeService, defined, type Properties } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
@@ -23,6 +23,8 @@ export interface PlannedService {
   readonly properties: Properties;
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** Those of its secret texts that are written in the Compose file itself. */
+  readonly literals: ReadonlySet<string>;
   readonly mounts: readonly PlannedMount[];
   readonly files: readonly PlannedFile[];
 }
@@ -63,6 +65,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     (name) => !running.includes(name),
   );
   const order = new ServiceOrder(services, skipped, read.inactive);
+  const secretsFor = secretsOf(services);
   const images = new ServiceImages(services, options.project);
   const mounts = new ServiceMounts(
     services,
@@ -72,7 +75,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   );
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   return services.map((service) => {
-    const [secrets, isJob] = [new ServiceSecrets(service), order.isJob(service)];
+    const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
     reportNetwork(service, project);
     const properties = defined({
@@ -90,7 +93,15 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     });
     if (!isJob) reportLostData(service, mounts.of(service));
     const files = grantedFiles(service, secrets, read);
-    return { service, isJob, properties, secrets: secrets.values, mounts: mounts.of(service), files };
+    return {
+      service,
+      isJob,
+      properties,
+      secrets: secrets.values,
+      literals: secrets.literals,
+      mounts: mounts.of(service),
+      files,
+    };
   });
 }
 

@@ -1,49 +1,35 @@
 /** Tells secrets from plain values. */
 import { WORD_VARIABLE, wordReference } from "../../mesos/task-definitions/definition-format";
-import { entriesOf, find, membersOf, own, type Path, type Tree } from "../reading/tree";
+import { reportExposed } from "../guesses/secret-variables";
+import { entriesOf, find, membersOf, OWN_VARIABLES, type Path, type Tree } from "../reading/tree";
+import { MOST_VARIABLES, reportSize, type ServiceVariable, variablesOf } from "./environment";
+import { hasPassword, isPassword } from "./passwords";
+import { repeatsOneOf } from "./repeated-values";
 import type { ComposeService } from "./service";
-
-/** Names of variables and options that hold passwords. Others end in words like these, but hold something else. */
-const SECRET_NAME =
-  /pass(?!enger|ive|port|through)|secret|token|credential|api_?key|masterauth|authorization|(?:^|[^a-z])(?:pwd?|psk|keys?|salts?|auth|pepper|cookie|dsn|webhook)(?:$|[^a-z])/i;
-const HARMLESS_NAME = /[_.-](?:file|path|dir|enabled?|mode|type|method|name|length|ttl|plugin|port|host)$/i;
-const HARMLESS_VALUE = /^(?:true|false|yes|no|on|off|0|1|\/run\/secrets\/[\w.-]+)$/i;
-
-/** `user:password@` in an address, and a name like `password` before `=` or `:`, as in a query or a connection string. */
-const CREDENTIALS = /:[^\s:/@]{1,300}@(?!sha256:)|:\/\/[^\s/@]{16,300}@/;
-const ASSIGNMENT = /([\w.-]{2,80})["']?\]?\s{0,3}[=:]\s{0,3}["']?(?![$"'\s]|\/run\/secrets\/)/g;
-
-/** Options whose value is a password, in a command for a shell: `--requirepass x`, `mysql -px`, `redis-cli -a x`, `curl -u a:x`. */
-const OPTION = /(?:^|\s)--?([\w-]{2,80})\s+["']?(?![-$"'\s])/g;
-const SHORT_OPTION =
-  /(?:mysql|mariadb).{0,300}\s-p["']?[^\s$"']|-cli\s.{0,300}(?<=\s)-a\s+["']?[^\s$"']|sqlcmd.{0,300}\s-P\s*["']?[^\s$"']|\s-u\s+[^\s:]{1,100}:/s;
 
 /** A variable with a default, as in `${DB_PASSWORD:-changeme}`. */
 const DEFAULT = /\$\{(\w{1,80}):?-([^${}]{1,300})\}/g;
 
-/** Variables that follow from the place of the Compose file. */
-const OWN_VARIABLES = ["COMPOSE_PROJECT_NAME", "PWD"];
-
 /** A shorter password is a part of too many other words. */
 const SHORTEST_PASSWORD = 4;
 
-/** Each value is compared with each password. */
-const MOST_VARIABLES = 1000;
-
-/** Whether a variable or an option of this name probably holds a password. */
-export function isSecretName(name: string): boolean {
-  return SECRET_NAME.test(name) && !HARMLESS_NAME.test(name);
+/** Divides the values of an application's services. The command of one may repeat a secret of another, as a server does for its client. */
+export function secretsOf(services: readonly ComposeService[]): (service: ComposeService) => ServiceSecrets {
+  const variables = services.map((service) => [service, variablesOf(service)] as const);
+  const repeats = repeatsOneOf(
+    variables.flatMap(([{ guesses }, all]) =>
+      guesses ? [] : all.filter(mayBeSecret).map(({ value }) => value),
+    ),
+  );
+  const secrets = new Map(
+    variables.map(([service, all]) => [service, new ServiceSecrets(service, all, repeats)]),
+  );
+  reportExposed(new Map([...secrets].map(([service, { exposed }]) => [service, exposed])));
+  return (service) => secrets.get(service) as ServiceSecrets;
 }
 
-/** Whether a text has a password in it, by its form. */
-export function hasPassword(text: string): boolean {
-  const names = [...text.matchAll(ASSIGNMENT), ...text.matchAll(OPTION)].map(([, name = ""]) => name);
-  return (
-    CREDENTIALS.test(text) ||
-    SHORT_OPTION.test(text) ||
-    text.includes("PRIVATE KEY") ||
-    names.some(isSecretName)
-  );
+function mayBeSecret({ value, isPlain }: ServiceVariable): boolean {
+  return value !== "" && !isPlain;
 }
 
 /** The variables of a service, and the words of its commands, divided into plain values and secrets. */
@@ -51,57 +37,51 @@ export class ServiceSecrets {
   public readonly environment = new Map<string, string>();
   /** The values of its secret variables, including those that stand for words. */
   public readonly values = new Map<string, string>();
+  /** Since `V10`, the secret texts that are written in the Compose file itself. */
+  public readonly literals = new Set<string>();
+  /** Before `V10`, the variables that are plain only because they look harmless. */
+  public readonly exposed: readonly ServiceVariable[];
   private readonly passwords: readonly string[];
   /** By template, which all words of a command share. */
   private readonly defaults = new Map<string, readonly string[]>();
 
-  constructor(private readonly service: ComposeService) {
-    const { environment, secrets, plainVariables = [] } = service.options;
-    const all = [...membersOf(find(service.tree, "environment"))];
-    if (all.length > MOST_VARIABLES)
-      service.report(
-        "refused",
-        ["environment"],
-        `must have at most ${MOST_VARIABLES} variables, got ${all.length}; put settings into a file`,
-      );
-    for (const [name] of all.filter(([name]) => name.startsWith("CDKTF_MESOS_")))
-      service.report(
-        "refused",
-        ["environment", name],
-        "names like this tell agents how to start a task; rename it",
-      );
-    const variables = all
-      .slice(0, MOST_VARIABLES)
-      .filter(
-        ([name, { value }]) => value !== null && (own(environment, name) ?? own(secrets, name)) === undefined,
-      )
-      .map(([name, tree]) => ({
-        name,
-        tree,
-        value: tree.value as string,
-        isPlain: plainVariables.includes(name),
-      }));
-    const named = variables.filter(
-      ({ name, value, isPlain }) => !isPlain && isSecretName(name) && !HARMLESS_VALUE.test(value),
-    );
+  /** @param repeats whether a text has the value of a secret variable of the application in it */
+  constructor(
+    private readonly service: ComposeService,
+    variables: readonly ServiceVariable[],
+    private readonly repeats: (text: string) => boolean,
+  ) {
+    const candidates = variables.filter(mayBeSecret);
+    const named = service.guesses ? candidates.filter(({ name, value }) => isPassword(name, value)) : [];
     this.passwords = [...new Set(named.map(({ value }) => value))].filter(
       ({ length }) => length >= SHORTEST_PASSWORD,
     );
+    this.exposed = service.guesses
+      ? candidates.filter((one) => !named.includes(one) && !this.isSecret(one.tree))
+      : [];
     for (const variable of variables) {
-      const { name, tree, value, isPlain } = variable;
-      const isSecret = value !== "" && !isPlain && (named.includes(variable) || this.isSecret(tree));
-      (isSecret ? this.values : this.environment).set(name, value);
+      const isSecret = mayBeSecret(variable) && !this.exposed.includes(variable);
+      (isSecret ? this.values : this.environment).set(variable.name, variable.value);
+      if (isSecret) this.noteLiteral(variable.tree);
     }
+    if (!service.guesses) reportSize(service, candidates);
   }
 
-  /** Whether a value comes from `.env` or the shell, or has a password in it. */
-  public isSecret(tree: Tree): boolean {
+  /**
+   * Whether a word or a config comes from `.env` or the shell, repeats a secret variable, or has a password in it.
+   *
+   * @param before the words that give it a meaning, like `--password`
+   */
+  public isSecret(tree: Tree, before?: string): boolean {
     const text = String(tree.value);
-    return (
+    const isSecret =
       this.foreignVariables(tree).length > 0 ||
+      this.repeats(text) ||
       hasPassword(text) ||
-      [this.passwords, this.defaultPasswords(tree)].some((list) => list.some((one) => text.includes(one)))
-    );
+      (before !== undefined && hasPassword(`${before} ${text}`)) ||
+      [this.passwords, this.defaultPasswords(tree)].some((list) => list.some((one) => text.includes(one)));
+    if (isSecret) this.noteLiteral(tree);
+    return isSecret;
   }
 
   /** The words of a command, with a reference in place of each secret one. */
@@ -111,8 +91,7 @@ export class ServiceSecrets {
     const client = programs.find((word) => /^[\w/.-]*(?:mysql|mariadb|-cli|sqlcmd)\w*$/.test(word)) ?? "";
     return words.map((tree, index) => {
       const [word, before] = [tree.value as string, String(words[index - 1]?.value ?? "")];
-      const isSecret =
-        this.isSecret(tree) || hasPassword(`${client} ${/^-[\w-]+$/.test(before) ? before : ""} ${word}`);
+      const isSecret = this.isSecret(tree, `${client} ${/^-[\w-]+$/.test(before) ? before : ""}`);
       if (word === "" || !isSecret) return word;
       const name = `${WORD_VARIABLE}${String(path[0]).toUpperCase()}_${index + 1}`;
       this.values.set(name, word);
@@ -129,20 +108,18 @@ export class ServiceSecrets {
     for (const path of paths) {
       const tree = find(this.service.tree, ...path);
       for (const name of new Set(tree && below(tree))) {
-        if (isSecretName(name))
-          this.service.report(
-            "refused",
-            path,
-            `cannot keep the value of ${name} secret; if it is none, list it in the property plainVariables`,
-          );
-        else
-          this.service.report(
-            "decided",
-            path,
-            `the value of ${name} is in the Terraform configuration, as this key cannot be secret`,
-          );
+        this.service.report(
+          "decided",
+          path,
+          `the value of ${name} is in the Terraform configuration, as this key cannot be secret`,
+        );
       }
     }
+  }
+
+  private noteLiteral(tree: Tree): void {
+    if (!this.service.guesses && this.foreignVariables(tree).length === 0)
+      this.literals.add(String(tree.value));
   }
 
   private defaultPasswords({ template = "" }: Tree): readonly string[] {
@@ -151,11 +128,7 @@ export class ServiceSecrets {
       [...template.matchAll(DEFAULT)]
         .slice(0, MOST_VARIABLES)
         .flatMap(([, name = "", value = ""]) =>
-          isSecretName(name) &&
-          !HARMLESS_VALUE.test(value) &&
-          !this.service.options.plainVariables?.includes(name)
-            ? value
-            : [],
+          isPassword(name, value) && !this.service.options.plainVariables?.includes(name) ? value : [],
         );
     this.defaults.set(template, passwords);
     return passwords;

@@ -1,4 +1,4 @@
-import { Unreadable } from "./findings";
+import { type Findings, Unreadable } from "./findings";
 import type { Place, Tree } from "./tree";
 import { type Reading, Template } from "./variables";
 
@@ -35,24 +35,34 @@ export function readEnvFile(file: string, reading: Omit<Reading, "folder">): Map
     const at = { file, line };
     const [, name, separator] = take(NAME);
     if (name === undefined) throw new Unreadable("a line must look like NAME=value, or begin with #", at);
-    const value = separator ? valueOf(take(VALUE), at, { ...reading, lookup }) : reading.lookup(name);
+    const value = separator ? valueOf(name, take(VALUE), at, { ...reading, lookup }) : reading.lookup(name);
     if (value !== undefined) found.set(name, { at, value, variables: [name] });
   }
-  return found;
+  return hiddenIn(reading.findings, found);
 }
 
 /** The variables of a file with `format: raw`, whose values stay as they are. */
-export function readRawEnvFile(file: string, { budget, lookup }: Reading): Map<string, Tree> {
+export function readRawEnvFile(file: string, { budget, lookup, findings }: Reading): Map<string, Tree> {
   const lines = budget.read(file).split("\n");
   const members = lines.flatMap((text, index) => {
     const [, name, value = lookup(name ?? "")] = /^\s*([^\s#=][^=]*)(?:=(.*))?$/s.exec(text) ?? [];
     if (name === undefined || value === undefined) return [];
     return [[name, { at: { file, line: index + 1 }, value, variables: [name] }] as const];
   });
-  return new Map(members);
+  return hiddenIn(findings, new Map(members));
+}
+
+/** Any of the variables may become one of a service without passing through a template. */
+function hiddenIn({ hidden }: Findings, variables: Map<string, Tree>): Map<string, Tree> {
+  for (const [name, { value }] of variables) {
+    hidden.allow(name);
+    hidden.add(["services", "", "environment", name], [name], value as string);
+  }
+  return variables;
 }
 
 function valueOf(
+  name: string,
   [, double, single, bare = ""]: readonly (string | undefined)[],
   at: Place,
   reading: Omit<Reading, "folder">,
@@ -62,5 +72,5 @@ function valueOf(
   const source =
     double?.replace(/\\([^])/g, (pair, letter: string) => ESCAPES[letter] ?? pair) ??
     (bare.split(" #")[0] as string).trimEnd();
-  return new Template(source, at, reading).whole().text;
+  return new Template(source, at, reading, name).whole().text;
 }

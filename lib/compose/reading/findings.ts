@@ -1,4 +1,5 @@
 import { isAbsolute, relative } from "node:path";
+import { HiddenValues } from "./hidden-values";
 import type { Path, Place } from "./tree";
 
 /**
@@ -41,13 +42,19 @@ export class Fatal extends Error {
 /** Collects the findings, so that a user sees them all at once. */
 export class Findings {
   public readonly all: Finding[] = [];
+  /** No finding shows these, so its text may quote any value of the file. */
+  public readonly hidden = new HiddenValues();
 
   public get hasRefusals(): boolean {
     return this.all.some(({ level }) => level === "refused");
   }
 
   public add(level: Level, at: Place, path: Path, text: string): void {
-    this.all.push({ level, at, path, text });
+    // Below the key of a service, a name may come from a list with variables.
+    const steps = path.map((step, index) =>
+      index > 2 && typeof step === "string" ? this.hidden.hide(step, path.slice(0, 3)) : step,
+    );
+    this.all.push({ level, at, path: steps, text: this.hidden.hide(text, path) });
   }
 
   /** Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`. */

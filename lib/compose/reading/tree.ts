@@ -20,6 +20,9 @@ export interface Tree {
   readonly tag?: "!reset" | "!override";
 }
 
+/** Variables that follow from the place of the Compose file, and so are no secrets. */
+export const OWN_VARIABLES: readonly string[] = ["COMPOSE_PROJECT_NAME", "PWD"];
+
 /** Keys and list positions that lead to a value, like `["services", "web", "ports", 0]`. */
 export type Path = readonly (string | number)[];
 

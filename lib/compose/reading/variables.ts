@@ -16,9 +16,13 @@ export interface Reading {
 
 const DEEPEST = 40;
 
+const QUOTE = "put the value in single quotes to keep its $";
+
 /** Puts the variables into all texts of a tree. One that cannot be completed is refused, and left out. */
 export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | undefined {
   const { at, value } = tree;
+  const { hidden } = reading.findings;
+  if (path.length === 0) hidden.allow(at.file);
   if (isList(value))
     return {
       ...tree,
@@ -26,16 +30,28 @@ export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | u
     };
   if (isMapping(value)) {
     const members = [...value].flatMap(([key, one]) => {
+      hidden.allow(key);
       const member = interpolated(one, [...path, key], reading);
       return member === undefined ? [] : [[key, member] as const];
     });
     return { ...tree, value: new Map(members) };
   }
+  hidden.allow(String(value));
   if (typeof value !== "string" || !value.includes("$")) return tree;
   return reading.findings.attempt(at, path, () => {
     const { text, variables } = new Template(value, at, reading).whole();
+    const key = keyOf(path, value);
+    for (const name of variables) hidden.add(key, [name], reading.lookup(name) ?? "");
+    // A value may also form a word with the text beside it.
+    hidden.add(key, variables, text);
     return { ...tree, value: text, variables, template: value };
   });
+}
+
+/** The path of a value, in which an entry `NAME=value` of `environment` has its name instead of its position. */
+function keyOf(path: Path, template: string): Path {
+  if (path[2] !== "environment" || typeof path[3] !== "number") return path;
+  return [...path.slice(0, 3), ...(/^[^=$]+(?==)/.exec(template) ?? [])];
 }
 
 /**
@@ -47,10 +63,12 @@ export class Template {
   private position = 0;
   private readonly variables = new Set<string>();
 
+  /** @param key the variable whose value this is, in a file such as `.env`. Messages then name only that, as `$` may be in a password */
   constructor(
     private readonly source: string,
     private readonly at: Place,
     private readonly reading: Omit<Reading, "folder">,
+    private readonly key?: string,
   ) {}
 
   /**
@@ -73,17 +91,14 @@ export class Template {
       else if (/^\$\w/.test(part)) text += isUsed ? this.valueOf(part.slice(1)) : "";
       else text += part === "$$" ? "$" : part;
     }
-    if (depth > 0) throw new Unreadable("a ${ has no }; for a plain $, write $$", this.at);
+    if (depth > 0) throw this.wrongSyntax("a ${ has no }");
     return text;
   }
 
   private braced(depth: number, isUsed: boolean): string {
     const [name, operator] = [this.take(/[A-Za-z_]\w*/y), this.take(/:?[-+?]|\}/y)];
     if (name === undefined || operator === undefined || depth > DEEPEST)
-      throw new Unreadable(
-        "a variable must look like ${NAME} or ${NAME:-default}; for a plain $, write $$",
-        this.at,
-      );
+      throw this.wrongSyntax("a variable must look like ${NAME} or ${NAME:-default}");
     if (operator === "}") return isUsed ? this.valueOf(name) : "";
     const value = this.reading.lookup(name);
     const isSet = operator.startsWith(":") ? Boolean(value) : value !== undefined;
@@ -93,6 +108,11 @@ export class Template {
     if (!isUsed) return "";
     if (!takesArgument) return isSet ? this.valueOf(name) : "";
     if (!operator.endsWith("?")) return argument;
+    if (this.key !== undefined)
+      throw new Unreadable(
+        `the value of ${this.key} requires a variable that has no value; set that, or ${QUOTE}`,
+        this.at,
+      );
     const reason = this.source.slice(start, this.position - 1);
     throw new Unreadable(
       `the variable ${name} needs a value${reason && ` (${reason})`}; set it in .env`,
@@ -104,10 +124,26 @@ export class Template {
     const { lookup, findings, budget } = this.reading;
     const value = lookup(name);
     if (value === undefined)
-      findings.add("warning", this.at, [], `the variable ${name} is not set, so it is empty; set it in .env`);
+      findings.add(
+        "warning",
+        this.at,
+        [],
+        this.key === undefined
+          ? `the variable ${name} is not set, so it is empty; set it in .env`
+          : `the value of ${this.key} has a $ before a name that is not set, so that part is left out; ${QUOTE}`,
+      );
     if (value) this.variables.add(name);
     budget.spend(this.at, "characters", value?.length ?? 0);
     return value ?? "";
+  }
+
+  private wrongSyntax(rule: string): Unreadable {
+    return new Unreadable(
+      this.key === undefined
+        ? `${rule}; for a plain $, write $$`
+        : `in the value of ${this.key}, ${rule}; ${QUOTE}`,
+      this.at,
+    );
   }
 
   private take(pattern: RegExp): string | undefined {

@@ -4,6 +4,7 @@ import { ValidationError } from "../../errors";
 import { validateSecret } from "../../private/secret-check";
 import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
+import { VARIABLE_NAME } from "./text-checks";
 
 /** A secret value for an environment variable of a task. */
 export class TaskSecret {
@@ -63,10 +64,11 @@ export class TaskSecret {
    * The bytes of a file, which Terraform reads when it uploads them.
    *
    * @param path from the stack's folder, in which Terraform runs
+   * @param literal its text, if that is written in a Compose file
    * @internal
    */
-  public static _fromFile(path: string): TaskSecret {
-    return new TaskSecret(Fn.filebase64(path), undefined, true);
+  public static _fromFile(path: string, literal?: string): TaskSecret {
+    return new TaskSecret(Fn.filebase64(path), undefined, true, literal);
   }
 
   private constructor(
@@ -88,6 +90,12 @@ export class TaskSecret {
      * @internal
      */
     public readonly _isBase64?: boolean,
+    /**
+     * Its text, if that is written in a Compose file. The synth looks for the host names of tasks in it.
+     *
+     * @internal
+     */
+    public readonly _literal?: string,
   ) {}
 }
 
@@ -102,8 +110,8 @@ export function validateSecrets(
   secrets: Record<string, TaskSecret>,
 ): void {
   for (const [name, secret] of Object.entries(secrets)) {
-    // Programs such as Elasticsearch have settings with dots in their names.
-    if (!/^[A-Za-z_][\w.-]*$/.test(name)) {
+    // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
+    if (!(secret._isBase64 ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
       throw new ValidationError(
         scope,
         `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,

@@ -11,6 +11,9 @@ import { DOCKER_IMAGE, imageNameHint } from "../../private/docker-image";
  */
 const LONGEST_TEXT_BYTES = 130_000;
 
+/** The name of an environment variable. Programs such as Elasticsearch have settings with dots in their names. */
+export const VARIABLE_NAME = /^[!-<>-~]+$/;
+
 /** @throws ValidationError if tasks could not be found in DNS by this name */
 export function validateTaskName(scope: IConstruct, taskName: string, property = "taskName"): void {
   if (Token.isUnresolved(taskName) || !/^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(taskName)) {
@@ -59,8 +62,7 @@ export function validateVariables(
   property: string,
   variables: Record<string, string>,
 ): void {
-  // Programs such as Elasticsearch have settings with dots in their names.
-  const bad = Object.keys(variables).find((name) => !/^[!-<>-~]+$/.test(name));
+  const bad = Object.keys(variables).find((name) => !VARIABLE_NAME.test(name));
   if (bad !== undefined) {
     throw new ValidationError(
       scope,

@@ -1,7 +1,7 @@
 /** Words the differences between two versions of some settings. If a value may be a secret, only its property is named. */
 import { UNKNOWN } from "./definitions";
 import { isPlainText } from "./plain-text";
-import type { Settings } from "./settings";
+import { SECRET_VALUES, type Settings } from "./settings";
 
 /** The facts that decide which values must be hidden. */
 export interface Discretion {
@@ -34,9 +34,13 @@ export function differences(before: Settings, after: Settings, discretion: Discr
   const addsSecret = names.some((name) => /^(?:secrets\.|files \()/.test(name) && !before.has(name));
   const own = { ...discretion, knowsOld: discretion.knowsOld && !addsSecret };
   const isOpen = (name: string) => before.has(name) && after.get(name)?.value.includes(UNKNOWN);
+  // The hash of the values also changes with each secret that comes or goes.
+  const isImplied = (name: string) =>
+    name === SECRET_VALUES &&
+    names.some((other) => /^secrets(?:\.|Version)/.test(other) && before.has(other) !== after.has(other));
   return {
     certain: names
-      .filter((name) => !isOpen(name))
+      .filter((name) => !isOpen(name) && !isImplied(name))
       .map((name) => worded(name, before.get(name), after.get(name), own)),
     possible: names.filter(isOpen),
   };

@@ -40,6 +40,9 @@ type Entry = readonly [name: string, kind: Kind, value: string | number | undefi
 /** Beginnings of our own labels and variables, as in `lib/mesos/task-definitions/definition-format.ts`. */
 const [LABEL, VARIABLE] = ["cdktf-mesos:", "CDKTF_MESOS_"];
 
+/** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
+export const SECRET_VALUES = "the value of a variable or a secret";
+
 /** The value of one of our labels. */
 export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
   return info?.labels?.labels.find(({ key }) => key === `${LABEL}${name}`)?.value;
@@ -199,8 +202,14 @@ function labelEntries(key: string, value: string): Entry[] {
   switch (key.slice(LABEL.length)) {
     case "update":
       return [["updateStrategy", "name", value]];
-    case "secrets":
-      return [["secretsVersion", "hidden", value]];
+    case "secrets": {
+      // `lib/compose/secret-files.ts` appends a hash.
+      const [given, hash] = value.split("#values:");
+      return [
+        ["secretsVersion", "hidden", hash === undefined ? given : given || undefined],
+        [SECRET_VALUES, "hidden", hash],
+      ];
+    }
     case "concurrent":
       return [member("allowConcurrentWriters")];
     case "names":

@@ -118,6 +118,9 @@ describe("no plan shows", () => {
     expect(await text(secret("1"), secret("2"), {}, master)).toBe(
       "restart web: changes secretsVersion; rolling",
     );
+    expect(await text(secret("#values:1"), secret("#values:2"), { variables: { a: ["hunter2", ""] } })).toBe(
+      "restart web: changes the value of a variable or a secret; rolling",
+    );
   });
 
   test.each<[Props, Props, string]>([
