@@ -1,5 +1,6 @@
 /** Compares our reading of a Compose project with that of Docker Compose. */
 import { spawnSync } from "node:child_process";
+import { statSync } from "node:fs";
 import { posix } from "node:path";
 import { FILE } from "../../lib/compose/reading/file-keys";
 import { Findings } from "../../lib/compose/reading/findings";
@@ -28,8 +29,15 @@ export function theirReading(
   files: readonly string[],
   shell: Record<string, string> = {},
 ): Reading {
-  const args = [...files.flatMap((file) => ["--file", file]), "config", "--format", "json"];
+  const cwd = files.find((file) => statSync(file).isDirectory());
+  const args = [
+    ...files.flatMap((file) => (file === cwd ? [] : ["--file", file])),
+    "config",
+    "--format",
+    "json",
+  ];
   const { status, stdout, error } = spawnSync(program, args, {
+    cwd,
     env: { ...shell, HOME: process.env.HOME },
     encoding: "utf8",
   });

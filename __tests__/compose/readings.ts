@@ -6,6 +6,8 @@ import { type Files, writeProject } from "./projects";
 interface Case {
   readonly files: Files;
   readonly shell?: Record<string, string>;
+  /** Whether Compose runs in its folder, and finds the files itself. */
+  readonly isFolder?: boolean;
 }
 
 const one = (service: string, more: Files = {}): Files => ({
@@ -18,6 +20,62 @@ export const READINGS: Readonly<Record<string, Case>> = {
     files: one(`environment:
   { A: yes, B: true, C: 010, D: 0x1F, E: 1.10, F: 1_000, G: 22:22, H: "", I: ~, J: 1e3, K: -5, L: 089, M: .5, N: 1.2.3, O: False, P: 0o17,
     Q: !!str 1.0, R: 123456789012345678, S: +1, T: 3. }`),
+  },
+  "long numbers": {
+    files: one(`environment:
+  { A: 0x${"1".repeat(40)}, B: 0x1111111111111111, C: 0xFFFFFFFFFFFFFFFF, D: -0xFFFFFFFFFFFFFFFF, E: 0123456701234567012345,
+    F: 1_000_000_000_000_000_001, G: 0b${"1".repeat(70)}, H: 123e4567, I: -9223372036854775807, J: 0x${"0".repeat(40)} }`),
+  },
+  "COMPOSE_FILE with a separator, and a second .env": {
+    isFolder: true,
+    files: one("", {
+      ".env": "COMPOSE_PATH_SEPARATOR=;\nCOMPOSE_FILE=sub/a.yml;b.yml\nA=top\nCOMPOSE_ENV_FILES=ignored.env",
+      "sub/.env": "A=sub\nB=sub$A",
+      "sub/a.yml": "services: { a: { image: $A-$B-$COMPOSE_PROJECT_NAME } }",
+      "b.yml": "services: { a: { volumes: [./x:/x] } }",
+    }),
+  },
+  COMPOSE_ENV_FILES: {
+    isFolder: true,
+    shell: { COMPOSE_ENV_FILES: "a.env,b.env" },
+    files: one("environment: [A, B, C]", { ".env": "C=c", "a.env": "A=a\nB=a", "b.env": "B=b" }),
+  },
+  COMPOSE_DISABLE_ENV_FILE: {
+    shell: { COMPOSE_DISABLE_ENV_FILE: "true" },
+    files: one("environment: [A]", { ".env": "A=a" }),
+  },
+  "two override files": {
+    isFolder: true,
+    files: one("", {
+      "compose.override.yml": "services: { web: { user: yml } }",
+      "compose.override.yaml": "services: { web: { user: yaml } }",
+    }),
+  },
+  "a name with a variable, in the last file": {
+    files: one("user: $COMPOSE_PROJECT_NAME\nenvironment: [COMPOSE_PROJECT_NAME]", {
+      "compose.override.yaml": "name: ${SITE:-My.Shop}",
+    }),
+  },
+  "COMPOSE_PROJECT_NAME beside a name": {
+    files: {
+      "compose.yaml": "name: file\nservices: { a: { image: $COMPOSE_PROJECT_NAME } }",
+      ".env": "COMPOSE_PROJECT_NAME=variable",
+    },
+  },
+  "the .env of an included file": {
+    files: {
+      "compose.yaml":
+        "name: outer\ninclude: [db/compose.yaml]\nservices: { web: { image: a, environment: [A] } }",
+      "db/compose.yaml": `name: inner
+services:
+  list: { image: $COMPOSE_PROJECT_NAME, environment: [A, NAME], env_file: db.env, build: { args: [A] } }
+  mapping: { image: a, environment: { A: } }`,
+      "db/.env": "A=a\nB=b\nNAME=$COMPOSE_PROJECT_NAME",
+      "db/db.env": "B\nC=$A-$B\n",
+    },
+  },
+  "comments in Latin-1": {
+    files: one("user: $A", { ".env": Buffer.from("# für\nA=a # größer\n", "latin1") }),
   },
   "the operators of variables": {
     shell: { SET: "value", EMPTY: "", PRICE: "$5" },
@@ -249,8 +307,9 @@ export const REFUSALS: Readonly<Record<string, Case>> = {
 };
 
 /** Writes the project of a case, and returns its Compose files. */
-export function filesOf({ files }: Case): string[] {
+export function filesOf({ files, isFolder }: Case): string[] {
   const folder = writeProject(files);
+  if (isFolder) return [folder];
   const names = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
   return names
     .sort()

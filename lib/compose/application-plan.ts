@@ -8,7 +8,7 @@ import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { DefaultsVersion, validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { validateProtection } from "../mesos/task-properties/protection-checks";
 import { Protection } from "../mesos/task-properties/protection-options";
-import { defaultProtection, TASK_RULES } from "../mesos/task-properties/task-rules";
+import { defaultFixedAddress, defaultProtection, TASK_RULES } from "../mesos/task-properties/task-rules";
 import {
   type PropertyKind,
   type PropertyKinds,
@@ -16,13 +16,15 @@ import {
   validateKind,
   validateKinds,
 } from "../private/property-kinds";
+import { isProjectFolder, readApplication } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
+import { reportMissingAddress } from "./planning/resources";
 import { type Finding, Findings } from "./reading/findings";
-import { filesIn, type ReadProject, readProject } from "./reading/project";
-import { entriesOf, find, membersOf, own } from "./reading/tree";
+import type { ReadProject } from "./reading/project";
+import { entriesOf, find, membersOf } from "./reading/tree";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
@@ -104,9 +106,6 @@ const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
 /** With `-data`, it must be the name of a volume. */
 const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
 
-/** The keys with which a deploy reaches AWS and Terraform's services. Some files pass on variables of these names. */
-const DEPLOYERS_OWN = /^(?:AWS_|TF_)/;
-
 /**
  * Reads and plans an application. What is wrong with its files is among the findings.
  *
@@ -131,8 +130,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string) => found.hidden.hide(text);
-  const read = readProject(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
+  const read = readApplication(
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, guesses },
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
@@ -146,6 +145,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
           { applicationName, services: options, project: folder, isProtected, guesses },
           found,
         );
+  if (!defaultFixedAddress({ cluster: props.cluster }))
+    for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
   return {
     applicationName,
     folder,
@@ -156,11 +157,6 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
-}
-
-function shell(name: string): string | undefined {
-  // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
-  return DEPLOYERS_OWN.test(name) ? undefined : own(process.env, name);
 }
 
 function validateProps(scope: Construct, props: ComposeApplicationProps): void {
@@ -200,7 +196,7 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
 
 function validateFiles(
   scope: Construct,
-  { files = [], envFiles = [] }: Pick<ComposeApplicationProps, "files" | "envFiles">,
+  { files = [], envFiles }: Pick<ComposeApplicationProps, "files" | "envFiles">,
   absolute: (file: string) => string,
 ): void {
   const refuse = (property: string, what: string, file: string) =>
@@ -210,9 +206,9 @@ function validateFiles(
     );
   const isFile = (file: string) => statsOf(absolute(file))?.isDirectory() === false;
   for (const file of files)
-    if (!isFile(file) && filesIn(absolute(file)).length === 0)
+    if (!isFile(file) && !isProjectFolder(absolute(file), envFiles?.map(absolute)))
       throw refuse("files", "files, or folders with a compose.yaml", file);
-  for (const file of envFiles) if (!isFile(file)) throw refuse("envFiles", "files", file);
+  for (const file of envFiles ?? []) if (!isFile(file)) throw refuse("envFiles", "files", file);
 }
 
 /** A misspelt name would leave a service without its additions. */

@@ -3,6 +3,7 @@ import * as path from "node:path";
 import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
+import { isGeneric } from "./application-name";
 import type { ComposeSource } from "./compose-program";
 import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
@@ -71,7 +72,8 @@ function composeSource(
   project: string,
   print: NewProjectOptions["print"],
 ): ComposeSource {
-  const inspection = inspectCompose({ files: [...files], applicationName: applicationName(project) });
+  const name = isGeneric(project) ? undefined : applicationName(project);
+  const inspection = inspectCompose({ files: [...files], applicationName: name });
   const { refused, warning } = inspection.findings;
   if (refused.length > 0) {
     const advice = "no project was created; change the file, or override it with a second --compose";

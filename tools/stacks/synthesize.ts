@@ -128,5 +128,7 @@ export function environmentOfApp(project: string, environment: NodeJS.ProcessEnv
       cdktfRelativeModules: terraformModules.filter(isRelative),
     }),
     SYNTH_HCL_OUTPUT: "false",
+    // Unlike cdktf, we leave NODE_ENV alone, so Compose files may read it.
+    SYNTH_BY_CDKTF_MESOS: "true",
   };
 }

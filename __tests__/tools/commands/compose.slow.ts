@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { nameFromFolder } from "../../../tools/new-project/application-name";
 import { agentFor } from "../../../tools/new-project/compose-program";
 import { writeTemplate } from "../../../tools/new-project/template-files";
 import { inspect } from "../../compose/application";
@@ -31,6 +32,35 @@ describe("compose", () => {
     const { stdout } = run(folder, "compose", "--profile", "w", "--env-file", "prod.env");
 
     expect(stdout).toMatch(/new has no --env-file: .*\n.*put COMPOSE_PROFILES=w into \.env/);
+  });
+
+  it("reads COMPOSE_FILE and the project's name, and no variable of the real npx", () => {
+    const cwd = writeProject({
+      ".env": "COMPOSE_FILE=a.yml",
+      "a.yml":
+        'name: ${SITE:-shop}\nservices: { a: { image: "a:${NODE:-22}${COLOR-}${EDITOR-}${INIT_CWD-}" } }',
+    });
+    const args = ["--offline", "--call", 'node "$PROGRAM" compose --json'];
+    const env = {
+      ...process.env,
+      EDITOR: "",
+      VISUAL: "",
+      PROGRAM: join(REPOSITORY, "tools/bin/cdktf-mesos.js"),
+    };
+
+    const { stdout } = spawnSync("npx", args, { cwd, env, encoding: "utf8" });
+
+    expect(JSON.parse(stdout).services).toMatchObject([{ taskName: "shop-a", image: "a:22" }]);
+  });
+
+  it.each([
+    ["/code/shop/docker", "shop"],
+    ["/code/shop/deploy/docker-compose/prod", "shop"],
+    ["/code/shop/.devcontainer", "shop"],
+    ["/code/docker-registry", "docker-registry"],
+    ["/docker", "app"],
+  ])("names an application in %s %s", (folder, name) => {
+    expect(nameFromFolder(folder)).toBe(name);
   });
 
   it("exits with 1 if something is refused, and new then creates nothing", () => {

@@ -55,8 +55,8 @@ function contentOf(
       ? { secret: Buffer.from(String(inline.value)) }
       : { text: String(inline.value) };
   if (environment !== undefined) {
-    const value = project.lookup(environment);
-    if (value === undefined)
+    const value = find(declared, "value")?.value;
+    if (typeof value !== "string")
       throw new Unreadable(`needs the variable ${environment}; set it in .env`, declared.at);
     return { secret: Buffer.from(value) };
   }

@@ -2,8 +2,9 @@
 import { neededMiB } from "../../mesos/task-properties/image-memory";
 import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
 import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
-import { parseBytes } from "../reading/shapes";
+import { javaHeapMiB } from "../guesses/java-heap";
 import type { ComposeService, Properties } from "./service";
+import { type StatedMemory, statedMemory } from "./stated-memory";
 
 /** Hardly any service declares its size, so it gets little for certain, and may grow. */
 const RESERVED = { cpus: 0.1, memoryMiB: 128 };
@@ -28,29 +29,44 @@ export function mebibytes(bytes: number | undefined): number | undefined {
   return bytes !== undefined && bytes > 0 ? Math.ceil(bytes / 2 ** 20) : undefined;
 }
 
-/** The largest heap that a service's variables give to Java, as in `-Xmx4g`, or 0. */
-function heapMiB({ environment = {} }: ComposeService["keys"]): number {
-  const heaps = Object.values(environment).map(
-    (value) => /(?:^|\s)-Xmx(\d{1,6}[mMgG])\b/.exec(value ?? "")?.[1],
-  );
-  return heaps.reduce((most, heap) => Math.max(most, mebibytes(parseBytes(heap ?? "")) ?? 0), 0);
-}
-
 /** The CPU and memory reservations of a service, and its limits. */
-export function sizeOf({ keys, options }: ComposeService): Properties {
-  const { limits, reservations } = keys.deploy?.resources ?? {};
-  const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);
-  const limit = options.memoryLimitMiB ?? atLeast(mebibytes(limits?.memory ?? keys.mem_limit));
-  const usual = Math.max(RESERVED.memoryMiB, neededMiB(options.image ?? keys.image ?? ""), heapMiB(keys));
-  const declared = atLeast(mebibytes(reservations?.memory ?? keys.mem_reservation));
-  const memoryMiB = options.memoryMiB ?? Math.min(declared ?? usual, limit ?? Infinity);
+export function sizeOf(service: ComposeService): Properties {
+  const { keys, options, guesses } = service;
+  const cpus = keys.deploy?.resources?.reservations?.cpus;
+  const stated = statedMemory(service);
+  const right = memoryOf(service, stated);
+  const memory = guesses ? memoryOf(service, { filledMiB: javaHeapMiB(keys), mostMiB: 0 }) : right;
+  if (right.memoryLimitMiB <= stated.filledMiB)
+    service.report(
+      "warning",
+      [],
+      "its heap or cache takes all of its memory limit, so it is killed once that fills; raise the limit",
+    );
+  else if (memory.memoryLimitMiB < right.memoryLimitMiB)
+    service.reportRisk(
+      [],
+      "its memory limit ignores a heap or cache in its command or variables, so it may be killed",
+    );
   return {
-    cpus: reservations?.cpus ? Math.max(reservations.cpus, 0.01) : RESERVED.cpus,
-    memoryMiB,
-    memoryLimitMiB: Math.max(limit ?? Math.max(LEAST_LIMIT_MIB, 2 * memoryMiB), memoryMiB),
+    cpus: cpus ? Math.max(cpus, 0.01) : RESERVED.cpus,
+    ...memory,
     sharedMemoryMiB: mebibytes(keys.shm_size),
     ulimits: (keys.ulimits ?? options.ulimits) && { ...keys.ulimits, ...options.ulimits },
   };
+}
+
+function memoryOf(
+  { keys, options }: ComposeService,
+  stated: StatedMemory,
+): { memoryMiB: number; memoryLimitMiB: number } {
+  const { limits, reservations } = keys.deploy?.resources ?? {};
+  const atLeast = (size: number | undefined) => size && Math.max(size, LEAST_MIB);
+  const limit = options.memoryLimitMiB ?? atLeast(mebibytes(limits?.memory ?? keys.mem_limit));
+  const usual = Math.max(RESERVED.memoryMiB, neededMiB(options.image ?? keys.image ?? ""), stated.filledMiB);
+  const declared = atLeast(mebibytes(reservations?.memory ?? keys.mem_reservation));
+  const memoryMiB = options.memoryMiB ?? Math.min(declared ?? usual, limit ?? Infinity);
+  const generous = Math.max(LEAST_LIMIT_MIB, 2 * memoryMiB, 2 * stated.mostMiB);
+  return { memoryMiB, memoryLimitMiB: Math.max(limit ?? generous, memoryMiB) };
 }
 
 /** The number of replicas that the file asks for. */
@@ -80,6 +96,16 @@ export function scalingOf(service: ComposeService): Properties {
     updateStrategy:
       order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),
   };
+}
+
+/** Warns of a service that asks for a fixed address, on a cluster that gives it none. */
+export function reportMissingAddress(service: ComposeService): void {
+  if (service.keys.deploy?.endpoint_mode !== "vip" || service.options.fixedAddress !== undefined) return;
+  service.report(
+    "warning",
+    ["deploy", "endpoint_mode"],
+    "the cluster has no fixed addresses, so the service's address changes at each start; set the cluster's property fixedAddresses",
+  );
 }
 
 /** The capabilities that a service keeps, and whether its root is read-only. It reports what a task cannot get. */

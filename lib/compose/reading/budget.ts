@@ -15,6 +15,8 @@ const MOST = { files: 300, values: 200_000, characters: 8_000_000 };
 
 /** Counts the work for one application, so that aliases, variables and includes that multiply end it early. */
 export class Budget {
+  /** The files that had bytes which are no UTF-8. */
+  public readonly filesInOtherEncodings = new Set<string>();
   private readonly used = { files: 0, values: 0, characters: 0 };
 
   /** @throws Fatal if that is more than is left */
@@ -29,7 +31,8 @@ export class Budget {
   }
 
   /**
-   * Reads a Compose file or a file of variables, with LF for each line break.
+   * Reads a Compose file or a file of variables, with LF for each line break. Bytes that are no UTF-8 become U+FFFD, which does no harm
+   * in a comment; `reportAlteredValues` refuses a value that has one.
    *
    * @throws Unreadable if it is missing, too large or no text
    */
@@ -43,7 +46,8 @@ export class Budget {
       throw new Unreadable(`${name} must have at most ${LARGEST_FILE_KIB} KiB, got ${stats.size} bytes`);
     this.spend(at, "characters", stats.size);
     const text = decodeText(readBytes(file));
-    if (/[\0\ufffd]/.test(text)) throw new Unreadable(`${name} is no text in UTF-8; save it in UTF-8`);
+    if (text.includes("\0")) throw new Unreadable(`${name} is no text in UTF-8; save it in UTF-8`);
+    if (text.includes("\ufffd")) this.filesInOtherEncodings.add(file);
     return text.replace(/\r\n?/g, "\n");
   }
 }

@@ -4,12 +4,25 @@ import { statsOf } from "../../private/file-stats";
 import { MOST_SERVICES } from "./budget";
 import { readEnvFile } from "./env-file";
 import { FILE } from "./file-keys";
-import { Fatal, Unreadable } from "./findings";
+import { Fatal, Findings, Unreadable } from "./findings";
+import { withKeptFolders } from "./kept-folders";
+import { mapMembers } from "./map-members";
 import { merged } from "./merge";
+import { NAME_VARIABLE, withName } from "./project-name";
 import { SERVICE } from "./service-keys";
-import { derived, entriesOf, find, isMapping, membersOf, plain, type Tree, withMember } from "./tree";
-import { interpolated, type Reading } from "./variables";
+import { derived, entriesOf, find, isList, isMapping, membersOf, plain, type Tree, withMember } from "./tree";
+import { interpolated, type Lookup, type Reading } from "./variables";
 import { readYaml } from "./yaml-file";
+
+/** The context in which the files of a project are read. */
+export interface FileReading extends Reading {
+  /** Whether to read them as the versions before `V10` do. */
+  readonly guesses?: boolean;
+  /** The name that those versions give the project in a document that has no `name`, or one with a variable. */
+  readonly formerName?: string;
+  /** The documents of files that have been parsed already. Each is taken once, so that the budget counts every further use. */
+  readonly parsed?: Map<string, Tree[]>;
+}
 
 /**
  * Reads files, and lays each over those before it.
@@ -19,7 +32,7 @@ import { readYaml } from "./yaml-file";
  */
 export function readFiles(
   files: readonly string[],
-  reading: Reading,
+  reading: FileReading,
   including: readonly string[] = [],
 ): Tree {
   let whole: Tree = { at: { file: files[0] ?? reading.folder, line: 0 }, value: new Map() };
@@ -35,7 +48,7 @@ export function readFiles(
 }
 
 /** A reading that also knows the variables of these files, unless they are set already. Later files win. */
-export function withEnvFiles(reading: Reading, files: readonly string[] | undefined): Reading {
+export function withEnvFiles(reading: FileReading, files: readonly string[] | undefined): FileReading {
   const values = new Map<string, string>();
   const lookup = (name: string) => reading.lookup(name) ?? values.get(name);
   const standard = [join(reading.folder, ".env")].filter((file) => statsOf(file)?.isFile());
@@ -48,11 +61,19 @@ export function withEnvFiles(reading: Reading, files: readonly string[] | undefi
   return { ...reading, lookup };
 }
 
+/**
+ * The documents of one file, as they are written.
+ *
+ * @throws Unreadable if the file cannot be read, and Fatal if it is no YAML
+ */
+export function parseFile(file: string, { budget, guesses }: FileReading): Tree[] {
+  return readYaml(file, budget.read(file), budget, guesses).filter(({ value }) => value !== null);
+}
+
 /** The documents of one file, in their long form. */
-function readDocuments(file: string, reading: Reading): Tree[] {
-  const documents = readYaml(file, reading.budget.read(file), reading.budget).filter(
-    ({ value }) => value !== null,
-  );
+function readDocuments(file: string, reading: FileReading): Tree[] {
+  const documents = reading.parsed?.get(file) ?? parseFile(file, reading);
+  reading.parsed?.delete(file);
   return documents.map((document) => {
     const { at, value } = document;
     if (!isMapping(value))
@@ -66,19 +87,47 @@ function readDocuments(file: string, reading: Reading): Tree[] {
     if (count > MOST_SERVICES)
       throw new Fatal(`a file must have at most ${MOST_SERVICES} services, got ${count}`, at);
     const used = { at, value: new Map([...value].filter(([key]) => !key.startsWith("x-"))) };
-    const named = withProjectName(used, reading);
-    return FILE.read(interpolated(used, [], named) as Tree, [], named);
+    return withPassedValues(longForm(used, reading), used, reading);
   });
 }
 
-/** `name` sets a variable. */
-function withProjectName(document: Tree, reading: Reading): Reading {
+function longForm(document: Tree, reading: FileReading): Tree {
+  const read = (one: Reading) => FILE.read(interpolated(document, [], one) as Tree, [], one);
   const name = find(document, "name")?.value;
-  if (typeof name !== "string" || name.includes("$")) return reading;
-  return { ...reading, lookup: (one) => (one === "COMPOSE_PROJECT_NAME" ? name : reading.lookup(one)) };
+  const formerName = typeof name === "string" && !name.includes("$") ? name : reading.formerName;
+  if (formerName === undefined || formerName === reading.lookup(NAME_VARIABLE)) return read(reading);
+  const former = withName(reading, formerName);
+  if (reading.guesses) return read(former);
+  return withKeptFolders(read(reading), read({ ...former, findings: new Findings() }), reading.findings);
 }
 
-function withIncluded(document: Tree, reading: Reading, including: readonly string[]): Tree {
+/**
+ * Looks up the variables that a document passes on by their names, while the `.env` of an included file is still known. A secret or a
+ * config gets the member `value`. As in Compose, only the list form of `environment` sees that `.env`.
+ *
+ * @param written the document before it got its long form
+ */
+function withPassedValues(document: Tree, written: Tree, { lookup, guesses }: FileReading): Tree {
+  const withValue = (content: Tree): Tree => {
+    const name = find(content, "environment")?.value;
+    if (typeof name !== "string") return content;
+    return withMember(content, "value", completed({ at: content.at, value: null }, name, lookup));
+  };
+  const whole = mapMembers(mapMembers(document, "secrets", withValue), "configs", withValue);
+  return mapServices(whole, (service, name) =>
+    !guesses && isList(find(written, "services", name, "environment")?.value)
+      ? mapMembers(service, "environment", (tree, variable) => completed(tree, variable, lookup))
+      : service,
+  );
+}
+
+/** Gives a variable without a value that of `.env` or the shell. */
+export function completed(tree: Tree, name: string, lookup: Lookup): Tree {
+  const value = tree.value === null ? lookup(name) : undefined;
+  return value === undefined ? tree : { at: tree.at, tag: tree.tag, value, variables: [name] };
+}
+
+function withIncluded(document: Tree, reading: FileReading, including: readonly string[]): Tree {
   let whole: Tree | undefined;
   entriesOf(find(document, "include")).forEach((entry, index) => {
     const { path = [], env_file, project_directory } = plain(entry) as Include;
@@ -111,16 +160,10 @@ export function withContexts(document: Tree, folder: string): Tree {
 
 /** Changes each service of a document, and removes those for which the function gives nothing. */
 export function mapServices(document: Tree, change: (service: Tree, name: string) => Tree | undefined): Tree {
-  const services = find(document, "services");
-  if (services === undefined || !isMapping(services.value)) return document;
-  const changed = [...services.value].flatMap(([name, service]) => {
-    const result = change(service, name);
-    return result === undefined ? [] : [[name, result] as const];
-  });
-  return withMember(document, "services", { ...services, value: new Map(changed) });
+  return mapMembers(document, "services", change);
 }
 
-function withExtended(document: Tree, reading: Reading): Tree {
+function withExtended(document: Tree, reading: FileReading): Tree {
   const others = new Map<string, Tree>([[document.at.file, document]]);
   const documentOf = (file: string): Tree => {
     const [first] = others.has(file)

@@ -1,39 +1,31 @@
-import { basename, dirname, join } from "node:path";
+import { basename } from "node:path";
 import { statsOf } from "../../private/file-stats";
-import { Budget, MOST_SERVICES } from "./budget";
+import { reportAlteredValues } from "./altered-values";
+import { MOST_SERVICES } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
-import { mapServices, readFiles, withContexts, withEnvFiles } from "./files";
+import { completed, mapServices, parseFile, readFiles, withContexts } from "./files";
 import { Fatal, type Findings } from "./findings";
+import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
+import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
 import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
 import type { Lookup, Reading } from "./variables";
 
-/** The files, profiles and variables from which a project is read. */
-export interface ProjectSource {
-  /** Absolute paths of Compose files. A folder stands for the files that Compose would find in it. */
-  readonly files: readonly string[];
-  /** Absolute paths of files to read instead of `.env`. */
-  readonly envFiles?: readonly string[];
-  /** The active profiles, instead of those in `COMPOSE_PROFILES`. */
-  readonly profiles?: readonly string[];
-  /** The variables of the shell. */
-  readonly shell: Lookup;
-}
+export { filesIn, type ProjectSource } from "./location";
 
 /** A project as `docker compose config` prints it, with the origin of each value. */
 export interface ReadProject {
   /** It has only the services of the active profiles. */
   readonly tree: Tree;
   readonly files: readonly string[];
+  /** From `COMPOSE_PROJECT_NAME` or `name`, if it has one. */
+  readonly name?: string;
   /** Folder of the first file. */
   readonly folder: string;
   /** Names of the services of other profiles. */
   readonly inactive: readonly string[];
   readonly lookup: Lookup;
 }
-
-/** The names that Compose looks for, in its order. */
-const NAMES = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
 
 /**
  * Reads a Compose project. All that is wrong with it becomes a refusal.
@@ -51,17 +43,23 @@ export function readProject(source: ProjectSource, findings: Findings): ReadProj
 }
 
 function read(source: ProjectSource, findings: Findings): ReadProject {
-  const files = source.files.flatMap((path) => (statsOf(path)?.isDirectory() ? filesIn(path) : [path]));
-  const folder = dirname(files[0] as string);
-  // People run Compose in the file's folder, but deploy from that of the project.
-  const shell: Lookup = (name) => (name === "PWD" ? folder : source.shell(name));
-  const known = withEnvFiles({ findings, budget: new Budget(), lookup: shell, folder }, source.envFiles);
-  const ownName = basename(folder)
-    .toLowerCase()
-    .replace(/^[^a-z0-9]+|[^\w-]/g, "");
-  const lookup: Lookup = (name) =>
-    known.lookup(name) ?? (name === "COMPOSE_PROJECT_NAME" ? ownName : undefined);
-  const reading = { ...known, lookup };
+  const { files, reading: located } = locate(source, findings);
+  const known = { ...located, guesses: source.guesses };
+  const { folder } = known;
+  if (files.length === 0)
+    throw new Fatal("this folder has no compose.yaml, and COMPOSE_FILE is not set; name the Compose file", {
+      file: folder,
+      line: 0,
+    });
+  const parsed = new Map(files.map((file) => [file, parseFile(file, known)]));
+  const declared = declaredName([...parsed.values()].flat(), known);
+  const folderName = normalizedName(basename(folder));
+  const formerName = known.lookup(NAME_VARIABLE) ?? folderName;
+  const reading = withName(
+    { ...known, parsed, formerName },
+    source.guesses ? formerName : (declared ?? folderName),
+  );
+  const { lookup } = reading;
   const whole = withContexts(readFiles(files, reading), folder);
   const all = [...membersOf(find(whole, "services")).keys()];
   if (all.length > MOST_SERVICES)
@@ -73,19 +71,15 @@ function read(source: ProjectSource, findings: Findings): ReadProject {
   const tree = mapServices(whole, (service, name) =>
     isActive(service, active) ? withVariables(service, name, reading) : undefined,
   );
-  return { tree, files, folder, lookup, inactive: all.filter((name) => !find(tree, "services", name)) };
-}
-
-/** The files that Compose would read in a folder: the main one, if there is any, and its override. */
-export function filesIn(folder: string): string[] {
-  const first = (names: readonly string[]) =>
-    names
-      .map((name) => join(folder, name))
-      .filter(statsOf)
-      .slice(0, 1);
-  const main = first(NAMES);
-  if (main.length === 0) return [];
-  return [...main, ...first(NAMES.map((name) => name.replace(".", ".override.")))];
+  reportAlteredValues(tree, reading);
+  return {
+    tree,
+    files,
+    name: declared,
+    folder,
+    lookup,
+    inactive: all.filter((name) => !find(tree, "services", name)),
+  };
 }
 
 function isActive(service: Tree, active: readonly string[]): boolean {
@@ -98,7 +92,7 @@ function isActive(service: Tree, active: readonly string[]): boolean {
 
 /** Puts the variables of `env_file` into `environment`, and gives variables without a value that of `.env` or the shell. */
 function withVariables(service: Tree, name: string, reading: Reading): Tree {
-  const own = completed(find(service, "environment"), reading.lookup);
+  const own = allCompleted(find(service, "environment"), reading.lookup);
   const fromFiles = new Map<string, Tree>();
   const lookup: Lookup = (one) =>
     reading.lookup(one) ?? ((own.get(one) ?? fromFiles.get(one))?.value as string | null) ?? undefined;
@@ -115,14 +109,10 @@ function withVariables(service: Tree, name: string, reading: Reading): Tree {
   const whole = withMember(service, "environment", { at, value: new Map([...fromFiles, ...own]) });
   const build = find(service, "build");
   if (build === undefined) return whole;
-  const args = { at: build.at, value: completed(find(build, "args"), reading.lookup) };
+  const args = { at: build.at, value: allCompleted(find(build, "args"), reading.lookup) };
   return withMember(whole, "build", withMember(build, "args", args));
 }
 
-function completed(variables: Tree | undefined, lookup: Lookup): Map<string, Tree> {
-  const members = [...membersOf(variables)].map(([name, tree]): [string, Tree] => {
-    const value = tree.value === null ? lookup(name) : undefined;
-    return [name, value === undefined ? tree : { at: tree.at, value, variables: [name] }];
-  });
-  return new Map(members);
+function allCompleted(variables: Tree | undefined, lookup: Lookup): Map<string, Tree> {
+  return new Map([...membersOf(variables)].map(([name, tree]) => [name, completed(tree, name, lookup)]));
 }

@@ -7,12 +7,19 @@ import { entriesOf, isList, isMapping, type Place, type Scalar, type Tree } from
 /** No Compose file nests nearly as deep, and the code that follows is recursive. */
 const DEEPEST = 40;
 
+/** A value as YAML gives it. */
+export interface YamlTree extends Tree {
+  /** Whether it is a number that is printed differently from how it is written, like `1.10` or `007`. */
+  readonly isRespelled?: boolean;
+}
+
 /**
  * The documents of a YAML file, with aliases and merge keys written out.
  *
+ * @param rounds whether long numbers like `0x1111…` lose digits, as before `V10`
  * @throws Fatal if it is no YAML, or grows beyond the budget
  */
-export function readYaml(file: string, text: string, budget: Budget): Tree[] {
+export function readYaml(file: string, text: string, budget: Budget, rounds = false): Tree[] {
   // Programs without a Compose file do not wait for it to load.
   const yaml = createRequire(__filename)("yaml") as typeof Yaml;
   const lineCounter = new yaml.LineCounter();
@@ -24,7 +31,7 @@ export function readYaml(file: string, text: string, budget: Budget): Tree[] {
       const reason = error.message.replace(/:? ".*$|: .*$/s, "");
       throw new Fatal(`this is no valid YAML: ${reason}`, placeOf(error.pos[0]));
     }
-    return new Converter(yaml, placeOf, budget).tree(contents, { file, line: 1 }, 0);
+    return new Converter(yaml, placeOf, budget, rounds).tree(contents, { file, line: 1 }, 0);
   });
 }
 
@@ -45,6 +52,7 @@ class Converter {
     private readonly yaml: typeof Yaml,
     private readonly placeOf: (offset: number) => Place,
     private readonly budget: Budget,
+    private readonly rounds: boolean,
   ) {}
 
   public tree(node: Yaml.ParsedNode | null, at: Place, depth: number): Tree {
@@ -59,7 +67,10 @@ class Converter {
     this.size.depth = depth;
     this.count(at, { values: 1, characters: this.yaml.isScalar(node) ? node.source.length : 0, depth });
     const tag = node.tag === "!reset" || node.tag === "!override" ? node.tag : undefined;
-    const tree: Tree = { at, tag, value: this.value(node, at, depth + 1) };
+    const value = this.value(node, at, depth + 1);
+    const isRespelled =
+      this.yaml.isScalar(node) && /^[-+.\d]/.test(node.source) && String(value) !== node.source;
+    const tree: YamlTree = { at, tag, value, isRespelled };
     const [values, characters] = [this.size.values - before.values, this.size.characters - before.characters];
     if (node.anchor)
       this.anchors.set(node.anchor, { tree, size: { values, characters, depth: this.size.depth - depth } });
@@ -79,7 +90,7 @@ class Converter {
   private value(node: Exclude<Yaml.ParsedNode, Yaml.Alias>, at: Place, depth: number): Tree["value"] {
     if (this.yaml.isScalar(node)) {
       const isText = node.type !== "PLAIN" || node.tag === "tag:yaml.org,2002:str";
-      return isText ? node.source : plainScalar(node.source);
+      return isText ? node.source : plainScalar(node.source, this.rounds);
     }
     if (this.yaml.isSeq(node))
       return node.items.map((item) => this.tree(item, item.range ? this.placeOf(item.range[0]) : at, depth));
@@ -112,13 +123,19 @@ class Converter {
  *
  * @see https://github.com/yaml/go-yaml#compatibility
  */
-function plainScalar(text: string): Scalar {
+function plainScalar(text: string, rounds: boolean): Scalar {
   if (/^(?:|~|null|Null|NULL)$/.test(text)) return null;
   if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(text)) return /^t/i.test(text);
   const [, sign, digits = ""] =
     /^([-+]?)([\d.].{0,400})$/.exec(text)?.map((part) => part.replace(/_/g, "")) ?? [];
-  const number = Number(digits.replace(/^0(?=[0-7]+$)/, "0o") || NaN);
+  const literal = digits.replace(/^0(?=[0-7]+$)/, "0o");
+  const number = Number(literal || NaN);
   if (!Number.isFinite(number)) return text;
+  if (!rounds && /^(?:0[xob]|[1-9]\d*$)/i.test(literal) && !Number.isSafeInteger(number)) {
+    // Compose's whole numbers have 64 bits.
+    const whole = BigInt(literal) * BigInt(sign === "-" ? -1 : 1);
+    return (sign ? BigInt.asIntN(64, whole) : BigInt.asUintN(64, whole)) === whole ? String(whole) : text;
+  }
   // A long number may be a key or an id, and must keep its digits.
   if (/^\d+$/.test(digits) && !Number.isSafeInteger(number)) return text;
   return sign === "-" ? -number : number;

@@ -1,5 +1,4 @@
 import { createRequire } from "node:module";
-import * as path from "node:path";
 import { Command } from "commander";
 import { collect } from "../../command-line/parsers";
 import { TOOLS_COMMAND } from "../../terminal/command-name";
@@ -9,7 +8,8 @@ const require = createRequire(__filename);
 
 const HELP = `
 It needs no project and changes nothing. It reads .env and the shell's variables as Docker Compose does, and prints the names
-of secrets, but no values. Later files override earlier ones.
+of secrets, but no values. Later files override earlier ones. A folder stands for the files in COMPOSE_FILE, or else for its
+compose.yaml and compose.override.yaml.
 
 Exit codes:
   0  the file can run
@@ -36,18 +36,9 @@ export const command: Command = new Command("compose")
   .action((given: string[], { envFile: envFiles, profile: profiles, json }: Options) => {
     const { inspectCompose } =
       require("../../new-project/inspect-compose") as typeof import("../../new-project/inspect-compose");
-    const { applicationName } =
-      require("../../new-project/template-files") as typeof import("../../new-project/template-files");
     const { reportLines } = require("./report") as typeof import("./report");
     const files = given.length > 0 ? given : ["."];
-    const first = path.resolve(files[0] as string);
-    const folder = /\.(?:ya?ml|json)$/i.test(first) ? path.dirname(first) : first;
-    const inspection = inspectCompose({
-      files,
-      envFiles,
-      profiles,
-      applicationName: applicationName(folder),
-    });
+    const inspection = inspectCompose({ files, envFiles, profiles });
     print(
       json
         ? JSON.stringify(inspection, undefined, 2)

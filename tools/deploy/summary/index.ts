@@ -8,6 +8,7 @@ import type { Answers } from "./declarations";
 import { imageItems } from "./images";
 import { jobItems } from "./jobs";
 import { machinesOf, majorityWarnings } from "./machines";
+import { movedMountWarnings } from "./moved-mounts";
 import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
 import type { Summary } from "./summary";
@@ -55,7 +56,7 @@ export function summarize(
       return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
-    warnings: majorityWarnings(machines),
+    warnings: [...majorityWarnings(machines), ...movedMountWarnings(tasks)],
     notes: [...answers].flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : [])),
   };
 }

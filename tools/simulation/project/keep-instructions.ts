@@ -41,7 +41,8 @@ export function howToDeploy(
     ...folders.map((folder) => `  terraform -chdir=${shellWord(folder)} state list`),
     "",
     "That folder is a copy of your project, and is deleted afterwards. To try a change, make it there.",
-    "Compose files are not read from the copy: change the originals.",
+    "A Compose file that your program names by a relative path is the exception: it is read from your real project.",
+    "To try a change without touching it, write an override file, and add its absolute path to files in the copy's program.",
   ];
 }
 
