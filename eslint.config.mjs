@@ -122,7 +122,7 @@ const launcherImports = (...patterns) => ({
       patterns: [
         {
           regex:
-            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:(?:address|definition)-format|task-domain|policy-(?:advice|format))|node/ports)$)|tools/|development/)",
+            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:(?:address|definition)-format|task-domain|policy-(?:advice|format))|volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
           message: "the launcher shares only formats, advice and ports with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },
@@ -144,7 +144,7 @@ const launcher = [
   },
   {
     files: ["{launcher,agent}/**/*.ts"],
-    ignores: ["*/system/**", "**/main.ts", "agent/*/index.ts", "launcher/commands/*/index.ts"],
+    ignores: ["**/system/**", "**/main.ts", "agent/*/index.ts", "launcher/commands/*/index.ts"],
     rules: {
       ...launcherImports(...machineImports),
       "no-restricted-globals": [

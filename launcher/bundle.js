@@ -23,6 +23,9 @@ const SHARED = [
   "task-definitions/policy-format",
   "task-definitions/task-domain",
   "node/ports",
+  "volumes/uploads/databases",
+  "volumes/uploads/file-digest",
+  "volumes/uploads/upload-format",
 ].map((file) => `lib/mesos/${file}.ts`);
 const SOURCES = ["launcher", "agent", SCRIPTS, ...SHARED, "tsconfig.json"];
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");
@@ -137,6 +140,8 @@ if (require.main === module) {
     const folder = resolve(process.argv[2] ?? SCRIPTS);
     bundle({ launcher: "launcher/main.ts" }, folder, false);
     bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
+    // Apart, because routers get all of that folder.
+    bundle({ upload: "agent/uploads/main.ts" }, join(folder, "../../machine/upload-bundle"), true);
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

@@ -23,6 +23,7 @@ import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
+import { useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./launcher";
 import { addProperties, PUBLISHED, REDEFINE } from "../private/added-members";
 
@@ -71,6 +72,7 @@ export class MesosTask extends Construct {
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
       provisioners: installation(this, spec, rendered),
     });
+    useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info, resource);
     launcher.policies.add(this, spec, resource);
     launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));

@@ -15,6 +15,7 @@ import { checkHostKeys } from "../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
 import type { TaskInfo } from "../task-definitions/definition-format";
 import { awaitedBy } from "../task-properties/task-link";
+import { useUploads } from "../volumes/uploads/upload-users";
 import type { JobSpec } from "./job-spec";
 import { Launcher } from "../launcher";
 
@@ -63,6 +64,7 @@ export function installJob(
         ],
       })
     : installed;
+  useUploads(task, [installed, run], launcher);
   launcher.agentCheck.add(task, info, installed);
   launcher.policies.add(scope, task, installed);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);

@@ -13,6 +13,7 @@ import { withRoutes } from "./route-checks";
 import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
+import { withUploads } from "../volumes/uploads/upload-users";
 
 const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskProps, TaskRule<unknown>][];
 
@@ -35,7 +36,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateMemoryLimit(scope, task);
   validateVolumeUse(scope, task);
   validateVolumeAgent(scope, task);
-  return withPublishedPorts(scope, withRoutes(scope, task));
+  return withPublishedPorts(scope, withRoutes(scope, withUploads(task)));
 }
 
 /** All properties of a task, given or by default. */

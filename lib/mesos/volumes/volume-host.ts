@@ -84,6 +84,11 @@ export class VolumeHost extends Construct {
     return this.props.machine;
   }
 
+  /** The login to its machine. */
+  public get ssh(): ResolvedSshAccess {
+    return this.props.ssh;
+  }
+
   /**
    * Has the agent offer a volume.
    *

@@ -120,6 +120,13 @@ install_everywhere() { # COMMAND
   masters=("${order[@]}")
 }
 
+# Runs upload-files for the uploads that the service or job mounts, if there are any.
+with_uploads() { # ensure|undo
+  if [[ -z ${MESOS_UPLOADS:-} ]]; then return; fi
+  # shellcheck disable=SC2086 # paths without blanks
+  SSH_HOSTS=$MESOS_UPLOADS_HOST SSH_BASTION=$LOGINS_BASTION bash "${BASH_SOURCE[0]%/*}/../bin/upload-files" "$1" $MESOS_UPLOADS
+}
+
 # The launcher's scripts as a word of sh, the masters as HOST/NAME, and a folder for temporary files.
 root='' masters=() scratch=''
 

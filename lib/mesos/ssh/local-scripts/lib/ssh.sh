@@ -57,6 +57,10 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
 # Standard input for the commands that ssh_again runs: a text, or else a file.
 ssh_input='' ssh_input_file=''
 
+ssh_print_input() {
+  if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi
+}
+
 # How long a machine may refuse connections, in seconds.
 SSH_REFUSED_SEC=240
 
@@ -71,7 +75,7 @@ ssh_again() { # HOST NAME COMMAND
     sharing_find "$1" "$2"
     if [[ -n $shared ]]; then sharing_await "$shared"; fi
     if [[ ! -S $shared ]]; then turns_take "$2" 1; fi
-    ssh_to "$@" < <(if [[ -n $ssh_input_file ]]; then cat "$ssh_input_file"; else printf '%s' "$ssh_input"; fi) || status=$?
+    ssh_to "$@" < <(ssh_print_input) || status=$?
     if [[ -e $greeting ]]; then has_begun=yes && rm -f "$greeting"; fi
     if ((status != SSH_COULD_NOT_CONNECT)); then return "$status"; fi
     # If a shared connection breaks, ssh gives no reason. The command may have started anyway, so it must be safe to repeat.

@@ -1,0 +1,57 @@
+/** Turns the files of a source into the entries of a manifest, and these into a version. */
+import { createHash, scryptSync } from "node:crypto";
+import { readlinkSync } from "node:fs";
+import { join, posix } from "node:path";
+import { findDatabases, isOpaque } from "./databases";
+import type { FileDigest } from "./file-digest";
+import type { SourceFiles } from "./source-files";
+import type { UploadEntry, UploadManifest } from "./upload-format";
+
+/** A folder with only these counts as empty. PostgreSQL would refuse to start in it. */
+const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore|DS_Store)$/;
+
+/** The entries of a source. A database of which a part cannot be read is left out as a whole. */
+export function uploadEntries(
+  { source, root, isWritable }: Pick<UploadManifest, "source" | "root" | "isWritable">,
+  files: SourceFiles,
+  digests: ReadonlyMap<string, FileDigest>,
+): Pick<UploadManifest, "entries" | "leftOut"> {
+  const inVolume = (path: string) => posix.join(root, path);
+  const natures = new Map(
+    [...files.entries, ...files.skipped].map(({ path }) => [inVolume(path), digests.get(path)?.nature]),
+  );
+  const databaseOf = isWritable ? findDatabases(root, natures) : () => undefined;
+  const unreadable = files.skipped.filter(({ reason }) => reason.startsWith("cannot be read"));
+  const partial = new Set(unreadable.flatMap(({ path }) => databaseOf(inVolume(path)) ?? []));
+  const isEmpty = files.entries.slice(1).every(({ path }) => PLACEHOLDER.test(path));
+  const entries = files.entries
+    .slice(0, isEmpty ? 1 : undefined)
+    .map(({ path, kind, isPrivate }): UploadEntry => {
+      const digest = digests.get(path);
+      const detail = kind === "link" ? readlinkSync(join(source, path)) : digest?.sum;
+      return {
+        path: inVolume(path),
+        content: detail === undefined ? kind : `${kind}:${detail}`,
+        database: databaseOf(inVolume(path)),
+        ...(isWritable && kind === "file" && isOpaque(path, digest?.nature) && { isOpaque: true }),
+        ...(isPrivate && { isPrivate }),
+      };
+    });
+  return {
+    entries: entries.filter(({ database = "" }) => !partial.has(database)),
+    leftOut: [...[...files.excluded, ...files.skipped.map(({ path }) => path)].map(inVolume), ...partial],
+  };
+}
+
+/**
+ * A text that changes with the entries, in all but one of 16 million cases. It becomes a part of the state, so it is too short to single
+ * out a good password, and slow to compute. The content of databases does not count, as a deploy never updates them.
+ */
+export function versionOf(entries: readonly UploadEntry[], salt: string): string {
+  const hash = createHash("sha256");
+  for (const { path, content, database } of entries) {
+    if (database === undefined) hash.update(`${path}\0${content}\0`);
+    else if (database === path) hash.update(`${path}\0\0`);
+  }
+  return scryptSync(hash.digest(), salt, 3, { N: 2 ** 12 }).toString("hex");
+}

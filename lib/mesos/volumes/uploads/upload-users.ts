@@ -1,0 +1,79 @@
+/** Connects services and jobs to the uploads that they mount. */
+import { dependable, type ITerraformDependable, type TerraformResource } from "cdktf";
+import type { IVolume } from "../volume";
+import { versionOf } from "./upload-entries";
+import { liesIn } from "./upload-format";
+import { VolumeUpload } from "./volume-upload";
+
+/** Label with the version of the uploaded files that a task sees. */
+const UPLOADS_LABEL = "cdktf-mesos:uploads";
+
+/** The part of a task that decides which uploads it uses. */
+interface Mounting {
+  readonly taskName: string;
+  readonly image: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly volumes: readonly { readonly volume: IVolume; readonly subPath?: string }[];
+}
+
+/** The part of a `Launcher` that uploads need. */
+interface Cluster {
+  readonly repair: string;
+  readonly folderImages?: { resourcesOf(image: string): ITerraformDependable[] };
+}
+
+function uploadsOf({ volumes }: Mounting): { upload: VolumeUpload; subPaths: string[] }[] {
+  return [...new Set(volumes.flatMap(({ volume }) => VolumeUpload.into(volume)))].flatMap((upload) => {
+    const { volume, subPath: root } = upload.props;
+    const subPaths = volumes
+      .filter((mount) => mount.volume === volume)
+      .map(({ subPath = "" }) => subPath)
+      .filter((path) => liesIn(path, root) || liesIn(root, path));
+    return subPaths.length === 0 ? [] : { upload, subPaths };
+  });
+}
+
+/** Adds the label by which a task is updated when its files change. A task without uploaded files stays as it is. */
+export function withUploads<Task extends Mounting>(task: Task): Task {
+  const seen = uploadsOf(task)
+    .flatMap(({ upload, subPaths }) =>
+      upload.entries.filter(({ path }) => subPaths.some((mounted) => liesIn(path, mounted))),
+    )
+    // A fresh clone lacks empty folders and databases, which is no reason to restart.
+    .filter(({ content, database }) => content !== "folder" && database === undefined)
+    .sort((a, b) => (a.path < b.path ? -1 : 1));
+  if (seen.length === 0) return task;
+  // With a salt for each task, their labels together would be a long hash.
+  const salt = task.volumes[0]?.volume._place.folder ?? "";
+  return { ...task, labels: { ...task.labels, [UPLOADS_LABEL]: versionOf(seen, salt) } };
+}
+
+/**
+ * Has a task wait for its uploads. Its last script gets the variables with which it undoes them after a failure.
+ *
+ * @param installed the resource that installs its definition
+ * @param updated the resource that waits until it runs, or has run
+ */
+export function useUploads(
+  task: Mounting,
+  [installed, updated = installed]: readonly [installed: TerraformResource, updated?: TerraformResource],
+  { repair, folderImages }: Cluster,
+): void {
+  const uploads = uploadsOf(task);
+  if (uploads[0] === undefined) return;
+  const builds = folderImages?.resourcesOf(task.image) ?? [];
+  for (const { upload, subPaths } of uploads) {
+    upload.addUser({ repair, builds, taskName: task.taskName, subPaths, updated });
+    installed.dependsOn = [...(installed.dependsOn ?? []), dependable(upload.uploaded)];
+  }
+  // All volumes of a task are on one agent.
+  const own = {
+    ...uploads[0].upload.environment,
+    MESOS_UPLOADS: uploads.map(({ upload }) => upload.path).join(" "),
+  };
+  updated.provisioners = updated.provisioners?.map((step, index, all) =>
+    step.type === "local-exec" && index === all.length - 1
+      ? { ...step, environment: { ...step.environment, ...own } }
+      : step,
+  );
+}
