@@ -71,7 +71,7 @@ describe("the variables of npm and cdktf", () => {
     const { services, messages } = read(files, { shell: NPX });
 
     expect(services.web?.command).toEqual(["22", "blue"]);
-    expect(messages).toMatch(/^compose.yaml:1: npm sets the variable NODE .*$/);
+    expect(messages).toMatch(/^compose.yaml: npm sets the variable NODE .*$/);
   });
 
   it("count before V10, with a warning", () => {
