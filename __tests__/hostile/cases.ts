@@ -655,6 +655,20 @@ export const TEXTS: Places<string> = {
       new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterJobs: [name] });
     },
   },
+  "ContainerOptions.restartWith": {
+    like: ["first7"],
+    put: (stack, name) => {
+      const cluster = importedCluster(stack);
+      new MesosTask(stack, "First", { cluster, taskName: "first7", image: "nginx" });
+      new MesosTask(stack, "Task", {
+        cluster,
+        taskName: "web",
+        image: "nginx",
+        startAfterTasks: ["first7"],
+        restartWith: [name],
+      });
+    },
+  },
   "ContainerOptions.startAfterTasks": {
     like: ["first7"],
     put: (stack, name) => {

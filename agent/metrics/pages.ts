@@ -61,8 +61,9 @@ function masterSources(machine: MetricsMachine, master: string): Promise<string[
   const ask = (path: string) => askMesos(machine, `${master}:${MESOS_MASTER_PORT}`, path);
   return [
     ask("/metrics/snapshot").then((text) => mesosSamples(`master="${master}"`, parseJson(text))),
-    // Only masters with jobs have this file.
+    // Only masters with jobs, or with services that may complete, have these files.
     ask("/assets/cdktf-mesos-jobs").then((text) => text?.match(/^mesos_job_.*/gm) ?? []),
+    ask("/assets/cdktf-mesos-completions").then((text) => text?.match(/^mesos_service_.*/gm) ?? []),
   ];
 }
 

@@ -38,6 +38,7 @@ export class Execution {
   private readonly file: string;
   private readonly process: RunningProcess;
   private framework?: string;
+  private agent?: string;
   private isDecided = false;
   /** When the leader last knew its task, or it was submitted. */
   private knownAt?: number;
@@ -139,6 +140,7 @@ export class Execution {
       this.cancelLimit = this.limit(this.host.periods.OFFER_SEC, "no-offer");
     } else if (agent !== undefined && this.framework !== undefined) {
       this.knownAt = this.host.clock.elapsed();
+      this.agent = agent;
       this.decide({ kind: "submitted", framework: this.framework, agent });
     }
   }
@@ -147,7 +149,7 @@ export class Execution {
     if (this.update.length === 0 || this.framework === undefined) return;
     const status = parseUpdate(this.update);
     this.update = [];
-    this.to.update({ ...this.request.task, framework: this.framework, ...status });
+    this.to.update({ ...this.request.task, framework: this.framework, agent: this.agent, ...status });
   }
 
   private finish(code: number): void {

@@ -121,7 +121,16 @@ export class Frameworks {
     const id = parseTaskId(task_id.value);
     const limits = status.limitation?.resources?.map(({ name, scalar }) => `${name}:${scalar?.value}`);
     if (id)
-      this.to.update({ ...id, framework, state, reason, message, healthy, limitation: limits?.join("; ") });
+      this.to.update({
+        ...id,
+        framework,
+        agent: agent_id?.value,
+        state,
+        reason,
+        message,
+        healthy,
+        limitation: limits?.join("; "),
+      });
     if (uuid !== undefined) {
       const acknowledge = { agent_id, task_id, uuid };
       await held.subscription.call({ type: "ACKNOWLEDGE", framework_id: { value: framework }, acknowledge });

@@ -10,6 +10,8 @@ import type { Host } from "../system/ports";
 /** A status update of a task that this launcher has started or holds. The same update may come more than once. */
 export interface Update extends TaskId {
   readonly framework: string;
+  /** The id of its agent. */
+  readonly agent?: string;
   readonly state: string;
   readonly reason?: string;
   readonly message?: string;

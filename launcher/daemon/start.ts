@@ -1,5 +1,6 @@
 import { addressesPart } from "../addresses/publisher";
 import type { LauncherClient } from "../commands/command";
+import { Completions } from "../completions/keeper";
 import { damagePart } from "../events/damage";
 import { eventsPart } from "../events/recorder";
 import { Feed } from "../feed/feed";
@@ -22,10 +23,12 @@ export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const feed = new Feed(launcher);
   const { network, routes } = feed.topics;
-  const services = new ServiceRunner(launcher, feed.departures);
+  const completions = new Completions(launcher);
+  const services = new ServiceRunner(launcher, feed.departures, completions);
   launcher.start([
     pinsPart(launcher),
     addressesPart(launcher, network),
+    completions,
     services,
     jobsPart(launcher),
     routesPart(launcher, routes),

@@ -2,6 +2,7 @@
  * The services that deploys have installed on this master. The folder `tasks` has:
  *
  * - `TASK.json`: a definition, with its secrets. During an update, a replica has several.
+ * - `TASK.completion`: its last run that has exited with 0; see completion.ts.
  * - `REPLICA.wanted`: the task that should run the replica, the hash of its definition, and the generation that declared it.
  * - `NAME.paused`: the service was stopped by hand, at this time. Earlier releases left it empty.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
@@ -9,8 +10,9 @@
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
 import type { Host } from "../system/ports";
+import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
-import { labelOf, parseJson, type TaskInfo } from "./definition";
+import { COMPLETE_VARIABLE, labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
 import type { View } from "./view";
 import { readVolumeUse, withShares } from "./volume-use";
@@ -27,6 +29,11 @@ export interface Installed extends TaskId {
   readonly restarts: readonly string[];
   /** Its application and then its aliases, if it has an application. */
   readonly names?: readonly string[];
+  /** Only present if it has routes or published ports. */
+  readonly isRouted?: true;
+  /** Only present if an exit with 0 completes its replica. */
+  readonly mayComplete?: true;
+  readonly completion?: Completion;
 }
 
 export interface Wanted extends TaskId {
@@ -69,6 +76,11 @@ export function readServices(host: Reader): Map<string, Service> {
   return new Map(services.filter(({ installed }) => installed.length > 0).map((one) => [one.name, one]));
 }
 
+/** Whether a definition has run to its end, and must not start again. */
+export function hasCompleted({ completion }: Installed): boolean {
+  return completion?.holds === true;
+}
+
 /** Undefined if the file is missing or damaged. */
 export function readDefinition({ files, paths }: Reader, task: string): TaskInfo | undefined {
   return parseJson<TaskInfo>(files.read(`${paths.tasks}/${task}.json`));
@@ -102,7 +114,7 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
       if (id === undefined) continue;
       const definition = readDefinition(host, id.id);
       if (definition === undefined && isDamaged(host, path)) damaged.push(path);
-      installed.push(installedOf(id, definition));
+      installed.push(installedOf(host, id, definition));
     } else if (!file.endsWith(".previous") && isDamaged(host, path)) damaged.push(path);
     else if (file.endsWith(".wanted")) {
       const [task = "", hash = "-", declaredAt] = (host.files.read(path) ?? "").trim().split(" ");
@@ -130,7 +142,10 @@ function guessedWanted({ paths }: Reader, path: string, installed: readonly Inst
   return own.length === 1 ? own.map((one) => ({ ...one, declaredAt: one.generation })) : [];
 }
 
-function installedOf(id: TaskId, definition: TaskInfo | undefined): Installed {
+function installedOf(host: Reader, id: TaskId, definition: TaskInfo | undefined): Installed {
+  const mayComplete = definition?.command?.environment?.variables?.some(
+    ({ name }) => name === COMPLETE_VARIABLE,
+  );
   return {
     ...id,
     hash: labelOf(definition, "definition") ?? "-",
@@ -139,5 +154,7 @@ function installedOf(id: TaskId, definition: TaskInfo | undefined): Installed {
     resources: definition?.resources ?? [],
     restarts: labelOf(definition, "restarts")?.split(" ") ?? [],
     names: labelOf(definition, "names")?.split(" "),
+    isRouted: labelOf(definition, "routes") !== undefined || undefined,
+    ...(mayComplete && { mayComplete, completion: readCompletion(host, id.id) }),
   };
 }

@@ -1,4 +1,9 @@
-import { LABELS, type Label, type TaskInfo } from "../../lib/mesos/task-definitions/definition-format";
+import {
+  FOLLOWS_PREFIX,
+  LABELS,
+  type Label,
+  type TaskInfo,
+} from "../../lib/mesos/task-definitions/definition-format";
 
 export * from "../../lib/mesos/task-definitions/definition-format";
 
@@ -20,6 +25,12 @@ export function labelIn(
 
 export function labelOf(definition: TaskInfo | undefined, name: keyof typeof LABELS): string | undefined {
   return labelIn(definition?.labels?.labels, name);
+}
+
+/** The names in the `restartWith` of a task. */
+export function followedBy(definition: TaskInfo | undefined): string[] {
+  const keys = definition?.labels?.labels?.map(({ key }) => key) ?? [];
+  return keys.filter((key) => key.startsWith(FOLLOWS_PREFIX)).map((key) => key.slice(FOLLOWS_PREFIX.length));
 }
 
 export function imageOf(definition: TaskInfo | undefined): string | undefined {

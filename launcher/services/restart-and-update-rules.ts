@@ -1,6 +1,6 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
 import { damageText } from "../model/damage";
-import type { Installed, Service, Wanted } from "../model/declared";
+import { hasCompleted, type Installed, type Service, type Wanted } from "../model/declared";
 import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
 import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
@@ -12,6 +12,8 @@ export interface Circumstances {
   readonly leads: boolean;
   /** Whether the leader knows all tasks that run. */
   readonly isSettled: boolean;
+  /** Whether this host has yet to ask the other masters which replicas have completed. */
+  readonly mayLackCompletions?: boolean;
   readonly now: number;
   readonly periods: Periods;
 }
@@ -19,10 +21,11 @@ export interface Circumstances {
 /**
  * - `start`: launch the task
  * - `go`: it runs, and this host manages it
+ * - `completed`: it has run to its end, and stays so
  * - `standby`: another host does
  * - `wait`: something must happen first
  */
-export type Decision = "start" | "go" | `${"standby" | "wait"} ${string}`;
+export type Decision = "start" | "go" | "completed" | `${"standby" | "wait"} ${string}`;
 
 export interface Ending {
   readonly task: Task;
@@ -134,7 +137,7 @@ function planReplica(replica: Replica, at: Circumstances, plan: Plan): void {
   // This host has missed the deploy of such a task.
   const isLater = (task: Task): boolean => task.hash !== wanted.hash && task.generation > wanted.declaredAt;
   const later = steady.find(isLater);
-  const serving = steady.find(({ hash }) => hash === wanted.hash);
+  const serving = hasCompleted(definition) ? definition : steady.find(({ hash }) => hash === wanted.hash);
   // Replicas only seem to be missing until all agents are back.
   const makesWay = definition.stopsFirst && at.isSettled && awaited === undefined;
 
@@ -180,7 +183,7 @@ function isBetter(one: Task, other: Task): boolean {
 function decide(
   definition: Installed,
   replica: Replica,
-  { leader, leads, isSettled }: Circumstances,
+  { leader, leads, isSettled, mayLackCompletions }: Circumstances,
 ): Decision {
   const { wanted, live, awaited } = replica;
   // Without a leader it is unknown which tasks run, so nothing may change.
@@ -188,6 +191,7 @@ function decide(
   // One task is enough, whichever master launched it. A task on a departing agent needs a successor, so it does not count.
   const same = live.find(({ hash, isMoving }) => hash === definition.hash && !isMoving);
   if (same !== undefined) return leads ? "go" : `standby ${same.id} runs`;
+  if (hasCompleted(definition)) return leads ? "completed" : "standby it has completed";
   const isWanted = definition.id === wanted.id;
   const others = live.filter(({ hash }) => hash !== definition.hash);
   const replaces = ({ hash, generation }: Task): boolean =>
@@ -204,6 +208,8 @@ function decide(
     return `wait ${leader.lacking} ${leader.lacking === 1 ? "agent has" : "agents have"} not come back to the new leader`;
   // Its last update decides whether the next try must wait.
   if (replica.hasEnded) return "wait its last task has just ended";
+  if (definition.mayComplete && mayLackCompletions)
+    return "wait another master may know that it has completed";
   // One host alone starts tasks, so that no replica is started twice.
   return leads ? "start" : `standby ${leader.address} leads`;
 }

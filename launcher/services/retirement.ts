@@ -1,4 +1,5 @@
 import type { Launcher } from "../daemon/part";
+import { completionFile } from "../model/completion";
 import { readService, type Service } from "../model/declared";
 import { serviceLock } from "../model/paths";
 import type { Plan } from "./restart-and-update-rules";
@@ -17,6 +18,7 @@ export async function retire(launcher: Launcher, service: Service, plan: Plan): 
     for (const { id, replica } of plan.retired) {
       if (wanted.has(id)) files.remove(`${paths.tasks}/${replica}.wanted`);
       files.remove(`${paths.tasks}/${id}.json`);
+      files.remove(completionFile(host, id));
       host.log(`${id}: retired, as another definition replaces it`);
     }
     if (plan.isUpdated) files.remove(`${paths.tasks}/${name}.previous`);

@@ -1,6 +1,8 @@
+import type { Completions } from "../completions/keeper";
+import { mustServe } from "../completions/rules";
 import type { Haste, Launcher, Part, Update } from "../daemon/part";
 import type { Departures } from "../feed/departures";
-import type { Installed, Service } from "../model/declared";
+import { hasCompleted, type Installed, type Service } from "../model/declared";
 import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
 import { groupBy, isSettled, type Task } from "../model/view";
@@ -8,6 +10,7 @@ import { type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
 import { isFixed, type Lacking, precedenceOf } from "./precedence";
 import { nextRestarts } from "./followers";
+import type { Recorder } from "./recorder";
 import { retire } from "./retirement";
 import { Slot } from "./slot";
 
@@ -20,6 +23,9 @@ interface Start {
 /** Maximum age of the view on a standby host during an update, in seconds. The leading host is notified of each change. */
 const CHANGING_VIEW_SEC = 1;
 
+const SERVES_NOTHING =
+  "the new version has exited with 0, so nothing would serve its routes or published ports; keep it in the foreground, or remove those";
+
 /** Keeps the services running: it applies the rules of restart-and-update-rules.ts at each step, and carries out what they decide. */
 export class ServiceRunner implements Part {
   private readonly slots = new Map<string, Slot>();
@@ -31,6 +37,7 @@ export class ServiceRunner implements Part {
   constructor(
     private readonly launcher: Launcher,
     departures: Departures,
+    private readonly completions: Completions,
   ) {
     this.endings = new Endings(launcher, departures);
   }
@@ -78,11 +85,23 @@ export class ServiceRunner implements Part {
     const isOver = !isLive(update.state);
     if (isOver && this.starts.get(update.replica)?.submitted?.framework === update.framework)
       this.starts.delete(update.replica);
-    if (!recorder?.note(update) || !isOver || update.isFill || task?.isMoving) return;
+    if (!definition || !recorder?.note(update) || !isOver || update.isFill) return;
+    if (this.complete(definition, recorder, update) || task?.isMoving) return;
     const ranSec = task?.startedAt ? (task.isLive ? host.clock.now() : task.since) - task.startedAt : 0;
     recorder.fail({ ranSec, message: update.message });
     // Before the update is acknowledged, as it does not come again.
     recorder.save();
+  }
+
+  /** Records an exit with 0, and returns whether it has completed the replica. */
+  private complete(definition: Installed, recorder: Recorder, update: Update): boolean {
+    const { id: task, framework, agent = "", state } = update;
+    const service = this.launcher.services.get(definition.service);
+    if (service === undefined || !definition.mayComplete || state !== "TASK_FINISHED") return false;
+    const isComplete = this.completions.finish(service, definition, { task, framework, agent });
+    if (isComplete) recorder.set(withoutFailures(recorder.record));
+    else if (mustServe(service, definition)) recorder.set({ refusal: SERVES_NOTHING });
+    return isComplete;
   }
 
   public step(): Haste | undefined {
@@ -92,7 +111,14 @@ export class ServiceRunner implements Part {
     this.followStarts();
     const tasks = this.endings.judge(view.tasks.filter(({ service }) => services.has(service)));
     const tasksOf = groupBy(tasks, ({ service }) => service);
-    const at = { leader: view.leader, leads, isSettled: isSettled(view, now, periods), now, periods };
+    const at = {
+      leader: view.leader,
+      leads,
+      isSettled: isSettled(view, now, periods),
+      mayLackCompletions: !this.completions.isCurrent,
+      now,
+      periods,
+    };
     const plans: Plan[] = [];
     for (const service of services.values()) {
       const plan = planService(service, tasksOf.get(service.name) ?? [], at);
@@ -115,14 +141,14 @@ export class ServiceRunner implements Part {
     };
   }
 
-  /** The wanted replicas that do not run, and are not pausing after a failure. */
+  /** The wanted replicas that do not run, have not completed, and are not pausing after a failure. */
   private lacking(tasks: readonly Task[]): Lacking[] {
     const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
     const active = [...this.launcher.services.values()].filter(({ isPaused }) => !isPaused);
     return active
       .flatMap(({ wanted }) => wanted.filter(({ replica }) => !running.has(replica)))
       .flatMap(({ id }) => this.slots.get(id) ?? [])
-      .filter((slot) => slot.rest === 0)
+      .filter((slot) => slot.rest === 0 && !hasCompleted(slot.definition))
       .map(({ definition, obstacle }) => ({ definition, lacksVolumes: obstacle !== undefined }));
   }
 

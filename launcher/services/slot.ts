@@ -45,7 +45,8 @@ export class Slot {
   public decide(decision: Decision, first: string | undefined): number {
     const { clock, periods } = this.launcher.host;
     const now = clock.elapsed();
-    if (decision === "go" || decision.startsWith("standby")) this.obstacle = this.yieldedAt = undefined;
+    if (decision === "go" || decision === "completed" || decision.startsWith("standby"))
+      this.obstacle = this.yieldedAt = undefined;
     const yields =
       decision === "start" && first !== undefined && now - (this.yieldedAt ??= now) < periods.ROOM_SEC;
     this.mayStart = decision === "start" && !yields;

@@ -2,11 +2,11 @@
  * The order in which an update changes the replicas of a service. Every launcher computes the same order, so an update continues when its
  * deploy is interrupted or another master leads.
  */
-import type { Service } from "../model/declared";
+import { hasCompleted, type Service } from "../model/declared";
 import { groupBy, isSteady, type Task } from "../model/view";
 
 /**
- * - `done`: its wanted version has been healthy for a while, and no other is left
+ * - `done`: its wanted version has been healthy for a while or has completed, and no other is left
  * - `begun`: its wanted version has been launched, or nothing else can run it
  * - `missing`: it still has an earlier version, which does not serve
  * - `serving`: that earlier version serves
@@ -29,6 +29,7 @@ export function stagesOf(
     (task) => task.replica,
   );
   const definitions = groupBy(installed, ({ replica }) => replica);
+  const completed = new Set(installed.filter(hasCompleted).map(({ id }) => id));
   const stages = new Map<string, Stage>();
   for (const { id, replica, hash } of wanted) {
     const all = live.get(replica) ?? [];
@@ -37,7 +38,8 @@ export function stagesOf(
     if (own.length > 0) {
       const isDone = own.length === all.length && own.some((task) => isSteady(task, now, stableSec));
       stage = isDone ? "done" : "begun";
-    } else if (all.length > 0) stage = all.some((task) => task.isHealthy) ? "serving" : "missing";
+    } else if (completed.has(id)) stage = all.length === 0 ? "done" : "begun";
+    else if (all.length > 0) stage = all.some((task) => task.isHealthy) ? "serving" : "missing";
     else stage = definitions.get(replica)?.some((other) => other.id !== id) ? "missing" : "begun";
     stages.set(replica, stage);
   }

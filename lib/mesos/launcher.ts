@@ -29,6 +29,7 @@ import type { Routers } from "./routes/routers";
 import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "./ssh/connection";
 import type { ResolvedSshAccess } from "./ssh/ssh-access";
 import { instanceIdOf, type MesosHost } from "./ssh/mesos-host";
+import { FollowedTasks } from "./task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "./task-definitions/image-rights";
 import { StartOrder } from "./task-definitions/start-order";
 import type { TaskSpec } from "./task-properties/task-rules";
@@ -137,6 +138,8 @@ export class Launcher extends Construct implements ClusterLauncher {
   public readonly masterRoleArn?: string;
   /** Order in which the tasks start. */
   public readonly startOrder = new StartOrder();
+  /** The versions of tasks, for those that restart with them. */
+  public readonly followed = new FollowedTasks();
   /** Refuses tasks for which agents are too old. */
   public readonly agentCheck: AgentCheck = new AgentCheck(this, () => this.upload());
   /** The connections that tasks may open. */

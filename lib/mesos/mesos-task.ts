@@ -75,6 +75,7 @@ export class MesosTask extends Construct {
     useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info, resource);
     launcher.policies.add(this, spec, resource);
+    launcher.followed.add(info, resource);
     launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }
@@ -99,6 +100,7 @@ export class MesosTask extends Construct {
     const resource = this.node.defaultChild as NullResource;
     const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
     resource.triggers = { ...resource.triggersInput, ...triggers };
+    Launcher.of(props.cluster).followed.add(rendered.info, resource);
     resource.provisioners = installation(this, spec, rendered);
   }
 }
@@ -120,7 +122,8 @@ interface Rendered {
 }
 
 function render(scope: Construct, spec: CompleteTask): Rendered {
-  const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));
+  const labelled = Launcher.of(spec.cluster).followed.withLabels(scope, spec);
+  const infos = replicaNames(spec).map((replica) => taskInfo(labelled, replica));
   const definitions = renderDefinitions(scope, infos);
   const upload = routeUpload(spec);
   return {

@@ -4,6 +4,8 @@ import type { MonitoredTask } from "./monitored-task";
 /** A task with all that the rules need to know about it. */
 export interface WatchedTask extends MonitoredTask {
   readonly copies: number;
+  /** Whether its replicas stay ended once they exit with 0. */
+  readonly mayComplete?: boolean;
   /** Watched tasks to which it has a link, except those that need it in turn. */
   readonly needs: readonly string[];
   /** Watched tasks that need it, directly or through others. */
@@ -17,7 +19,7 @@ export interface WatchedTask extends MonitoredTask {
  */
 export function watchedTasks(
   tasks: readonly MonitoredTask[],
-  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "links">[],
+  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "links" | "mayComplete">[],
 ): WatchedTask[] {
   const names = tasks.map(({ taskName }) => taskName);
   const specOf = new Map(specs.map((spec) => [spec.taskName, spec]));
@@ -33,6 +35,7 @@ export function watchedTasks(
   return tasks.map(({ taskName, copies, metricsPort, fixedAddress }) => ({
     ...{ taskName, metricsPort, fixedAddress },
     copies: copies ?? specOf.get(taskName)?.replicas ?? 1,
+    mayComplete: specOf.get(taskName)?.mayComplete,
     // Tasks that need each other would each explain the other's failure, and none would be reported.
     needs: linked(taskName).filter((other) => !reaches(other, taskName)),
     affects: names.filter((other) => other !== taskName && reaches(other, taskName)),

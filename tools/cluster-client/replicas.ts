@@ -11,7 +11,7 @@ export interface ReplicaStatus {
   readonly service: string;
   /** Image it should run; null if its task has none. */
   readonly image: string | null;
-  /** `inactive` if it was stopped, `failed` if Mesos refuses it. In earlier releases, the state of its systemd unit. */
+  /** `inactive` if it was stopped or has completed, `failed` if Mesos refuses it. In earlier releases, the state of its systemd unit. */
   readonly unit: string;
   readonly restarts: number;
   /** Last state of the task that the launcher saw; empty before the first. */
@@ -26,6 +26,10 @@ export interface ReplicaStatus {
   readonly out_of_memory?: string;
   /** Its volumes, with their paths in the container. Absent if it has none. */
   readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
+  /** Only present if it has exited with 0 and does not start again: the framework of that run. */
+  readonly completed?: string;
+  /** The services and jobs in its `restartWith`. Absent if it has none. */
+  readonly restarts_with?: readonly string[];
   /** Whether it has routes. Absent if it has none. */
   readonly routed?: boolean;
   /** The stack that it has left, if no other has taken it over. */
@@ -56,14 +60,19 @@ export interface ReplicaStatus {
 /** Status of a task in Mesos. */
 export type TaskStatus = ReplicaStatus["mesos"][number];
 
-/** Whether a replica runs as declared: it has exactly one task, which is healthy. */
-export function isHealthy({ mesos }: ReplicaStatus): boolean {
-  return mesos.length === 1 && mesos.every(isTaskHealthy);
+/** Whether a replica is as declared: it has exactly one task, which is healthy, or it has completed. */
+export function isHealthy(replica: ReplicaStatus): boolean {
+  return hasCompleted(replica) || (replica.mesos.length === 1 && replica.mesos.every(isTaskHealthy));
+}
+
+/** Whether a replica has exited with 0, and does not start again. */
+export function hasCompleted({ completed }: ReplicaStatus): boolean {
+  return completed !== undefined;
 }
 
 /** Whether a replica was stopped on purpose. */
-export function isStopped({ unit }: ReplicaStatus): boolean {
-  return unit === "inactive";
+export function isStopped(replica: ReplicaStatus): boolean {
+  return replica.unit === "inactive" && !hasCompleted(replica);
 }
 
 /** Masters of an earlier release report neither `well` nor whether a task has a health check. */
@@ -150,6 +159,8 @@ export function runningReplica(
     .flatMap((replica) => replica.mesos.map((task) => ({ replica, task })))
     .filter(({ task }) => task.state === "TASK_RUNNING" && task.reachable !== false);
   const found = running.find(({ task }) => isTaskHealthy(task)) ?? running[0];
+  if (found === undefined && replicas.some(hasCompleted))
+    throw new Error(`${name} has completed; to run it again: npx ${COMMAND} restart ${replicas[0]?.service}`);
   if (found === undefined) throw new Error(`${name} does not run; to see why, run: npx ${COMMAND} status`);
   return found;
 }

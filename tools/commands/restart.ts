@@ -3,7 +3,15 @@ import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
-import { replicasOf, replicaName, type ReplicaStatus } from "../cluster-client/replicas";
+import {
+  declaredReplicas,
+  hasCompleted,
+  replicasAmong,
+  replicasOf,
+  replicaName,
+  type ReplicaStatus,
+} from "../cluster-client/replicas";
+import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
 import { print } from "../terminal/print";
@@ -13,31 +21,47 @@ const END_SEC = 60;
 
 export const command: Command = new Command("restart")
   .description(
-    "Restart the replicas of a service one by one, each once the previous one is healthy. A stopped service is started.",
+    "Restart the replicas of a service one by one, each once the previous one is healthy. A stopped or completed service is started. Those that restart with it follow.",
   )
   .argument("<service>")
   .addHelpText("after", CLUSTER_HELP)
   .action(async (service: string) => restart(await cluster(), service));
 
-/** Restarts the replicas of a service one by one, each when the one before is healthy. The exit code is 1 if one is late. */
+/** Restarts a service, and then those that restart with it. The exit code is 1 if a replica is late. */
 async function restart(cluster: DeployedCluster, service: string): Promise<void> {
-  const tasks = replicasOf(cluster, service);
-  const replicas = [...new Set(tasks.map(replicaName))];
-  const wasStopped = tasks.every(({ unit, mesos }) => unit === "inactive" && mesos.length === 0);
-  await resume(cluster, service);
-  for (const replica of replicas) {
-    if (!wasStopped) await end(cluster, service, replica);
-    if (!becomesHealthy(cluster, service)) return;
-    print(`${replica} was restarted and is healthy`);
+  const all = declaredReplicas(cluster);
+  for (const next of restartOrder(all, service)) {
+    if (next !== service) print(`${next} restarts with ${service}`);
+    if (!(await restartReplicas(cluster, next, replicasAmong(all, next)))) return;
   }
-  printDependents(cluster, tasks);
 }
 
-/** Ids of the frameworks that run a replica. A restarted task keeps its id, but its framework is new. */
+/** Restarts replicas one by one, each when the one before is healthy. Returns false if one is late. */
+async function restartReplicas(
+  cluster: DeployedCluster,
+  service: string,
+  tasks: readonly ReplicaStatus[],
+): Promise<boolean> {
+  const wasStopped = tasks.every((one) => one.unit === "inactive" && one.mesos.length === 0);
+  await resume(cluster, service);
+  for (const replica of new Set(tasks.map(replicaName))) {
+    const isComplete = (all: readonly ReplicaStatus[]) =>
+      all.some((one) => replicaName(one) === replica && hasCompleted(one));
+    if (!wasStopped || isComplete(tasks)) await end(cluster, service, replica);
+    if (!becomesHealthy(cluster, service)) return false;
+    print(
+      `${replica} was restarted and ${isComplete(replicasOf(cluster, service)) ? "has completed" : "is healthy"}`,
+    );
+  }
+  printDependents(cluster, tasks);
+  return true;
+}
+
+/** Ids of the frameworks that run a replica, or have completed it. A restarted task keeps its id, but its framework is new. */
 function frameworksOf(replicas: readonly ReplicaStatus[], replica: string): string[] {
   return replicas
     .filter((one) => replicaName(one) === replica)
-    .flatMap(({ mesos }) => mesos.map(({ framework }) => framework));
+    .flatMap(({ mesos, completed }) => completed ?? mesos.map(({ framework }) => framework));
 }
 
 /** Ends the task of a replica, and waits until it is gone. */

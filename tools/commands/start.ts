@@ -1,9 +1,10 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { replicasOf } from "../cluster-client/replicas";
+import { hasCompleted, replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, resume } from "../cluster-client/service-control";
 import { CLUSTER_HELP } from "../command-line/help";
+import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 
 export const command: Command = new Command("start")
@@ -16,5 +17,8 @@ export const command: Command = new Command("start")
 async function start(cluster: DeployedCluster, service: string): Promise<void> {
   replicasOf(cluster, service);
   await resume(cluster, service);
-  if (becomesHealthy(cluster, service)) print(`${service} is healthy`);
+  if (!becomesHealthy(cluster, service)) return;
+  if (replicasOf(cluster, service).every(hasCompleted))
+    print(`${service} has completed; to run it again: npx ${COMMAND} restart ${service}`);
+  else print(`${service} is healthy`);
 }

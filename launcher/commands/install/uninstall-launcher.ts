@@ -1,4 +1,5 @@
 import { ADDRESSES_ASSET } from "../../addresses/address-files";
+import { COMPLETIONS_ASSET } from "../../completions/shared-file";
 import { readServices } from "../../model/declared";
 import { NAMES_ASSET } from "../../names/name-table";
 import { RULES_ASSET } from "../../protection/rule-files";
@@ -68,7 +69,8 @@ async function remove(context: Context): Promise<void> {
   // First, or the process would publish routes again.
   await removeUnits(context);
   await uninstallRoutes(context);
-  for (const asset of [NAMES_ASSET, RULES_ASSET, ADDRESSES_ASSET]) await unlinkAsset(context, asset);
+  for (const asset of [NAMES_ASSET, RULES_ASSET, ADDRESSES_ASSET, COMPLETIONS_ASSET])
+    await unlinkAsset(context, asset);
   if (files.exists(`${paths.root}/images`)) await runInstalled(context, "keep-images", "remove");
   for (const path of [installLock(context), paths.run, paths.root]) files.remove(path);
   const parent = paths.root.slice(0, paths.root.lastIndexOf("/"));

@@ -1,13 +1,13 @@
 import { checkSchedule, localText, nextTime } from "../../jobs/calendar";
 import { jobFile, parseSettings, readJob, type Settings, statusFiles } from "../../jobs/job-files";
 import { isDamaged } from "../../model/damage";
-import { readService } from "../../model/declared";
 import { labelOf, LABELS, parseJson, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import type { Host } from "../../system/ports";
+import { giveUpService } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteJobVersion } from "../images/versions";
@@ -39,10 +39,6 @@ async function install(
   options: DeployOptions,
 ): Promise<void> {
   const { files, paths } = context;
-  if (readService(context, job).installed.length > 0)
-    throw new Failure(
-      `${job} is a service on this cluster; remove it and deploy, or give the job another name`,
-    );
   const uploaded = parseJson<TaskInfo>(upload.definition);
   const label = labelOf(uploaded, "job");
   if (uploaded === undefined || label === undefined)
@@ -55,6 +51,7 @@ async function install(
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
   const definition = withSecrets({ ...adapted, labels: { labels } }, upload);
 
+  await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);
   takeOver(context, job, "job", options.owner);
   await dropAmendment(context, job, options);

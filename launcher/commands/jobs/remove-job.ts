@@ -1,3 +1,4 @@
+import { COMPLETIONS_ASSET } from "../../completions/shared-file";
 import { jobFile, readJob, statusFiles } from "../../jobs/job-files";
 import { NAMES_ASSET } from "../../names/name-table";
 import { unlinkAsset } from "../assets";
@@ -20,7 +21,7 @@ export const REMOVE_JOB: Command = {
 
 async function leaveHost(context: Context): Promise<void> {
   await removeUnits(context);
-  await unlinkAsset(context, NAMES_ASSET);
+  for (const asset of [NAMES_ASSET, COMPLETIONS_ASSET]) await unlinkAsset(context, asset);
   await removeMetrics(context);
 }
 
@@ -32,22 +33,33 @@ export function removeJob(context: Context, job: string): Promise<void> {
 /** The same for a caller that holds the lock. */
 export async function removeLockedJob(context: Context, job: string): Promise<void> {
   const { files } = context;
-  const { asked = 0, runs = [] } = readJob(context, job) ?? {};
-  noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
-  files.remove(jobFile(context, job, "job"));
-  await context.launcher.reload(job);
+  await dropJob(context, job);
   const left = await awaitGone(context, job);
   if (left === undefined)
     throw new Failure(
       `${job} starts no more runs here, but no leading master answers, so one may still run; destroy again when one does`,
     );
   if (left.length > 0) throw new Failure(`${job} still runs, in these frameworks: ${left.join(" ")}`);
-  files.remove(statusFiles(context).folderOf(job));
   pruneArchives(context, job);
   for (const fileOf of [amendmentFile, formerSharersFile]) files.remove(fileOf(context, job));
   writeClaims(context, job, []);
+  await removeJobFiles(context, job);
+  context.log(`${job} is removed`);
+}
+
+/** Afterwards, this master starts no more runs of a job. */
+export async function dropJob(context: Context, job: string): Promise<void> {
+  const { asked = 0, runs = [] } = readJob(context, job) ?? {};
+  noteRemoval(context, job, [asked, ...runs.map(({ task }) => task.generation)]);
+  context.files.remove(jobFile(context, job, "job"));
+  await context.launcher.reload(job);
+}
+
+/** Removes the files that only jobs have. */
+export async function removeJobFiles(context: Context, job: string): Promise<void> {
+  const { files } = context;
+  files.remove(statusFiles(context).folderOf(job));
   // The definition goes last: if this fails, the next try finds the job by it.
   for (const kind of ["asked", "paused", "runs", "json"] as const) files.remove(jobFile(context, job, kind));
   await removeMetricsWithoutJobs(context);
-  context.log(`${job} is removed`);
 }

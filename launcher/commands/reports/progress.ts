@@ -9,18 +9,27 @@ export const NOT_RUNNING = "is not running";
 export interface Progress {
   /** The problems, by replica. */
   readonly lacks: ReadonlyMap<string, string>;
-  /** Names the running tasks; empty while any is missing. */
+  /** Names the running tasks and the completed replicas; empty while any is missing. */
   readonly runs: string;
   /** When the last of them entered its state. */
   readonly since: number;
-  /** Whether each wanted replica has a healthy task. */
+  /** Whether each wanted replica has a healthy task, or has completed. */
   readonly isNear: boolean;
   /** The tasks of replicas that are not wanted any more. */
   readonly surplus: readonly Task[];
 }
 
-/** @param view has the tasks of this service only */
-export function progressOf(wanted: readonly Wanted[], view: View, now: number, periods: Periods): Progress {
+/**
+ * @param view has the tasks of this service only
+ * @param completed the replicas whose wanted version has completed
+ */
+export function progressOf(
+  wanted: readonly Wanted[],
+  view: View,
+  now: number,
+  periods: Periods,
+  completed: ReadonlySet<string> = new Set(),
+): Progress {
   const { leader } = view;
   const lacks = new Map<string, string>();
   if (leader !== undefined && !isSettled(view, now, periods))
@@ -34,6 +43,11 @@ export function progressOf(wanted: readonly Wanted[], view: View, now: number, p
   for (const { replica, hash } of wanted) {
     const tasks = tasksOf.get(replica) ?? [];
     tasksOf.delete(replica);
+    if (completed.has(replica)) {
+      const old = tasks.find((task) => task.hash !== hash);
+      if (old !== undefined) lacks.set(replica, `has completed, but ${old.id} is still there`);
+      continue;
+    }
     const declared = tasks.filter((task) => task.hash === hash);
     const found = declared.find(({ isHealthy }) => isHealthy) ?? declared.pop();
     if (found?.isHealthy) healthy.push(found);
@@ -46,9 +60,11 @@ export function progressOf(wanted: readonly Wanted[], view: View, now: number, p
     runs:
       lacks.size > 0
         ? ""
-        : healthy.map(({ framework, id, since }) => `${framework}/${id}/${since}`).join(" "),
+        : [...healthy.map(({ framework, id, since }) => `${framework}/${id}/${since}`), ...completed].join(
+            " ",
+          ),
     since: healthy.reduce((last, { since }) => Math.max(last, since), 0),
-    isNear: healthy.length === wanted.length,
+    isNear: healthy.length + completed.size === wanted.length,
     surplus: [...tasksOf.values()].flat(),
   };
 }

@@ -1,5 +1,6 @@
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
+  hasCompleted,
   type Installed,
   leads,
   needsOf,
@@ -7,7 +8,7 @@ import {
   readServices,
   type Service,
 } from "../../model/declared";
-import { imageOf, labelOf } from "../../model/definition";
+import { followedBy, imageOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
 import { groupBy, type View, viewOf } from "../../model/view";
@@ -25,7 +26,7 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly task: string;
   readonly service: string;
   readonly image: string | null;
-  /** `inactive` if it was stopped by hand, `failed` if Mesos has refused it. Earlier releases had a unit for each task. */
+  /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. Earlier releases had a unit for each task. */
   readonly unit: "active" | "inactive" | "failed";
   readonly restarts: number;
   readonly state: string;
@@ -38,6 +39,10 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly damaged?: readonly string[];
   /** The stack that it has left, if no other has taken it over. */
   readonly left_by?: string;
+  /** Only present if it has completed: the framework of that run. */
+  readonly completed?: string;
+  /** The services and jobs in its `restartWith`, if there are any. */
+  readonly restarts_with?: readonly string[];
   readonly routed?: true;
   /** Absent if its service is not protected. */
   readonly protection?: Policy["mode"];
@@ -103,9 +108,12 @@ export async function statusOf(
     const protection = readPolicy(host, service.name)?.mode;
     for (const task of service.installed) {
       const record = readRecord(host, task.id);
-      const mesos = tasksOf.get(task.replica) ?? [];
+      // Mesos lists a task until its end is acknowledged.
+      const mesos = (tasksOf.get(task.replica) ?? []).filter(
+        ({ framework }) => framework !== task.completion?.framework,
+      );
       let absence: Absence | undefined;
-      if (view.leader !== undefined && mesos.length === 0 && !service.isPaused) {
+      if (view.leader !== undefined && mesos.length === 0 && !service.isPaused && !hasCompleted(task)) {
         const resources = needsOf(host, task, view.agents);
         const restSec = restOf(record, host.clock.now(), host.periods);
         absence = absenceOf({ ...task, resources }, record, restSec, await attempts(), view.agents);
@@ -136,18 +144,24 @@ function knownHere(
   mesos: readonly TaskStatus[],
 ): Omit<ReplicaStatus, "mesos"> {
   const definition = readDefinition(host, task.id);
+  const isComplete = hasCompleted(task) && mesos.length === 0;
+  const followed = followedBy(definition);
   return {
     task: task.id,
     service: service.name,
     image: imageOf(definition) ?? null,
-    unit: service.isPaused ? "inactive" : record.isGivenUp ? "failed" : "active",
+    unit: service.isPaused || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),
     // The record has none if this launcher did not start the task.
-    state: record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
+    state: isComplete
+      ? "TASK_FINISHED"
+      : record.state || (mesos.find((one) => one.task === task.id)?.state ?? ""),
     decision: record.decision,
     damaged: service.damaged.length > 0 ? service.damaged : undefined,
     left_by: leftBy(host, service.name),
-    routed: labelOf(definition, "routes") !== undefined || undefined,
+    completed: isComplete ? task.completion?.framework : undefined,
+    restarts_with: followed.length > 0 ? followed : undefined,
+    routed: task.isRouted,
     volumes: listedMounts(definition),
   };
 }

@@ -5,7 +5,7 @@ import { type ReplicaStatus, statusOf, type TaskStatus } from "./status";
 
 /**
  * Answers an HTTP request on standard input with what is wrong with each service, in the form of a Terraform state. The text for a
- * service is empty if all of its replicas run as declared.
+ * service is empty if all of its replicas run as declared, or have completed.
  */
 export const tellStatus: Command = {
   usage: "",
@@ -44,6 +44,7 @@ export const tellStatus: Command = {
 };
 
 function problemsOf(replica: string, seen: ReplicaStatus | undefined): string[] {
+  if (seen?.completed !== undefined) return [];
   const tasks = seen?.mesos ?? [];
   const last = tasks[tasks.length - 1];
   if (last === undefined) return [`${replica} is not running${seen?.why ? ` (${seen.why})` : ""}`];

@@ -1,3 +1,4 @@
+import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
 import type { Task, View } from "../../model/view";
@@ -9,6 +10,7 @@ import { awaitRoutes } from "../routes/await-routes";
 import { NOT_RUNNING, progressOf, Stability } from "./progress";
 import { lastEnd, refusalOfImage, reportOn } from "./report";
 
+const COMPLETED = "has completed: it exited with 0, and does not start again";
 const QUEUED = "waits for its turn";
 
 /**
@@ -22,7 +24,7 @@ const NEAR_SEC = 0.2;
 const TOLD_FAILURES = 2;
 
 /**
- * Waits until every replica of one service runs as this host wants it, whichever master launched it, or reports why it does not.
+ * Waits until every replica of one service runs as this host wants it or has completed, whichever master launched it, or reports why it does not.
  * The time limit begins again with each further replica that does.
  */
 export const waitService: Command = {
@@ -35,9 +37,15 @@ export const waitService: Command = {
     const { wanted } = readService(context, name);
     if (wanted.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
     await new Wait(context, name, wanted, Number(args[1])).untilStarted();
-    if (context.files.exists(routesFile(context, name))) await awaitRoutes(context, name);
+    if (!context.files.exists(routesFile(context, name))) return;
+    if (completedAmong(context, wanted).size < wanted.length) await awaitRoutes(context, name);
+    else context.log(`warning: ${name} has completed, so nothing serves its routes or published ports`);
   },
 };
+
+function completedAmong(context: Context, wanted: readonly Wanted[]): Set<string> {
+  return new Set(wanted.filter(({ id }) => readCompletion(context, id)?.holds).map(({ replica }) => replica));
+}
 
 /** The records of the replicas that do not run as wanted. */
 type Records = ReadonlyMap<Wanted, TaskRecord>;
@@ -70,7 +78,8 @@ class Wait {
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
-      const progress = progressOf(wanted, view, clock.now(), context.periods);
+      const completed = completedAmong(context, wanted);
+      const progress = progressOf(wanted, view, clock.now(), context.periods, completed);
       const lacking = wanted.filter(({ replica }) => progress.lacks.has(replica));
       const running = wanted.length - lacking.length;
       if (running > mostRunning && lacking.length > 0)
@@ -82,9 +91,9 @@ class Wait {
         progress.runs,
         clock.now() - progress.since,
       );
-      this.logChanges(lacks, isFirst ? "runs as declared" : "is TASK_RUNNING");
+      this.logChanges(lacks, completed, isFirst ? "runs as declared" : "is TASK_RUNNING");
       // A service that ran from the start needs no further message.
-      if (verdict === "done" && !isFirst)
+      if (verdict === "done" && !isFirst && completed.size < wanted.length)
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
       await this.endSurplus(progress.surplus);
@@ -107,9 +116,13 @@ class Wait {
     return marked;
   }
 
-  private logChanges(lacks: ReadonlyMap<string, string>, otherwise: string): void {
+  private logChanges(
+    lacks: ReadonlyMap<string, string>,
+    completed: ReadonlySet<string>,
+    otherwise: string,
+  ): void {
     for (const { replica } of this.wanted) {
-      const state = lacks.get(replica) ?? otherwise;
+      const state = lacks.get(replica) ?? (completed.has(replica) ? COMPLETED : otherwise);
       if (state !== this.logged.get(replica)) this.context.log(`${replica} ${state}`);
       this.logged.set(replica, state);
     }

@@ -4,18 +4,22 @@ import {
   readFixedAddress,
   servedFile,
 } from "../../addresses/address-files";
+import { COMPLETIONS_ASSET, sharedFile } from "../../completions/shared-file";
 import { readDefinition, readService } from "../../model/declared";
+import { parseJson } from "../../model/definition";
 import { keepFormerSharers } from "../../model/sharers";
 import { amendedNames, amendmentFile, keepFormerLinks, readPolicy } from "../../protection/policies";
 import { rulesFolder } from "../../protection/file-publisher";
 import { ALL_POLICIES } from "../../protection/publisher";
 import { RULES_ASSET } from "../../protection/rule-files";
 import { linkAsset } from "../assets";
+import { ownsAs } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { type Claim, readClaims, withClaim, writeClaims } from "../owners";
-import { amended, amendmentText, isObject, parseAmendment } from "./amendments";
+import { amended, type Amendment, amendmentText, isObject, parseAmendment } from "./amendments";
 import { definitionFile } from "./service-files";
+import { kindOf } from "./stop-service";
 
 /**
  * Installs uploaded amendments, and adds each new one to the definitions that this master has. Tasks that run continue.
@@ -40,12 +44,16 @@ export const amendServices: Command = {
     }
     await servePolicies(context);
     await serveAddresses(context);
+    await serveCompletions(context, stack);
   },
 };
 
 /** Keeps the stack that had a task before from removing it with its new amendment, even if this deploy ends before it installs the task. */
 async function addClaim(context: Context, name: string, claim: Claim): Promise<void> {
   if (readClaims(context, name).some((one) => JSON.stringify(one) === JSON.stringify(claim))) return;
+  // If a job becomes a service, or the reverse, the installation must see whose the old one is.
+  const kind = kindOf(context, name);
+  if (kind !== claim.kind && ownsAs(context, name, kind, claim)) return;
   await changing(context, name, async () =>
     writeClaims(context, name, withClaim(readClaims(context, name), claim)),
   );
@@ -82,6 +90,15 @@ async function serveAddresses(context: Context): Promise<void> {
     throw new Failure(
       "the Mesos master on this host cannot serve the addresses of services; deploy again when it runs",
     );
+}
+
+/** Has Mesos serve which replicas have completed. With one master, only monitoring reads that. */
+async function serveCompletions(context: Context, names: readonly string[]): Promise<void> {
+  if (!names.some((name) => parseJson<Amendment>(amendmentText(context, name))?.mayComplete)) return;
+  if (await linkAsset(context, COMPLETIONS_ASSET, sharedFile(context.paths))) return;
+  const problem = "the Mesos master on this host cannot serve which services have completed";
+  if (context.mesos.masters().length > 1) throw new Failure(`${problem}; deploy again when it runs`);
+  context.log(problem);
 }
 
 async function amendService(context: Context, name: string, text: string, stack: string[]): Promise<void> {

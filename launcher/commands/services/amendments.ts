@@ -12,6 +12,8 @@ export interface Amendment {
   readonly user?: string;
   /** The services that restart each time this one has started, with spaces between. */
   readonly restarts?: string;
+  /** Only present if its replicas may complete, which the masters must then tell each other. */
+  readonly mayComplete?: true;
   /** Read at each start, also of a job. */
   readonly sharers?: Sharers;
   /** The connections that it may open. This applies to running tasks, too. */

@@ -1,6 +1,7 @@
 /** The commands with which users stop, start and restart a service. Each runs on all masters. */
 import { jobFile, statusFiles } from "../../jobs/job-files";
-import { readService } from "../../model/declared";
+import { revokeCompletion } from "../../model/completion";
+import { leads, readService } from "../../model/declared";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";
 import { isJob, pausedFile, requireUndamaged } from "./service-files";
@@ -53,7 +54,7 @@ export const resumeService: Command = {
   },
 };
 
-/** Ends one replica of a service if this host leads, so that it restarts only once. The launcher starts it again. */
+/** Ends one replica of a service if this host leads, so that it restarts only once. The launcher starts it again, also if it has completed. */
 export const restartReplica: Command = {
   usage: "REPLICA",
   accepts: (args) => args.length === 1,
@@ -66,8 +67,9 @@ export const restartReplica: Command = {
       const own = service.installed.filter((one) => one.replica === replica);
       if (own.length === 0) throw unknown(replica);
       const why = "it was restarted by hand";
-      const { leader } = await endIfLeading(context, name, (task) => task.replica === replica, why);
-      if (leader === undefined)
+      const view = await endIfLeading(context, name, (task) => task.replica === replica, why);
+      if (leads(context, view)) for (const { id } of own) revokeCompletion(context, id);
+      if (view.leader === undefined)
         context.log(`no leading master answers, so this master has not ended ${replica}`);
       // The launcher has seen the end by now, which must not count as a failure.
       await context.launcher.reload(

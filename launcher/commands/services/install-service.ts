@@ -4,6 +4,7 @@ import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
 import { noteVersion } from "../images/versions";
@@ -13,7 +14,7 @@ import { dropAmendment } from "./amend-services";
 import { amended, type Amendment, amendmentText, parseAmendment } from "./amendments";
 import { keepPrevious, readPrevious } from "./previous";
 import { askForRuns, ranAsRoot, type Runs } from "../../legacy/root-tasks";
-import { isJob } from "./service-files";
+import { kindOf } from "./stop-service";
 import { logStopped } from "./stop-task";
 import { installWanted, startTasks, taskFinder, type Wish } from "./wanted";
 
@@ -27,8 +28,8 @@ const FIRST_CHECK_SEC = 2;
 export const installService: Command = {
   usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]",
   accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
-  // The launcher's process cannot read the user's home.
-  isHosted: (_, [, path]) => path === "-",
+  // The launcher's process cannot read the user's home, or remove the link that the last job has in Mesos' own folder.
+  isHosted: (host, [name = "", path]) => path === "-" && kindOf(host, name) === "service",
   async run(context, [given, path = "", generation, ...options]) {
     const name = requireName(given);
     const isGone = path !== "-" && !context.files.exists(path);
@@ -52,10 +53,7 @@ async function install(
   generation: number,
   options: DeployOptions,
 ): Promise<void> {
-  if (isJob(context, name))
-    throw new Failure(
-      `${name} is a job on this cluster; remove it and deploy, or give the task another name`,
-    );
+  await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
   const wishes = await wishesOf(context, service, upload, amendment, generation);

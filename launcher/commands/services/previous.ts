@@ -5,7 +5,7 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { isDamaged } from "../../model/damage";
-import type { Service } from "../../model/declared";
+import { hasCompleted, type Service } from "../../model/declared";
 import { parseJson, type TaskInfo } from "../../model/definition";
 import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
@@ -14,6 +14,9 @@ import { definitionFile, previousFile } from "./service-files";
 
 /** Keeps the wanted version before another one is installed, unless none of its replicas serves. */
 export function keepPrevious(host: Host, service: Service, view: View): void {
+  // A return to a version that has completed would run it again.
+  if (service.installed.length > 0 && service.installed.every(hasCompleted))
+    return host.files.remove(previousFile(host, service.name));
   // A deploy counts a checked task as started after this time.
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
   const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);

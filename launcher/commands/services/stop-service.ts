@@ -57,17 +57,7 @@ function changingAll(context: Context, names: readonly string[], change: () => P
 export async function stopServices(context: Context, names: readonly string[]): Promise<void> {
   if (names.length === 0) return;
   const stopped: string[] = [];
-  for (const name of names) {
-    const { installed } = readService(context, name);
-    noteRemoval(
-      context,
-      name,
-      installed.map(({ generation }) => generation),
-    );
-    const tasks = installed.map(({ id }) => id);
-    await removeDefinitions(context, name, tasks);
-    stopped.push(...tasks);
-  }
+  for (const name of names) stopped.push(...(await dropService(context, name)));
   const left = await awaitAllGone(context, names);
   logStopped(context, stopped);
 
@@ -87,6 +77,19 @@ export async function stopServices(context: Context, names: readonly string[]): 
     }
   }
   failWith(context, errors);
+}
+
+/** Afterwards, this master starts no more tasks of a service. Returns the ids of its definitions. */
+export async function dropService(context: Context, name: string): Promise<string[]> {
+  const { installed } = readService(context, name);
+  noteRemoval(
+    context,
+    name,
+    installed.map(({ generation }) => generation),
+  );
+  const tasks = installed.map(({ id }) => id);
+  await removeDefinitions(context, name, tasks);
+  return tasks;
 }
 
 export function mayStillRun(name: string): string {

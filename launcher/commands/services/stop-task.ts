@@ -1,3 +1,4 @@
+import { completionFile } from "../../model/completion";
 import { leads, readService, type Service } from "../../model/declared";
 import { fillId, parseTaskId } from "../../model/ids";
 import { recordFile } from "../../model/record";
@@ -53,7 +54,8 @@ export async function removeDefinitions(
   for (const task of tasks) context.files.remove(definitionFile(context, task));
   await context.launcher.reload(name);
   // Until the reload, the launcher may write a record again.
-  for (const task of tasks) context.files.remove(recordFile(context, task));
+  for (const task of tasks)
+    for (const fileOf of [recordFile, completionFile]) context.files.remove(fileOf(context, task));
 }
 
 /** A master that was replaced has the same definition under a later id than the task that runs it. */

@@ -40,7 +40,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Whether it runs to its end in a deploy, instead of all the time.
    *
-   * @default - true if it has a `schedule`, if another service waits for its end, or if it is named like `migrate` or `db-init`
+   * @default - true if it has a `schedule`, or if another service waits for its end; before `DefaultsVersion.V10`, also if it is named like `migrate` or `db-init`
    */
   readonly job?: boolean;
   /**

@@ -1,12 +1,9 @@
-/** Which services are jobs, and what each waits for. */
+/** Which services are jobs, what each waits for, and when it starts again. */
 import type { TaskLink } from "../../mesos/task-properties/task-link";
+import { isJobByName, reportEndlessRestarts } from "../guesses/jobs-by-name";
 import { own, type Path } from "../reading/tree";
 import { listeningPorts, networksOf } from "./network";
 import type { ComposeService, Properties } from "./service";
-
-/** Names of services that prepare something and end. */
-const RUNS_ONCE =
-  /(?:^|[._-])(?:migrat(?:e|ions?|or)|init(?:db)?|setup|seed(?:er)?|create-?buckets?)(?:$|[._-])/i;
 
 /** With `restart: on-failure` and no number, Docker tries forever. */
 const TRIES_ON_FAILURE = 5;
@@ -60,6 +57,7 @@ export class ServiceOrder {
       links: [...links, ...(service.options.links ?? [])],
       startAfterTasks: tasks.map(({ taskName }) => taskName),
       startAfterJobs: jobs.map(({ taskName }) => taskName),
+      restartWith: followedBy(service, [...tasks, ...jobs]),
     };
   }
 
@@ -86,25 +84,11 @@ export class ServiceOrder {
   }
 
   private runsOnce(service: ComposeService): boolean {
-    const { name, keys, options } = service;
+    const { keys, options } = service;
     if (options.job !== undefined) return options.job;
     if (options.schedule !== undefined || keys.deploy?.mode?.endsWith("-job")) return true;
     if (this.isAwaited(service, "service_completed_successfully")) return true;
-    const serves = [
-      keys.ports,
-      keys.expose,
-      keys.healthcheck?.test,
-      options.routes,
-      options.publishedPorts,
-    ].some((one) => one?.length);
-    if (!RUNS_ONCE.test(name) || serves || /^(?:always|unless-stopped)$/.test(keys.restart ?? ""))
-      return false;
-    service.report(
-      "decided",
-      [],
-      "by its name, it is a job that runs once; if it keeps running, set the property job to false",
-    );
-    return true;
+    return service.guesses && isJobByName(service);
   }
 }
 
@@ -130,25 +114,93 @@ function dependenciesOf({ keys }: ComposeService): Dependency[] {
   ];
 }
 
-/** Checks `restart`, and turns it into the `tries` of a job. */
+/** The names of the tasks and jobs that have `restart: true` in its `depends_on`, if there are any. */
+function followedBy(service: ComposeService, awaited: readonly ComposeService[]): string[] | undefined {
+  const followed = awaited.filter(({ name }) => own(service.keys.depends_on, name)?.restart);
+  if (!service.guesses) return followed.length > 0 ? followed.map(({ taskName }) => taskName) : undefined;
+  for (const { name } of followed)
+    service.reportRisk(
+      ["depends_on", name, "restart"],
+      `it does not restart when ${name} is updated or restarted`,
+    );
+  return undefined;
+}
+
+/** When Docker would start a service again. */
+interface RestartPolicy {
+  readonly condition: "none" | "on-failure" | "any";
+  /** The limit of restarts after failures. */
+  readonly retries?: number;
+  /** The key that sets it, unless it is the default. */
+  readonly path?: Path;
+}
+
+/** The words of `restart`, and those of `deploy.restart_policy.condition`, which takes both. */
+const CONDITIONS: Readonly<Record<string, RestartPolicy["condition"]>> = {
+  ...{ no: "none", false: "none", none: "none", "on-failure": "on-failure" },
+  ...{ always: "any", "unless-stopped": "any", any: "any" },
+};
+
+/** Checks `restart` and `deploy.restart_policy`, which overrides it. They become `mayComplete` of a task, or the `tries` of a job. */
 export function restartsOf(service: ComposeService, isJob: boolean): Properties {
-  const { restart = "", healthcheck, ports } = service.keys;
-  const [policy, retries] = /^(?:(no|false|always|unless-stopped|on-failure)(?::(\d+))?)?$/
-    .exec(restart)
-    ?.slice(1) ?? ["?"];
-  if (policy === "?")
-    service.report("refused", ["restart"], 'must be "no", always, unless-stopped or on-failure');
-  if (!isJob) {
-    if (policy === "no" || policy === "false")
-      service.report(
-        "no effect",
-        ["restart"],
-        "a task that ends always starts again; if it should run once, set the property job",
-      );
-    return {};
-  }
+  const short = policyOfRestart(service);
+  const policy = policyOfDeploy(service) ?? short;
+  if (!isJob) return taskRestarts(service, policy);
+  const { healthcheck, ports } = service.keys;
   for (const [key, value] of Object.entries({ healthcheck, ports }))
     if (value !== undefined) service.report("no effect", [key], "a job has none");
-  if (policy !== "on-failure") return {};
-  return { tries: retries === undefined ? TRIES_ON_FAILURE : Math.min(Number(retries) + 1, 100) };
+  if (!service.guesses) return { tries: triesOf(policy) };
+  if (triesOf(policy) !== triesOf(short))
+    service.reportRisk(policy.path ?? [], "it does not set the tries of this job");
+  return { tries: triesOf(short) };
+}
+
+function taskRestarts(service: ComposeService, { condition, retries, path }: RestartPolicy): Properties {
+  if (condition === "any") return {};
+  if (service.guesses) {
+    reportEndlessRestarts(service, path);
+    return {};
+  }
+  if (path !== undefined && (condition === "none" || retries !== undefined))
+    service.report(
+      "decided",
+      path,
+      "it stays ended once it exits with 0, but starts again after every failure; to limit its tries, set the property job",
+    );
+  return { mayComplete: true };
+}
+
+function triesOf({ condition, retries }: RestartPolicy): number | undefined {
+  if (condition !== "on-failure") return undefined;
+  return retries === undefined ? TRIES_ON_FAILURE : Math.min(retries + 1, 100);
+}
+
+function policyOfRestart(service: ComposeService): RestartPolicy {
+  const { restart } = service.keys;
+  if (!restart) return { condition: "none" };
+  const [, word = "", retries] =
+    /^(no|false|always|unless-stopped|on-failure)(?::(\d+))?$/.exec(restart) ?? [];
+  if (word === "")
+    service.report("refused", ["restart"], 'must be "no", always, unless-stopped or on-failure');
+  return { condition: own(CONDITIONS, word) ?? "any", retries: countOf(retries), path: ["restart"] };
+}
+
+/** Its shape is checked only here, because versions before `V10` accept anything. */
+function policyOfDeploy(service: ComposeService): RestartPolicy | undefined {
+  const given = service.keys.deploy?.restart_policy;
+  if (!given) return undefined;
+  const path = ["deploy", "restart_policy"];
+  const word = given.condition ?? "any";
+  const condition =
+    typeof given === "object" && typeof word !== "object" ? own(CONDITIONS, `${word}`) : undefined;
+  if (condition === undefined && !service.guesses)
+    service.report("refused", path, "its condition must be none, on-failure or any");
+  for (const key of ["delay", "window"] as const)
+    if (given[key] !== undefined)
+      service.report("no effect", [...path, key], "the pause grows with each failure in a row");
+  return { condition: condition ?? "any", retries: countOf(given.max_attempts) || undefined, path };
+}
+
+function countOf(value: unknown): number | undefined {
+  return typeof value !== "object" && /^\d+$/.test(String(value)) ? Number(value) : undefined;
 }

@@ -107,6 +107,7 @@ export interface Port {
 export interface Dependency {
   readonly condition: "service_started" | "service_healthy" | "service_completed_successfully";
   readonly required: boolean;
+  readonly restart?: boolean;
 }
 
 /** The key `healthcheck`. */
@@ -124,6 +125,8 @@ export interface Deploy {
   readonly replicas?: number;
   readonly mode?: string;
   readonly endpoint_mode?: string;
+  /** Its shape is not checked. */
+  readonly restart_policy?: Readonly<Record<string, unknown>>;
   readonly update_config?: { readonly order?: "start-first" | "stop-first" };
   readonly resources?: {
     readonly limits?: { readonly memory?: number };

@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import { carried, idle, missed, refused } from "./key-fates";
 import {
+  anything,
   bytes,
   duration,
   flag,
@@ -167,7 +168,7 @@ const dependency = withDefaults(
   object({
     condition: carried(oneOf("service_started", "service_healthy", "service_completed_successfully")),
     required: carried(flag),
-    ...idle("restart", "a deploy updates only the services that have changed", flag),
+    restart: carried(flag, "`restartWith`"),
   }),
   { required: true },
 );
@@ -217,7 +218,7 @@ const deploy = object({
     }),
   ),
   ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
-  ...idle("restart_policy", "a task that ends always starts again"),
+  restart_policy: carried(anything, "overrides `restart`"),
   ...idle("placement", "use the properties agentGroup and spread"),
   endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
   ...idle("labels", "only Swarm reads it"),
@@ -277,7 +278,7 @@ export const SERVICE: Shape = object({
   ),
   links: carried(texts, "that order, and `aliases`"),
   healthcheck: carried(healthcheck, "[`healthCheck`](compose.md#order-health-and-jobs)"),
-  restart: carried(text, "the `tries` of a job; a task always starts again"),
+  restart: carried(text, "`mayComplete`, unless it is `always` or `unless-stopped`; the `tries` of a job"),
   networks: carried(
     orList(mappingOf(network), (name) => [name, {}]),
     "[`networks`](isolation.md), `aliases`",

@@ -67,6 +67,7 @@ export function installJob(
   useUploads(task, [installed, run], launcher);
   launcher.agentCheck.add(task, info, installed);
   launcher.policies.add(scope, task, installed);
+  launcher.followed.add(info, version);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
 }

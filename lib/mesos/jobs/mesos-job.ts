@@ -1,5 +1,6 @@
 import { Construct } from "constructs";
 import { warnOfUnknownProperties } from "../../private/unknown-properties";
+import { Launcher } from "../launcher";
 import { warnOfLittleMemory } from "../task-properties/image-memory";
 import { installJob } from "./install-job";
 import { jobInfo, jobSpec } from "./job-spec";
@@ -15,7 +16,8 @@ export class MesosJob extends Construct {
     warnOfUnknownProperties(this, "MesosJobProps", props);
     const job = jobSpec(this, props);
     warnOfLittleMemory(this, job.task);
-    installJob(this, job, jobInfo(job));
+    const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);
+    installJob(this, job, jobInfo({ ...job, task }));
     this.jobName = props.jobName;
   }
 }

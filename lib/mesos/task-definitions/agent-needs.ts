@@ -23,6 +23,7 @@ const PREFIX = "CDKTF_MESOS_";
  */
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
+  CDKTF_MESOS_MAY_COMPLETE: { property: "mayComplete", level: 4 },
   CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
 };
 

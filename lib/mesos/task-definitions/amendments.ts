@@ -71,13 +71,18 @@ export class Amendments {
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
       address: this.addressOf(taskName),
+      mayComplete: this.specOf(taskName)?.mayComplete || undefined,
       // Last, because `reach` and `draw` read the rest of the line as the policy.
       policy: this.policies.of(taskName),
     });
   }
 
+  private specOf(taskName: string): TaskSpec | undefined {
+    return this.declared().specs.find((one) => one.taskName === taskName);
+  }
+
   private addressOf(taskName: string): FixedAddress | undefined {
-    const spec = this.declared().specs.find((one) => one.taskName === taskName);
+    const spec = this.specOf(taskName);
     return spec?.fixedAddress ? { graceSec: spec.killGraceSec ?? MESOS_GRACE_SEC } : undefined;
   }
 

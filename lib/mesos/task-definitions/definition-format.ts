@@ -155,6 +155,12 @@ export const LABELS = {
   declared: "cdktf-mesos:declared",
 } as const;
 
+/** Begins the label for each name in `restartWith`. Its value is the version of that task or job. */
+export const FOLLOWS_PREFIX = "cdktf-mesos:follows:";
+
+/** Variable of a task with `mayComplete`. The launcher reads it, and so does the agent's `supervise-task`. */
+export const COMPLETE_VARIABLE = "CDKTF_MESOS_MAY_COMPLETE";
+
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
 

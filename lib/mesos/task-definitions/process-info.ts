@@ -1,5 +1,6 @@
 /** How a task's program is started, stopped and checked: the settings for `task-process.sh` on the agents. */
 import type { TaskSpec } from "../task-properties/task-rules";
+import { COMPLETE_VARIABLE } from "./definition-format";
 
 /** The variables of a task that tell its agent about its process. */
 export function processVariables(spec: TaskSpec): Record<string, string> {
@@ -13,5 +14,6 @@ export function processVariables(spec: TaskSpec): Record<string, string> {
     ...(workingDirectory !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: workingDirectory }),
     ...(stopSignal !== undefined && { CDKTF_MESOS_STOP_SIGNAL: stopSignal }),
     ...(source !== undefined && { CDKTF_MESOS_HEALTH_CHECK: source }),
+    ...(spec.mayComplete && { [COMPLETE_VARIABLE]: "true" }),
   };
 }

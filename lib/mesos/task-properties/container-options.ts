@@ -147,4 +147,13 @@ export interface ContainerOptions
    * @default - none
    */
   readonly startAfterTasks?: string[];
+  /**
+   * Names of tasks and jobs with which this one restarts. It must also start after them, as by `startAfterTasks`.
+   *
+   * A deploy that updates one of them then updates this task, or runs this job. The command `restart` also restarts the tasks that
+   * follow a task. A crash restarts no other task: for that, see `restartAfter` of a link.
+   *
+   * @default - none
+   */
+  readonly restartWith?: string[];
 }

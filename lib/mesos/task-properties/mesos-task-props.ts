@@ -60,6 +60,15 @@ export interface MesosTaskProps extends ContainerOptions {
    */
   readonly healthCheck?: HealthCheck;
   /**
+   * Whether a replica that exits with 0 by itself has completed, like a container with `restart: on-failure` in Docker. It then counts as
+   * started and healthy, and runs again only with a new version, or by the command `restart`. One that fails or is stopped starts again.
+   *
+   * Agents of earlier releases must be renewed first.
+   *
+   * @default false
+   */
+  readonly mayComplete?: boolean;
+  /**
    * Number of replicas that run, from 1 to 1000. They share the task's name in DNS; their ids in Mesos begin with
    * `<taskName>-1`, `<taskName>-2` and so on.
    *

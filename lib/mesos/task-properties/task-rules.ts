@@ -119,6 +119,8 @@ export const TASK_RULES = {
   clusterAccess: { kind: "numbers", check: validateClusterAccess },
   startAfterJobs: { kind: "texts", check: validateTexts },
   startAfterTasks: { kind: "texts", check: validateTexts },
+  restartWith: { kind: "texts", check: validateTexts },
+  mayComplete: { kind: "flag", check: validateFlag },
   healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
   killGraceSec: {
     kind: "number",

@@ -12,16 +12,30 @@ const LISTED = relabel("prometheus_sd_discovered_targets{name='scrape'}", "confi
 
 /** Series with what the program declares about its tasks. */
 export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
-  const fact = (record: string, labels: Record<string, string>, value = 1) => ({
+  const fact = (record: string, labels: Record<string, string>, expr = "vector(1)") => ({
     record,
-    expr: `vector(${value})`,
+    expr,
     labels,
   });
-  return tasks.flatMap(({ taskName: task, copies, needs, affects }) => [
-    fact("task:copies:declared", { task }, copies),
-    ...needs.map((other) => fact("task:needs", { task: other, who: task })),
+  const ending = new Set(tasks.filter(({ mayComplete }) => mayComplete).map(({ taskName }) => taskName));
+  // A task that has completed explains no failure of those with a link to it.
+  const need = (other: string) =>
+    ending.has(other) ? `vector(1) unless on () task:copies:declared{task='${other}'} == 0` : undefined;
+  return tasks.flatMap(({ taskName: task, copies, needs, affects, mayComplete }) => [
+    fact(
+      "task:copies:declared",
+      { task },
+      mayComplete ? `${copies} - (${completed(task)})` : `vector(${copies})`,
+    ),
+    ...needs.map((other) => fact("task:needs", { task: other, who: task }, need(other))),
     ...(affects.length === 0 ? [] : [fact("task:affects", { task, affects: affects.join(", ") })]),
   ]);
+}
+
+/** The number of a task's replicas that have completed: according to the leading master, or else to any that has answered lately. */
+function completed(task: string): string {
+  const metric = `mesos_service_completed_replicas{name='${task}'}`;
+  return `max(${metric} and on (master) mesos_master_elected == 1) or max(last_over_time(${metric}[1h])) or vector(0)`;
 }
 
 /** Series about tasks, routes, volumes and jobs. Of a task's CPU and memory, they have those of its busiest replica. */

@@ -4,6 +4,7 @@ import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { LAUNCHER_DIRECTORY } from "../../cluster-client/launcher-directory";
+import { declaredReplicas, hasCompleted } from "../../cluster-client/replicas";
 import { firstToAnswer, onMaster, runScript } from "../../cluster-client/ssh/run";
 import { numberParser } from "../../command-line/parsers";
 import { printReport } from "../../terminal/print";
@@ -37,7 +38,12 @@ export const command: Command = new Command("health")
   .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
 
 async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
-  const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout);
+  const replicas = declaredReplicas(cluster);
+  const completed = new Set(replicas.map(({ service }) => service));
+  for (const replica of replicas) if (!hasCompleted(replica)) completed.delete(replica.service);
+  const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout).filter(
+    ({ service }) => !completed.has(service),
+  );
   if (addresses.length === 0) throw new Error("the cluster has no service with an HTTP health check");
   const agent = firstToAnswer(cluster, cluster.agents);
   const found = new Map<string, ServiceHealth>();

@@ -1,4 +1,5 @@
 import {
+  hasCompleted,
   replicaName,
   type ReplicaStatus,
   isStopped,
@@ -50,6 +51,7 @@ export function statusLines(
   );
   const remarks = [
     ...absenceLines(words, replicas),
+    ...unservedLines(replicas),
     ...memoryLines(replicas),
     ...unreachableLines(replicas),
     ...others,
@@ -61,11 +63,23 @@ export function statusLines(
 /** Why replicas run nowhere: a line for each reason. */
 function absenceLines(words: StatusWords, replicas: readonly ReplicaStatus[]): string[] {
   const names = new Map<string, string[]>();
-  for (const replica of replicas.filter((one) => one.mesos.length === 0 && !isStopped(one))) {
+  for (const replica of replicas.filter(
+    (one) => one.mesos.length === 0 && !isStopped(one) && !hasCompleted(one),
+  )) {
     const why = replica.why || `to see why, run: npx ${COMMAND} logs SERVICE`;
     names.set(why, [...(names.get(why) ?? []), words.inRemark(replicaName(replica), lastStateOf(replica))]);
   }
   return [...names].map(([why, absent]) => `${absent.join(", ")}: ${why}`);
+}
+
+/** Replicas that have completed, although requests are meant to reach them. */
+function unservedLines(replicas: readonly ReplicaStatus[]): string[] {
+  return replicas
+    .filter((replica) => hasCompleted(replica) && replica.routed)
+    .map(
+      (replica) =>
+        `${replicaName(replica)} has exited with 0, and serves no requests; to run it again: npx ${COMMAND} restart ${replica.service}`,
+    );
 }
 
 /** Replicas that run again after they have run out of memory. */
@@ -91,7 +105,7 @@ function rowsOf(words: StatusWords, replica: ReplicaStatus): string[][] {
   const name = replicaName(replica);
   if (mesos.length === 0) {
     const what = isStopped(replica) ? "stopped" : words.notRunning(lastStateOf(replica));
-    return [[name, what, "-", "-", "-", String(restarts)]];
+    return [[name, hasCompleted(replica) ? "completed" : what, "-", "-", "-", String(restarts)]];
   }
   return mesos.map((one) => [
     name,

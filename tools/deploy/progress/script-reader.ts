@@ -31,7 +31,7 @@ const REPLICA_STATES: readonly (readonly [RegExp, string?])[] = [
   [/^is (?:not running|TASK_STARTING)$/, "starting"],
   [/^is TASK_STAGING$/, "pulling the image"],
   [/^is TASK_RUNNING and not healthy$/, "waiting for the health check"],
-  [/^(?:runs, but \S+ is still there|is TASK_KILLING)$/, "stopping the old version"],
+  [/^(?:(?:runs|has completed), but \S+ is still there|is TASK_KILLING)$/, "stopping the old version"],
   [/^is unknown, as no leading master answers$/, "waiting for a leading master"],
 ];
 
@@ -87,6 +87,8 @@ export class ScriptReader {
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
     if (state.startsWith("has been TASK_RUNNING"))
       return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};
+    if (state.startsWith("has completed: "))
+      return { message, step: this.afterChange(replica, state, undefined) };
     const known = REPLICA_STATES.find(([pattern]) => pattern.test(state));
     return known === undefined ? { message } : { step: this.afterChange(replica, state, known[1]) };
   }

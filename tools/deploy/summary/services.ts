@@ -117,6 +117,8 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = declarations?.get(name);
   const teardown = tasks.teardownOf(name, resource.cluster);
+  if (declaration?.isJob)
+    return { action: "start", reasons: ["it was a job until now", plural(definition.replicas, "replica")] };
   if (declaration === undefined && teardown?.before === undefined) return start(service, tasks);
   if (declaration === undefined && declarations !== undefined)
     return {

@@ -38,7 +38,7 @@ export interface Routes {
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
 
 /** Beginnings of our own labels and variables, as in `lib/mesos/task-definitions/definition-format.ts`. */
-const [LABEL, VARIABLE] = ["cdktf-mesos:", "CDKTF_MESOS_"];
+const [LABEL, FOLLOWS, VARIABLE] = ["cdktf-mesos:", "cdktf-mesos:follows:", "CDKTF_MESOS_"];
 
 /** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
 export const SECRET_VALUES = "the value of a variable or a secret";
@@ -197,6 +197,7 @@ function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
 
 function labelEntries(key: string, value: string): Entry[] {
   if (!key.startsWith(LABEL)) return [[`labels.${key}`, "text", value]];
+  if (key.startsWith(FOLLOWS)) return [[`${key.slice(FOLLOWS.length)} (restartWith)`, "hidden", value]];
   const words = value.split(" ");
   const rest = (from: number) => words.slice(from).join(" ") || undefined;
   switch (key.slice(LABEL.length)) {

@@ -113,7 +113,7 @@ export class Play {
       this.options.print("no service was started, although the stacks declare some");
       return false;
     }
-    return this.services.every(isRunning);
+    return this.services.every((one) => isRunning(one) || hasCompleted(one));
   }
 
   /** Whether a stack has a service. Its resource has both of these triggers; a job has them in two resources. */
@@ -251,6 +251,10 @@ export class Play {
       .map(({ id }) => account.machine(id)?.run(["journalctl", "--no-pager", "--output=cat"]));
     return (await Promise.all(texts)).map((result) => result?.stdout ?? "").join("\n");
   }
+}
+
+function hasCompleted({ state, unit }: RehearsedService): boolean {
+  return state === "TASK_FINISHED" && unit === "inactive";
 }
 
 function isRunning({ state, unit }: RehearsedService): boolean {

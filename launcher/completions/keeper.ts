@@ -1,0 +1,147 @@
+import type { Launcher, Part } from "../daemon/part";
+import { type Completion, readCompletion, revokeCompletion, writeCompletion } from "../model/completion";
+import type { Installed, Service } from "../model/declared";
+import { hostOf, type MasterState } from "../model/mesos-json";
+import { groupBy } from "../model/view";
+import { completes, latestOf, runsElsewhere, type Shared } from "./rules";
+import { COMPLETIONS_ASSET, parseShared, sharedFile, sharedText } from "./shared-file";
+
+type Run = Pick<Completion, "task" | "framework" | "agent">;
+
+/** Records which replicas have completed. All masters copy that from each other, as Mesos forgets it when its leader changes. */
+export class Completions implements Part {
+  /** The services with `mayComplete`. Undefined after a change. */
+  private services?: readonly Service[];
+  /** The services whose files this part has changed since its last step. */
+  private readonly changed = new Set<string>();
+  /** The answers of the other masters that no step has read yet, by replica. */
+  private heard?: ReadonlyMap<string, readonly Shared[]>;
+  /** When they have last answered, by `Clock.elapsed`, and under which leader. */
+  private asked?: { readonly at: number; readonly leader?: string };
+  private isAsking = false;
+  private published?: string;
+
+  constructor(private readonly launcher: Launcher) {}
+
+  /** Whether this host has asked the others since the last election. Until then, it may lack a completion. */
+  public get isCurrent(): boolean {
+    return this.asked !== undefined && this.asked.leader === this.launcher.view.leader?.id;
+  }
+
+  public reload(): void {
+    this.services = undefined;
+  }
+
+  /** Records that a task has exited with 0 by itself, and returns whether that completes its replica. */
+  public finish(service: Service, definition: Installed, run: Run): boolean {
+    const { host, view } = this.launcher;
+    const last = readCompletion(host, definition.id);
+    if (last?.framework === run.framework) return last.holds;
+    const holds = completes(service, definition, run.framework, view.tasks);
+    try {
+      writeCompletion(host, definition.id, { ...run, holds, serial: (last?.serial ?? 0) + 1 });
+    } catch (error) {
+      host.log(`${definition.id}: cannot record that it has completed: ${(error as Error).message}`);
+      return false;
+    }
+    this.changed.add(service.name);
+    return holds;
+  }
+
+  public step(): undefined {
+    if (this.watched().length > 0) {
+      this.askOthers();
+      this.copyHeard();
+      this.reloadChanged();
+      if (this.launcher.leads && this.isCurrent) this.followMesos();
+      this.reloadChanged();
+    }
+    this.publish();
+    return undefined;
+  }
+
+  private watched(): readonly Service[] {
+    return (this.services ??= [...this.launcher.services.values()].filter(({ installed }) =>
+      installed.some(({ mayComplete }) => mayComplete),
+    ));
+  }
+
+  private askOthers(): void {
+    const { host, view } = this.launcher;
+    const { clock, mesos, periods } = host;
+    if (this.isAsking || (this.isCurrent && clock.elapsed() - (this.asked?.at ?? 0) < periods.VIEW_SEC / 2))
+      return;
+    const others = mesos.masters().filter((endpoint) => hostOf(endpoint) !== host.address);
+    this.isAsking = true;
+    void Promise.all(others.map((one) => mesos.read(one, `/assets/${COMPLETIONS_ASSET}`))).then((texts) => {
+      const shared = texts.flatMap(parseShared);
+      if (!this.isCurrent || shared.length > 0) this.launcher.wake();
+      this.heard = groupBy(shared, ({ replica }) => replica);
+      this.asked = { at: clock.elapsed(), leader: view.leader?.id };
+      this.isAsking = false;
+    });
+  }
+
+  private copyHeard(): void {
+    const { heard, launcher } = this;
+    if (heard === undefined) return;
+    this.heard = undefined;
+    for (const wanted of this.watched().flatMap((service) => service.wanted)) {
+      const others = heard.get(wanted.replica);
+      if (others === undefined) continue;
+      const own = readCompletion(launcher.host, wanted.id);
+      const latest = latestOf(wanted, own, others);
+      if (latest === undefined || latest === own) continue;
+      writeCompletion(launcher.host, wanted.id, latest);
+      this.changed.add(wanted.service);
+    }
+  }
+
+  /** Catches up with what has happened while this process was away, or another master led. */
+  private followMesos(): void {
+    const { host, view, state } = this.launcher;
+    const finished = finishedRuns(state);
+    const tasksOf = groupBy(view.tasks, ({ replica }) => replica);
+    for (const service of this.watched()) {
+      for (const definition of service.installed.filter(({ mayComplete }) => mayComplete)) {
+        const { id, replica, completion } = definition;
+        const run = finished.get(id);
+        // After a restart by hand, Mesos still lists the earlier runs.
+        if (completion === undefined && run !== undefined) this.finish(service, definition, run);
+        if (
+          completion?.holds &&
+          runsElsewhere(definition, completion.framework, tasksOf.get(replica) ?? [])
+        ) {
+          revokeCompletion(host, id);
+          this.changed.add(service.name);
+        }
+      }
+    }
+  }
+
+  private reloadChanged(): void {
+    for (const name of this.changed) this.launcher.reload(name);
+    this.changed.clear();
+  }
+
+  private publish(): void {
+    const { files, paths, address } = this.launcher.host;
+    if (this.watched().length === 0 && this.published === undefined) return;
+    const text = sharedText(this.watched(), address);
+    if (text !== this.published) files.write(sharedFile(paths), text, 0o644);
+    this.published = text;
+  }
+}
+
+/** The runs that the leader remembers to have exited with 0, by the ids of their tasks. */
+function finishedRuns(state: MasterState | undefined): Map<string, Run> {
+  const runs = new Map<string, Run>();
+  for (const { id: framework, tasks = [], completed_tasks: ended = [] } of [
+    ...(state?.completed_frameworks ?? []),
+    ...(state?.frameworks ?? []),
+  ])
+    for (const task of [...tasks, ...ended])
+      if (task.state === "TASK_FINISHED")
+        runs.set(task.id, { task: task.id, framework, agent: task.slave_id });
+  return runs;
+}

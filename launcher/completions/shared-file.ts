@@ -1,0 +1,34 @@
+/** The file that Mesos serves to the other masters and to agents: a line of JSON with the completions, and then their metrics. */
+import type { Service } from "../model/declared";
+import { parseJson } from "../model/definition";
+import type { Paths } from "../model/paths";
+import type { Shared } from "./rules";
+
+/** Its name at `/assets`. */
+export const COMPLETIONS_ASSET = "cdktf-mesos-completions";
+
+export const sharedFile = ({ run }: Paths): string => `${run}/completions`;
+
+/** @param master the address of this one */
+export function sharedText(services: readonly Service[], master: string): string {
+  const all = services.map((service) => ({ name: service.name, shared: sharedOf(service) }));
+  const metrics = all.map(({ name, shared }) => {
+    const count = shared.filter(({ completion }) => completion.holds).length;
+    return `mesos_service_completed_replicas{master="${master}",name="${name}"} ${count}\n`;
+  });
+  return `${JSON.stringify(all.flatMap(({ shared }) => shared))}\n${metrics.join("")}`;
+}
+
+/** Empty if the master has not answered. */
+export function parseShared(text: string | undefined): Shared[] {
+  const shared = parseJson<Shared[]>(text?.split("\n", 1)[0]);
+  return Array.isArray(shared) ? shared : [];
+}
+
+function sharedOf({ wanted, installed }: Service): Shared[] {
+  const completions = new Map(installed.map(({ id, completion }) => [id, completion]));
+  return wanted.flatMap(({ id, replica, hash, declaredAt }) => {
+    const completion = completions.get(id);
+    return completion === undefined ? [] : { id, replica, hash, declaredAt, completion };
+  });
+}
