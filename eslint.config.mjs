@@ -46,7 +46,7 @@ const LAYERS = {
     ...["node", "ssh", "volumes", "placement", "task-properties", "task-definitions", "images"],
     ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
   ],
-  "lib/compose": ["reading", "planning", "."],
+  "lib/compose": ["reading", "image-lookup", "planning", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
     "system",

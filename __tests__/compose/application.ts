@@ -5,6 +5,7 @@ import { inspectCompose, type Inspection } from "../../lib/compose/inspection";
 import { Launcher } from "../../lib/mesos/launcher";
 import type { TaskSpec } from "../../lib/mesos/task-properties/task-rules";
 import { testCluster, testStack } from "../support/stacks";
+import { withKnownImages } from "./known-images";
 import { type Files, writeProject } from "./projects";
 
 type Props = Partial<ComposeApplicationProps>;
@@ -22,7 +23,9 @@ export function declare(yaml: string, files: Files = {}, props: Props = {}): Dec
   const stack = testStack();
   const cluster = testCluster(stack, { router: { cidrs: ["0.0.0.0/0"] } });
   const folder = writeProject({ "compose.yaml": yaml, ...files });
-  const application = new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props });
+  const application = withKnownImages(
+    () => new ComposeApplication(stack, "Blog", { cluster, files: [folder], ...props }),
+  );
   const { specs } = Launcher.of(cluster);
   return {
     stack,
@@ -34,9 +37,8 @@ export function declare(yaml: string, files: Files = {}, props: Props = {}): Dec
 /** What the command `compose` would say, with files named from the application's folder. */
 export function inspect(yaml: string | Buffer, files: Files = {}, props: Props = {}): Inspection {
   const folder = writeProject({ "compose.yaml": yaml, ...files });
-  const found = inspectCompose(
-    { files: [folder], applicationName: "blog", ...props },
-    join(folder, "../out"),
+  const found = withKnownImages(() =>
+    inspectCompose({ files: [folder], applicationName: "blog", ...props }, join(folder, "../out")),
   );
   const text = JSON.stringify(found)
     .split(`${relative(process.cwd(), folder)}/`)

@@ -79,6 +79,18 @@ describe("prepare-agent", () => {
     expect(files.map((file) => sandbox.read(file))).toEqual(["{}", "{}"]);
   });
 
+  it("adds the volumes to images that have the other settings, and keeps their digests", async () => {
+    const file = "var/lib/mesos/store/docker/layers/sha256:a.configuration";
+    const Env = ["CDKTF_MESOS_IMAGE_DIGEST=sha256:b", "CDKTF_MESOS_IMAGE_ENTRYPOINT=0"];
+    const Volumes = { "/b/": {}, b: {}, "/../x/.././a": {}, "/c\n/d": {} };
+    sandbox.write(file, JSON.stringify({ config: { Env, Volumes } }));
+    sandbox.write("var/lib/cdktf-mesos/images-have-settings", "");
+    await prepare();
+
+    const added = ["STOP_SIGNAL=", "CHECK=[]", "VOLUMES=/a\n/b"].map((one) => `CDKTF_MESOS_IMAGE_${one}`);
+    expect(JSON.parse(sandbox.read(file)).config.Env).toEqual([...Env, ...added]);
+  });
+
   it("puts the programs of Mesos beside those that start images", async () => {
     const [first, second] = [await prepare(), await prepare()];
 

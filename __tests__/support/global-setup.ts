@@ -3,6 +3,8 @@ import { provideTerraform } from "../../tools/terraform/provide-terraform";
 
 /** Puts the private programs and Terraform on the `PATH` of all tests. Without Terraform, those that run it are skipped, or fail in CI. */
 export default function globalSetup(): void {
+  // No test may ask a real registry.
+  process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
   usePrivatePrograms();
   try {
     provideTerraform();

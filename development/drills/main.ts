@@ -197,6 +197,8 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+// The images of drills only have the names of those in real registries.
+process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
 ignoreClosedOutput();
 command()
   .parseAsync()

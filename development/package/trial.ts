@@ -36,6 +36,8 @@ function runTrials(names: readonly string[]): void {
   chosen(OTHERS).forEach(inEmptyProject);
 }
 
+// No trial may ask a real registry.
+process.env.CDKTF_MESOS_IMAGE_LOOKUP = "off";
 try {
   runTrials(process.argv.slice(2));
 } catch (error) {

@@ -24,6 +24,7 @@ new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
 new ComposeApplication(stack, "Blog", {
   cluster,
   files: [join(__dirname, "compose.yaml")],
-  services: { proxy: { replicas: 2, routes: [{ host: "blog.example.com" }] } },
+  // The proxy has no data, so it may run on any agent, even if the synth cannot read its image.
+  services: { proxy: { replicas: 2, keepImageVolumes: false, routes: [{ host: "blog.example.com" }] } },
 });
 app.synth();

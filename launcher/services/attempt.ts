@@ -9,6 +9,7 @@ import { pinned } from "../pins/pins";
 import { withStoredSecrets } from "./preparation";
 import type { Recorder } from "./recorder";
 import { withNextTry } from "./backoff";
+import { withOwnImageVolumes } from "./image-volumes";
 import { fillDefinition, fillScript, forAgent, volumeRefusal, withMounts } from "./volume-mounts";
 import { notEnded, volumesObstacle } from "./volumes";
 
@@ -53,7 +54,7 @@ export class Attempt {
     const use = readVolumeUse(host, task.service, definition);
     const rival = launcher.claims.rivalOf(task, use);
     if (rival !== undefined) return { kind: "blocked", why: notEnded(rival) };
-    const placed = forAgent(definition, use, launcher.view.agents);
+    const placed = forAgent(withOwnImageVolumes(definition, task), use, launcher.view.agents);
     return launcher.claims.during(
       task,
       use,

@@ -3,6 +3,8 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
+import { HostCluster } from "../mesos/hosts/host-cluster";
+import { MesosCluster } from "../mesos/mesos-cluster";
 import { originalProject } from "../mesos/images/image-plan";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { DefaultsVersion, validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
@@ -19,6 +21,8 @@ import {
 import { isProjectFolder, readApplication } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
+import { ImageCatalog } from "./image-lookup/image-catalog";
+import type { VolumeSource } from "./planning/image-volumes";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
 import { reportMissingAddress } from "./planning/resources";
@@ -34,6 +38,8 @@ export interface ApplicationPlan {
   readonly services: readonly PlannedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
+  /** Has the results of its lookups of images, which only a synth saves. */
+  readonly catalog: ImageCatalog;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
   /** Takes the values of `.env` and the shell out of a text that is no finding. */
@@ -93,6 +99,7 @@ const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
   plainVariables: "texts",
   restartWhenUnhealthy: "flag",
   allowConcurrentWriters: "flag",
+  keepImageVolumes: "flag",
   job: "flag",
   schedule: "text",
   timeZone: "text",
@@ -127,6 +134,8 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
   const guesses = (props.defaultsVersion ?? props.cluster._launcher.defaultsVersion) < DefaultsVersion.V10;
+  // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
+  const catalog = new ImageCatalog(scope, resolve(), process.env);
   const found = new Findings();
   found.hidden.allow(applicationName);
   const hide = (text: string) => found.hidden.hide(text);
@@ -142,7 +151,15 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
       ? []
       : planServices(
           read,
-          { applicationName, services: options, project: folder, isProtected, guesses },
+          {
+            applicationName,
+            services: options,
+            project: folder,
+            isProtected,
+            guesses,
+            catalog,
+            volume: volumeSource(props),
+          },
           found,
         );
   if (!defaultFixedAddress({ cluster: props.cluster }))
@@ -151,12 +168,18 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     applicationName,
     folder,
     services,
+    catalog,
     keepsData:
+      services.some(({ imageVolumes }) => imageVolumes) ||
       membersOf(find(read?.tree, "volumes")).size > 0 ||
       services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME)),
     hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
+}
+
+function volumeSource({ volume, cluster }: ComposeApplicationProps): VolumeSource {
+  return volume ?? (cluster instanceof MesosCluster || cluster instanceof HostCluster ? "cluster" : "none");
 }
 
 function validateProps(scope: Construct, props: ComposeApplicationProps): void {

@@ -31,6 +31,7 @@ export class ComposeApplication extends Construct {
     const { volume, services } = declareApplication(this, props, plan);
     hideValues(this, plan);
     report(this, plan);
+    plan.catalog.save();
     this.applicationName = plan.applicationName;
     this.volume = volume;
     this.services = services;

@@ -7,6 +7,7 @@ import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication, VOLUME_GIB } from "./declaration";
+import { knownMounts } from "./planning/image-volumes";
 import type { PlannedService } from "./planning/plan";
 import { findingLines, type Level, pathFrom } from "./reading/findings";
 import { webPortOf } from "./web-port";
@@ -102,7 +103,7 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
 }
 
 function inspected(
-  { service, isJob, properties, secrets, mounts, files }: PlannedService,
+  { service, isJob, properties, secrets, mounts, imageVolumes, files }: PlannedService,
   folder: string,
 ): InspectedService {
   const { name, taskName, keys } = service;
@@ -121,7 +122,7 @@ function inspected(
       ...secrets.keys(),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
-    data: mounts
+    data: [...mounts, ...knownMounts(imageVolumes)]
       .filter(({ kind }) => kind === ComposeMount.VOLUME)
       .map(({ path, source, isFragile = false }) => ({ path, folder: source, isFragile })),
   };

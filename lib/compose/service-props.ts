@@ -1,3 +1,4 @@
+import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/task-definitions/definition-format";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { TaskFile } from "../mesos/task-properties/task-file";
 import type { TaskVolume } from "../mesos/task-properties/task-volume";
@@ -13,6 +14,7 @@ import type { SecretFiles } from "./secret-files";
 const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
   ...(["skip", "ignoreKeys", "job", "mounts", "plainVariables", "restartWhenUnhealthy"] as const),
   ...(["allowConcurrentWriters", "command", "args", "links", "ulimits", "secretsVersion"] as const),
+  "keepImageVolumes",
 ];
 
 /**
@@ -46,10 +48,13 @@ export function serviceProps(
     secretsVersion: secretFiles.versionOf(service),
     ...properties,
     ...Object.fromEntries(given),
-    environment: { ...properties.environment, ...options.environment },
+    environment: { ...properties.environment, ...options.environment, ...unkeptVolumes(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
     files: { ...Object.fromEntries(files), ...options.files },
-    volumes: [...(volume === undefined ? [] : taskVolumes(planned, volume)), ...(options.volumes ?? [])],
+    volumes: [
+      ...(volume === undefined ? [] : [...taskVolumes(planned, volume), ...imageVolume(planned, volume)]),
+      ...(options.volumes ?? []),
+    ],
   });
 }
 
@@ -79,4 +84,15 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
       readOnly: isReadOnly,
       allowConcurrentWriters,
     }));
+}
+
+/** Replicas may run side by side, because the launcher gives each its own folder. */
+function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume): TaskVolume[] {
+  if (imageVolumes === undefined) return [];
+  const allowConcurrentWriters = (service.options.replicas ?? replicasOf(service)) > 1;
+  return [{ volume, path: IMAGE_VOLUMES_PATH, subPath: imageVolumes.folder, allowConcurrentWriters }];
+}
+
+function unkeptVolumes({ imageVolumes }: PlannedService): Record<string, string> {
+  return imageVolumes?.unkept.length ? { [UNKEPT_VARIABLE]: imageVolumes.unkept.join("\n") } : {};
 }

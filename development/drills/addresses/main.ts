@@ -24,8 +24,10 @@ function main(): void {
     cluster,
     files: [FOLDER],
     services: {
-      proxy: { routes: [{ port: 80 }] },
-      app: { environment: { VERSION: String(declared.version) } },
+      proxy: { keepImageVolumes: false, routes: [{ port: 80 }] },
+      pool: { keepImageVolumes: false },
+      db: { keepImageVolumes: false },
+      app: { keepImageVolumes: false, environment: { VERSION: String(declared.version) } },
     },
   });
   const onHost = (taskName: string, port: number) => ({

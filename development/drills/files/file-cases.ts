@@ -453,6 +453,7 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "lib/task-process.sh",
         "images/bin/supervise-task",
         "images/bin/check-task",
+        "lib/image-volumes.sh",
         "lib/task-user.sh",
         "lib/volume-mounts.sh",
       ].map((file) => [

@@ -45,7 +45,9 @@ function main(): void {
       const { networks, ...service } = services[`${application}-${name}`] ?? {};
       return [
         name,
-        networks ? { ...service, ...probeOf(`${application}-${name}`, service) } : { skip: true },
+        networks
+          ? { keepImageVolumes: false, ...service, ...probeOf(`${application}-${name}`, service) }
+          : { skip: true },
       ];
     });
     new ComposeApplication(stack, application, {

@@ -69,6 +69,14 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly allowConcurrentWriters?: boolean;
   /**
+   * Whether each `VOLUME` of its image that the file does not mount is kept in the application's volume, with a folder for each replica.
+   * The service then runs on that volume's agent, and each replica stops before its update. `true` is refused with `START_FIRST` or
+   * `spread`. `false` deletes no data, and ends the warnings.
+   *
+   * @default - since `DefaultsVersion.V10`, true unless the image is known to have no such `VOLUME`; the synth warns if it cannot be kept
+   */
+  readonly keepImageVolumes?: boolean;
+  /**
    * Image, instead of `image` and `build`.
    *
    * @default - as in the file

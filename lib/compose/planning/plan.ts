@@ -6,8 +6,11 @@ import type { ReadProject } from "../reading/project";
 import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { grantedFiles, type PlannedFile } from "./contents";
+import type { ImageCatalog } from "../image-lookup/image-catalog";
+import { imageConfigurations } from "./image-configurations";
+import { type PlannedImageVolumes, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { ServiceImages } from "./images";
-import { type PlannedMount, reportLostData, ServiceMounts, tmpfsOf } from "./mounts";
+import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
@@ -26,6 +29,7 @@ export interface PlannedService {
   /** Those of its secret texts that are written in the Compose file itself. */
   readonly literals: ReadonlySet<string>;
   readonly mounts: readonly PlannedMount[];
+  readonly imageVolumes?: PlannedImageVolumes;
   readonly files: readonly PlannedFile[];
 }
 
@@ -39,6 +43,8 @@ export interface PlanOptions {
   readonly isProtected: boolean;
   /** Whether it has a version before `V10`, which guess from names. */
   readonly guesses: boolean;
+  readonly catalog: ImageCatalog;
+  readonly volume: VolumeSource;
 }
 
 /** Keys whose values Mesos or the deploy must read, so that they cannot be secrets. */
@@ -67,6 +73,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
   const images = new ServiceImages(services, options.project);
+  const configurations = imageConfigurations(services, images, options.catalog);
   const mounts = new ServiceMounts(
     services,
     project,
@@ -74,7 +81,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     (one) => images.builderOf(one)?.keys.build?.context,
   );
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
-  return services.map((service) => {
+  const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
     reportNetwork(service, project);
@@ -91,7 +98,6 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"))),
     });
-    if (!isJob) reportLostData(service, mounts.of(service));
     const files = grantedFiles(service, secrets, read);
     return {
       service,
@@ -103,6 +109,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       files,
     };
   });
+  return withImageVolumes(planned, configurations, options.volume);
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {

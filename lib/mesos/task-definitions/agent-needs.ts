@@ -2,7 +2,7 @@
 import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { ADDRESS_LEVEL } from "./address-format";
-import { needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
+import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
 import { PROTECTION_LEVEL } from "./policy-format";
 import { volumeInfo } from "./volume-info";
 
@@ -29,6 +29,11 @@ const VARIABLES: Readonly<Record<string, AgentNeed>> = {
 
 /** Properties that need a renewed agent, although they set no such variable. */
 const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
+  {
+    property: "keepImageVolumes",
+    level: 4,
+    isUsed: (spec) => spec.volumes.some(({ path }) => path === IMAGE_VOLUMES_PATH),
+  },
   { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
   // `withMounts` adds the variables of these four to the task's own.

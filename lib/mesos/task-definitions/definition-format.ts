@@ -186,6 +186,15 @@ export const FILE_PREFIX = "file ";
 /** Variable with the mounts that `volume-mounts.sh` makes on the agent. The launcher adds it; see `needsWrapper`. */
 export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";
 
+/**
+ * Path of a mount that the task never sees. In its place, `image-volumes.sh` on the agent mounts a folder within it for each `VOLUME` of
+ * the image that no other mount has.
+ */
+export const IMAGE_VOLUMES_PATH = "/.image-volumes";
+
+/** Variable with the paths that get no such folder, one on each line. */
+export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
+
 /** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
 export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";
 

@@ -4,6 +4,7 @@ import { defaultStacks } from "../project/default-stacks";
 import { makeRunDirectory } from "../project/run-directory";
 import { SimulatedProject, type SimulatedProjectOptions } from "../project/simulated-project";
 import { addImageArchive } from "../mesos/registry/image-archive";
+import { givenImagesContext } from "../mesos/registry/image-configs";
 import { type Interrupt, onInterrupt } from "../../terminal/interrupt";
 import { type Cached, prepareCache, prepareVirtualTree } from "./cache";
 import { prepareHost, provideQemu } from "./host";
@@ -134,13 +135,12 @@ async function labUntil(
   try {
     print(`building what machines install. ${describePrograms(real.programs)}`);
     const standIns = await standInArtifacts(path.join(directory, "artifacts"), real.programs, system);
-    for (const archive of images)
-      print(
-        `images that run as they are: ${(await addImageArchive(archive, standIns.artifacts)).join(", ")}`,
-      );
+    const names: string[] = [];
+    for (const archive of images) names.push(...(await addImageArchive(archive, standIns.artifacts)));
+    if (names.length > 0) print(`images that run as they are: ${names.join(", ")}`);
     const lab = await startLab({ directory, artifacts: standIns.artifacts, ...real.cached, ...machines });
     ({ sshPort } = lab);
-    succeeded = await useAndClose({ lab, standIns, directory, interrupt }, source, use);
+    succeeded = await useAndClose({ lab, standIns, directory, interrupt }, source, names, use);
   } finally {
     fs.rmSync(directory, { recursive: true, force: true });
   }
@@ -169,12 +169,17 @@ async function prepareVirtual(
 async function useAndClose(
   place: Omit<LabPlace, "startProject">,
   source: string,
+  images: readonly string[],
   use: (place: LabPlace) => Promise<boolean>,
 ): Promise<boolean> {
   const { lab, standIns, directory, interrupt } = place;
   let open: Lab | SimulatedProject<Lab> | undefined = lab;
   const startProject: LabPlace["startProject"] = async (options) => {
-    const context = { artifacts: standIns.routes, ...options?.context };
+    const context = {
+      artifacts: standIns.routes,
+      ...givenImagesContext(standIns.artifacts, images),
+      ...options?.context,
+    };
     // A project closes its lab, also when it fails to start.
     open = undefined;
     open = await SimulatedProject.start(lab, { source, directory, ...options, context });

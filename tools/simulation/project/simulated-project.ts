@@ -97,7 +97,11 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     let realProvider: RealProvider | undefined;
     try {
       const project = path.join(directory, "project");
-      stageProject(source, project, { ...context, ...(folderImages && { [ORIGINAL_PROJECT]: source }) });
+      stageProject(source, project, {
+        ...account.images?.context,
+        ...context,
+        ...(folderImages && { [ORIGINAL_PROJECT]: source }),
+      });
       fs.rmSync(path.join(directory, "cloud.json"), { force: true });
       const { hooks } = account;
       const temporary = temporaryFolder(directory);

@@ -17,6 +17,8 @@ export interface ExistingMaster {
 export interface ImageHost {
   /** The reason why this computer cannot run them, if there is one. */
   readonly lacks?: string;
+  /** Context for the synth about the images that the user has given. */
+  readonly context?: Readonly<Record<string, unknown>>;
   /** Makes the agents run the images from folders that the masters get. Call it before the first machine starts. */
   runFolderImages(): void;
   /** Whether the agents can pull an image. */

@@ -12,6 +12,7 @@ import {
 import type { ImageHost } from "../../aws/account/simulated-account";
 import { findImage, type RunnableImage } from "../../mesos/image";
 import { addImageArchive, hasImage, repositoryFolder } from "../../mesos/registry/image-archive";
+import { givenImagesContext } from "../../mesos/registry/image-configs";
 import { isFolderImage, parseImageName } from "../../mesos/registry/image-name";
 import { standInFor } from "../../mesos/task/container";
 import { probeHealth } from "../../mesos/task/health-probe";
@@ -65,6 +66,10 @@ export class OwnImages implements ImageHost {
     public readonly lacks?: string,
     private readonly given: readonly string[] = [],
   ) {}
+
+  public get context(): ImageHost["context"] {
+    return this.registries === undefined ? {} : givenImagesContext(this.registries, this.given);
+  }
 
   /** Lines about what did not run as on an agent, and what it needs; undefined if there are none. */
   public get advice(): string | undefined {

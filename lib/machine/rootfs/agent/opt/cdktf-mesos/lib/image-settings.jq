@@ -9,12 +9,20 @@ def check:
     elif $test[0] == "CMD-SHELL" then (.Shell // ["/bin/sh", "-c"]) + $test[1:]
     else [] end;
 
+# Absolute paths without "." and "..", outer ones first.
+def volumes:
+  [.Volumes | objects | keys[] | select(explode | all(. >= 32))
+    | reduce (split("/")[] | select(. != "" and . != ".")) as $name ([]; if $name == ".." then .[:-1] else . + [$name] end)
+    | "/" + join("/")]
+  | unique;
+
 .config |= (
   (.Entrypoint // [] | if . == [""] then 0 else length end) as $entrypoint
-  | .Env = (.Env // [] | map(select(test("^CDKTF_MESOS_(?!IMAGE_USER=)") | not))) + [
+  | .Env = (.Env // [] | map(select(test("^CDKTF_MESOS_(?!IMAGE_(\($ARGS.named.ours // "USER"))=)") | not))) + [
     "CDKTF_MESOS_IMAGE_ENTRYPOINT=\($entrypoint)",
     "CDKTF_MESOS_IMAGE_STOP_SIGNAL=\(.StopSignal // "")",
-    "CDKTF_MESOS_IMAGE_CHECK=\(check | tojson)"
+    "CDKTF_MESOS_IMAGE_CHECK=\(check | tojson)",
+    "CDKTF_MESOS_IMAGE_VOLUMES=\(volumes | select(. != []) | join("\n"))"
   ]
   # Mesos refuses an image without any command, also if the task has arguments that replace it.
   | if (.Entrypoint | length) + (.Cmd | length) == 0 then .Cmd = ["/the-image-has-no-command"] else . end

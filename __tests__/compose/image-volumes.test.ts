@@ -1,0 +1,197 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { withOwnImageVolumes } from "../../launcher/services/image-volumes";
+import {
+  ComposeApplication,
+  ComposeMount,
+  type ComposeServiceOptions,
+  DefaultsVersion,
+  UpdateStrategy,
+} from "../../lib";
+import { ImageCatalog } from "../../lib/compose/image-lookup/image-catalog";
+import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { importedCluster, testStack } from "../support/stacks";
+import { declare, inspect } from "./application";
+import { type Files, writeProject } from "./projects";
+
+const { V9, V10 } = DefaultsVersion;
+const [IMAGE, UNREAD] = ["image: with-volume:1", "image: unreadable:1"];
+const FOLDER = ["/.image-volumes", "services/web"];
+
+const warningsOf = ({ node }: ComposeApplication) =>
+  node.metadata
+    .filter(({ type }) => type.includes("warn"))
+    .map(({ data }) => `${data}`)
+    .filter((text) => text.includes("VOLUME"));
+
+/** The service `web`, with keys in YAML's flow style. */
+function planned(
+  keys: string,
+  web: ComposeServiceOptions = {},
+  { defaultsVersion = V10, files = {} as Files, others = "" } = {},
+) {
+  const yaml = `services:\n  web: { ${keys} }\n  ${others}`;
+  const { application, spec } = declare(yaml, files, { defaultsVersion, services: { web } });
+  const mountsOf = (name: string) => spec(name).volumes.map(({ path, subPath }) => [path, subPath]);
+  return {
+    application,
+    spec: spec("web"),
+    mounts: mountsOf("web"),
+    mountsOf,
+    warnings: warningsOf(application),
+  };
+}
+
+describe("the VOLUME of an image", () => {
+  it("is kept for each service of the case image-volume", () => {
+    const { services, findings } = inspect(readFileSync(join(__dirname, "cases/image-volume/compose.yaml")));
+
+    expect(services.flatMap(({ data }) => data.map(({ folder }) => folder))).toEqual([
+      "services/maps/var/lib/postgresql/data",
+      "services/queue/var/lib/rabbitmq",
+      "services/site/var/lib/ghost/content",
+    ]);
+    expect(findings.warning).toEqual([]);
+  });
+
+  it("gives the same definition whether the image is read or not, which needs a renewed agent", () => {
+    const [read, unread] = [planned(IMAGE), planned(UNREAD)];
+    const info = taskInfo(read.spec, "web-1");
+
+    expect(read).toMatchObject({ mounts: [FOLDER], warnings: [] });
+    expect(taskInfo({ ...unread.spec, image: read.spec.image }, "web-1")).toEqual(info);
+    expect(info.resources.map(({ name }) => name)).toContain("level-4");
+  });
+
+  it("is reported once for all images that are unread, unless the user has chosen", () => {
+    expect(planned(UNREAD, {}, { others: `db: { ${UNREAD} }` }).warnings).toEqual([
+      expect.stringContaining("web, db: the image's VOLUME cannot be read (the registry does not answer)"),
+    ]);
+    expect(planned(UNREAD, { keepImageVolumes: true })).toMatchObject({ mounts: [FOLDER], warnings: [] });
+  });
+
+  it.each<[string, ComposeServiceOptions]>([
+    ["image: app:1", {}],
+    [`${IMAGE}, tmpfs: /srv/data/`, {}],
+    [IMAGE, { image: "app:1" }],
+    [IMAGE, { keepImageVolumes: false }],
+    [`${IMAGE}, volumes: [/srv/data]`, { mounts: { "/srv/data": ComposeMount.NONE } }],
+  ])("leaves a service stateless: %s %j", (keys, options) => {
+    const { application, spec, warnings } = planned(keys, options);
+
+    expect([application.volume, spec.updateStrategy, warnings]).toEqual([
+      undefined,
+      UpdateStrategy.START_FIRST,
+      [],
+    ]);
+  });
+
+  it("needs no folder if the file mounts its path", () => {
+    expect(planned(`${IMAGE}, volumes: [/srv/data]`).mounts).toEqual([
+      ["/srv/data", "services/web/srv/data"],
+    ]);
+  });
+
+  it("is not added by the agent where a mount is left out", () => {
+    const { spec } = planned(`${UNREAD}, volumes: [/app]`, { mounts: { "/app": ComposeMount.NONE } });
+
+    expect(spec.environment.CDKTF_MESOS_UNKEPT_VOLUMES).toBe("/app");
+  });
+
+  it.each([
+    ["FROM scratch\nVOLUME /data", [FOLDER], 0],
+    ["ARG BASE=with-volume:1\nFROM $BASE", [FOLDER], 0],
+    ["FROM with-volume:1 AS tools\nFROM app:1", [], 0],
+    ["FROM unreadable:1", [FOLDER], 1],
+    ["FROM with-trigger:1", [FOLDER], 1],
+    ["FROM app:1\nVOLUME $DATA", [FOLDER], 1],
+  ])("comes from a Dockerfile and its base: %j", (Dockerfile, expected, count) => {
+    const { mounts, warnings } = planned("build: .", {}, { files: { Dockerfile } });
+
+    expect([mounts, warnings.length]).toEqual([expected, count]);
+  });
+
+  it("is a folder of its own for each replica", () => {
+    const { spec } = planned(`${IMAGE}, scale: 2, volumes: [/shared]`);
+    const folders = (number: number) =>
+      withOwnImageVolumes(taskInfo(spec, "web"), { number }).container.volumes?.map((one) => one.sub_path);
+
+    expect([1, 2].map(folders)).toEqual([
+      ["services/web/shared", "services/web"],
+      ["services/web/shared", "services/web@2"],
+    ]);
+    expect(planned(IMAGE, { replicas: 2 }).mounts).toEqual([FOLDER]);
+  });
+
+  it("is kept for a job", () => {
+    const { services } = inspect(`services:\n  web: { ${IMAGE} }`, {}, { services: { web: { job: true } } });
+
+    expect(services).toMatchObject([{ isJob: true, data: [{ folder: "services/web/srv/data" }] }]);
+  });
+
+  it("is shared by volumes_from", () => {
+    const others = `proxy: { ${IMAGE}, volumes_from: ["web:ro"] }\n  last: { image: app:1, volumes_from: [proxy] }`;
+    const shared = [["/srv/data", "services/web/srv/data"]];
+
+    expect(["proxy", "last"].map(planned(IMAGE, {}, { others }).mountsOf)).toEqual([shared, shared]);
+    expect(planned(UNREAD, {}, { others }).warnings).toEqual([
+      expect.stringContaining("volumes_from does not share it"),
+    ]);
+  });
+
+  it.each<[ComposeServiceOptions, string]>([
+    [{ updateStrategy: UpdateStrategy.START_FIRST }, "would both write there"],
+    [{ replicas: 2, spread: true }, "on several agents"],
+  ])("is reported as lost with %j", (options, reason) => {
+    for (const image of [IMAGE, UNREAD])
+      expect(planned(image, options)).toMatchObject({
+        mounts: [],
+        warnings: [expect.stringContaining(reason)],
+      });
+    expect(() => planned(IMAGE, { ...options, keepImageVolumes: true })).toThrow(
+      "keepImageVolumes cannot be true",
+    );
+  });
+
+  it("is reported as lost in a group of agents, and on an imported cluster without a volume", () => {
+    const [stack, yaml] = [testStack(), `services:\n  web: { ${IMAGE} }`];
+    const props = {
+      cluster: importedCluster(stack),
+      files: [writeProject({ "compose.yaml": yaml })],
+      defaultsVersion: V10,
+    };
+
+    expect(warningsOf(new ComposeApplication(stack, "Blog", props))).toEqual([
+      expect.stringContaining("its cluster is in another stack"),
+    ]);
+    expect(inspect(yaml, {}, { services: { web: { agentGroup: "large" } } }).findings.warning).toEqual([
+      expect.stringContaining("it has an agentGroup"),
+    ]);
+  });
+
+  it("is only a warning before V10, unless the user asks for it", () => {
+    const before = { defaultsVersion: V9 };
+    const warnings = [expect.stringContaining("loses its data at each restart; DefaultsVersion.V10")];
+
+    for (const image of [IMAGE, UNREAD])
+      expect(planned(image, {}, before)).toMatchObject({ mounts: [], warnings });
+    expect(planned(`${IMAGE}, volumes: [/srv]`, {}, before).warnings).toEqual([]);
+    expect(planned(IMAGE, { keepImageVolumes: true }, before).mounts).toEqual([FOLDER]);
+  });
+
+  it("is not looked up by a name that is refused as a secret", () => {
+    const [stack, read] = [testStack(), jest.spyOn(ImageCatalog.prototype, "read")];
+    const files = [
+      writeProject({
+        "compose.yaml": "services:\n  web:\n    image: ${DB_PASSWORD}",
+        ".env": "DB_PASSWORD=canary",
+      }),
+    ];
+
+    expect(() => new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files })).toThrow(
+      "cannot run here",
+    );
+    expect(read.mock.calls.flat(2)).toEqual([]);
+    read.mockRestore();
+  });
+});

@@ -1,0 +1,30 @@
+import { ImageCatalog } from "../../lib/compose/image-lookup/image-catalog";
+import {
+  configurationOf,
+  type ImageConfiguration,
+  unread,
+} from "../../lib/compose/image-lookup/image-configuration";
+
+/** The answers of a made-up registry. All other images have neither `VOLUME` nor `EXPOSE`. */
+const IMAGES = new Map<string, ImageConfiguration>([
+  ["postgis/postgis:17-3.5", configurationOf(["/var/lib/postgresql/data"], [5432])],
+  ["rabbitmq:4", configurationOf(["/var/lib/rabbitmq"], [4369, 5672])],
+  ["ghost:5", configurationOf(["/var/lib/ghost/content"], [2368])],
+  ["with-volume:1", configurationOf(["/srv/data", "/sys/fs/cgroup"], [8080])],
+  ["with-trigger:1", { ...configurationOf([], []), addsVolumes: true }],
+  ["unreadable:1", unread("the registry does not answer")],
+]);
+
+/** Runs a step in which that registry answers all lookups. */
+export function withKnownImages<Result>(step: () => Result): Result {
+  const read = jest
+    .spyOn(ImageCatalog.prototype, "read")
+    .mockImplementation(
+      (names) => new Map(names.map((name) => [name, IMAGES.get(name) ?? configurationOf([], [])])),
+    );
+  try {
+    return step();
+  } finally {
+    read.mockRestore();
+  }
+}

@@ -1,0 +1,159 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { Annotations } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../errors";
+import { DOCKER_IMAGE } from "../../private/docker-image";
+import { decodeText } from "../../private/text-file";
+import {
+  configurationOf,
+  type ImageConfiguration,
+  objectOf,
+  parseObject,
+  readConfiguration,
+  textOf,
+  unread,
+} from "./image-configuration";
+import { fullName, parseImageName } from "./image-name";
+import { storedImages, storedLogin } from "./local-builders";
+import { askRegistry } from "./registry";
+import { converse } from "./requests";
+
+/** The file of a project with the results of all lookups. */
+export const RECORD_FILE = "compose-images.json";
+
+const NOTE =
+  "Written by the synth; commit it. To read an image again, remove its entry. That may restart its tasks.";
+
+/** Key of the context in which a simulation has the member `config` of each image from `--image`, by the image's name. */
+const GIVEN_IMAGES = "cdktf-mesos:givenImages";
+
+/**
+ * The configurations of images: from the project's record, or else from their registries, or else from a builder on this computer.
+ *
+ * A failure is recorded too. Otherwise a lookup that succeeds later would restart a task that nobody has changed.
+ */
+export class ImageCatalog {
+  private readonly file: string;
+  private readonly added = new Map<string, ImageConfiguration>();
+
+  /** @param folder of the project */
+  constructor(
+    private readonly scope: Construct,
+    private readonly folder: string,
+    private readonly env: NodeJS.ProcessEnv,
+  ) {
+    this.file = join(folder, RECORD_FILE);
+  }
+
+  /**
+   * Looks up images side by side.
+   *
+   * @throws ValidationError if the record is damaged, or `CDKTF_MESOS_IMAGE_LOOKUP` is neither `on` nor `off`
+   */
+  public read(names: readonly string[]): Map<string, ImageConfiguration> {
+    const given = Object.entries(objectOf(this.scope.node.tryGetContext(GIVEN_IMAGES)));
+    const known = new Map([
+      ...given.map(([name, config]) => [fullName(name), readConfiguration(config)] as const),
+      ...this.recorded(),
+    ]);
+    const isValid = (name: string) => name.length <= 512 && DOCKER_IMAGE.test(name);
+    const missing = new Set(
+      names
+        .filter(isValid)
+        .map(fullName)
+        .filter((name) => !known.has(name)),
+    );
+    if (this.isOn()) this.lookUp([...missing]);
+    const resultOf = (name: string) => {
+      const recorded = known.get(name);
+      if (recorded?.unread) return unread(`${recorded.unread}; to try again, remove it from ${RECORD_FILE}`);
+      return recorded ?? this.added.get(name) ?? unread("CDKTF_MESOS_IMAGE_LOOKUP is off");
+    };
+    return new Map(
+      names.map((name) => [
+        name,
+        isValid(name) ? resultOf(fullName(name)) : unread("it has no name in a registry yet"),
+      ]),
+    );
+  }
+
+  /** Adds the new results to the record, if the folder is a cdktf project. Other stacks may need the entries that this one does not. */
+  public save(): void {
+    if (this.added.size === 0 || !fs.existsSync(join(this.folder, "cdktf.json"))) return;
+    const lines = [...new Map([...this.recorded(), ...this.added])]
+      .map(
+        ([name, one]) =>
+          `    ${JSON.stringify(name)}: ${JSON.stringify(one.unread ? { unread: one.unread } : one)}`,
+      )
+      .sort();
+    const [annotations, draft] = [Annotations.of(this.scope), `${this.file}.${process.pid}`];
+    try {
+      fs.writeFileSync(draft, `{\n  "//": "${NOTE}",\n  "images": {\n${lines.join(",\n")}\n  }\n}\n`);
+      fs.renameSync(draft, this.file);
+      annotations.addInfo(
+        `${RECORD_FILE} has new images; commit it, so that every computer deploys the same tasks`,
+      );
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      annotations.addWarning(
+        `${RECORD_FILE} cannot be written (${code}), so the next synth may get other answers, and restart tasks`,
+      );
+    }
+  }
+
+  private isOn(): boolean {
+    const value = this.env.CDKTF_MESOS_IMAGE_LOOKUP || "on";
+    if (["on", "off"].includes(value)) return value === "on";
+    throw new ValidationError(
+      this.scope,
+      `CDKTF_MESOS_IMAGE_LOOKUP must be "on" or "off", got ${JSON.stringify(value)}`,
+    );
+  }
+
+  /** Agents pull from the registry, and a builder may have an older image with the same tag. */
+  private lookUp(names: readonly string[]): void {
+    const logins = new Map<string, string | undefined>();
+    const loginFor = (registry: string) => {
+      if (!logins.has(registry)) logins.set(registry, storedLogin(registry, this.env));
+      return logins.get(registry);
+    };
+    const answers = converse(
+      names.map((name) => askRegistry(parseImageName(name), loginFor)),
+      this.env,
+    );
+    const stored = storedImages(
+      names.filter((_, index) => answers[index]?.unread),
+      this.env,
+    );
+    names.forEach((name, index) =>
+      this.added.set(name, stored.get(name) ?? (answers[index] as ImageConfiguration)),
+    );
+  }
+
+  private recorded(): [string, ImageConfiguration][] {
+    if (!fs.existsSync(this.file)) return [];
+    const refuse = (rule: string) =>
+      new ValidationError(this.scope, `${RECORD_FILE} must ${rule}; correct it, or restore it from git`);
+    // Removing the last entry leaves a comma.
+    const { images } = parseObject(decodeText(fs.readFileSync(this.file)).replace(/,(?=\r?\n\s*\})/g, ""));
+    if (images === undefined) throw refuse(`be JSON with the member "images", got something else`);
+    return Object.entries(objectOf(images)).map(([name, entry]) => {
+      const { volumes, ports = [], addsVolumes, unread: cause } = objectOf(entry);
+      if (textOf(cause)) return [fullName(name), unread(textOf(cause))];
+      if (
+        !Array.isArray(volumes) ||
+        !volumes.every(textOf) ||
+        !Array.isArray(ports) ||
+        !ports.every(Number.isInteger)
+      )
+        throw refuse(
+          `have entries like {"volumes":["/data"],"ports":[80]}, got another for ${JSON.stringify(name)}`,
+        );
+      return [
+        fullName(name),
+        { ...configurationOf(volumes, ports), ...(addsVolumes === true && { addsVolumes }) },
+      ];
+    });
+  }
+}

@@ -1,0 +1,64 @@
+import { posix } from "node:path";
+
+/** The parts of an image's configuration that the plan needs. They include no variables, which may be secret. */
+export interface ImageConfiguration {
+  /** The absolute paths of its `VOLUME`, sorted. */
+  readonly volumes: readonly string[];
+  /** The TCP ports of its `EXPOSE`, in ascending order. A range counts as its first port. */
+  readonly ports: readonly number[];
+  /** Whether it has an `ONBUILD VOLUME`, which applies to images that are built from it. */
+  readonly addsVolumes?: boolean;
+  /** The reason why the lists may be incomplete, as a clause. It quotes nothing, because names may come from `.env`. */
+  readonly unread?: string;
+}
+
+/** The configuration of an image that could not be read. */
+export function unread(cause: string): ImageConfiguration {
+  return { volumes: [], ports: [], unread: cause };
+}
+
+/** A configuration from the words of `VOLUME` and `EXPOSE`. It has the paths that `image-settings.jq` gives to agents. */
+export function configurationOf(
+  volumes: readonly string[],
+  exposed: readonly (string | number)[],
+): ImageConfiguration {
+  const paths = volumes.filter((path) => [...path].every((sign) => sign >= " "));
+  const ports = exposed.map((word) => Number(/^(\d{1,5})(?:-\d+)?(?:\/tcp)?$/i.exec(`${word}`)?.[1]));
+  return {
+    volumes: [...new Set(paths.map((path) => posix.resolve("/", path)))].sort(),
+    ports: [...new Set(ports.filter((port) => port > 0 && port < 65536))].sort((a, b) => a - b),
+  };
+}
+
+/**
+ * Reads the member `config` of an image.
+ *
+ * @see https://github.com/moby/docker-image-spec/blob/v1.3.1/spec.md
+ */
+export function readConfiguration(config: unknown): ImageConfiguration {
+  const { Volumes, ExposedPorts, OnBuild } = objectOf(config);
+  const addsVolumes = Array.isArray(OnBuild) && OnBuild.some((line) => /^\s*VOLUME\s/i.test(textOf(line)));
+  return {
+    ...configurationOf(Object.keys(objectOf(Volumes)), Object.keys(objectOf(ExposedPorts))),
+    ...(addsVolumes && { addsVolumes }),
+  };
+}
+
+/** The members of a JSON value; none if it is no object. */
+export function objectOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
+}
+
+/** A JSON value that is a text, or else an empty text. */
+export function textOf(value: unknown): string {
+  return typeof value === "string" ? value : "";
+}
+
+/** The members of a JSON text; none if it is not valid. */
+export function parseObject(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return objectOf(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,118 @@
+/** Sends HTTP requests side by side. A synth cannot wait for promises, so curl does that; it also follows the variables for proxies. */
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+/** A GET request. Its redirects are followed, and other hosts do not get its `Authorization`. */
+export interface Request {
+  readonly url: string;
+  readonly headers: readonly string[];
+}
+
+/** The last answer to a request. */
+export interface Answer {
+  readonly status: number;
+  /** Its headers `WWW-Authenticate`. */
+  readonly challenge: string;
+  readonly body: string;
+  /** The reason why there is no answer, as a clause. */
+  readonly problem?: string;
+}
+
+/** Code that yields requests, and gets their answers. */
+export type Dialogue<Result> = Generator<Request, Result, Answer>;
+
+const REQUEST_SEC = 5;
+const MOST_BYTES = 4 * 2 ** 20;
+
+/** By the exit codes of curl. */
+const PROBLEMS: Readonly<Record<string, string>> = {
+  5: "the proxy's name is not found",
+  6: "the registry's name is not found",
+  60: "the registry's certificate is not trusted",
+  63: "the registry's answer exceeds 4 MiB",
+};
+
+/** Carries all dialogues to their ends, with one run of curl for each round. Each request has 5 seconds. */
+export function converse<Result>(dialogues: readonly Dialogue<Result>[], env: NodeJS.ProcessEnv): Result[] {
+  const all = dialogues.map((dialogue) => ({ dialogue, step: dialogue.next() }));
+  for (;;) {
+    const open = all.filter(({ step }) => !step.done);
+    if (open.length === 0) return all.map(({ step }) => step.value as Result);
+    const answers = send(
+      open.map(({ step }) => step.value as Request),
+      env,
+    );
+    open.forEach((one, index) => (one.step = one.dialogue.next(answers[index] as Answer)));
+  }
+}
+
+function send(requests: readonly Request[], env: NodeJS.ProcessEnv): Answer[] {
+  const cwd = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-lookup-"));
+  try {
+    // Logins go through the standard input, because other users can read arguments.
+    const input = requests.map(optionsOf).join("\nnext\n");
+    const args = [
+      "--disable",
+      "--silent",
+      "--parallel",
+      "--parallel-immediate",
+      "--parallel-max",
+      "200",
+      "--config",
+      "-",
+    ];
+    const { stdout, signal } = spawnSync("curl", args, {
+      cwd,
+      env,
+      input,
+      encoding: "utf8",
+      timeout: 3000 * REQUEST_SEC,
+    });
+    const ends = new Map(
+      [...(stdout ?? "").matchAll(/^(\d+) (\d+) (\d*)/gm)].map(([, index, ...end]) => [Number(index), end]),
+    );
+    const silence =
+      ends.size === 0 && signal === null ? "that needs curl 7.68 or later" : "the registry does not answer";
+    return requests.map((_, index) => {
+      const [status, code = ""] = ends.get(index) ?? [];
+      if (!Number(status) || Number(code))
+        return { status: 0, challenge: "", body: "", problem: PROBLEMS[code] ?? silence };
+      const challenges = readLimited(join(cwd, `head-${index}`)).match(/^www-authenticate:.*/gim) ?? [];
+      return {
+        status: Number(status),
+        challenge: challenges.join("\n"),
+        body: readLimited(join(cwd, `body-${index}`)),
+      };
+    });
+  } finally {
+    fs.rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+function optionsOf({ url, headers }: Request, index: number): string {
+  const options = [
+    ["url", url],
+    ...headers.map((header) => ["header", header]),
+    ["proto", url.startsWith("http:") ? "=http,https" : "=https"],
+    ["max-redirs", "5"],
+    ["max-time", `${REQUEST_SEC}`],
+    ["max-filesize", `${MOST_BYTES}`],
+    ["dump-header", `head-${index}`],
+    ["output", `body-${index}`],
+    // Before 7.75, curl prints nothing for the exit code.
+    ["write-out", `${index} %{http_code} %{exitcode}\n`],
+  ];
+  return [
+    "location",
+    "globoff",
+    ...options.map(([name, value]) => `${name} = ${JSON.stringify(value)}`),
+  ].join("\n");
+}
+
+/** Before 8.4, curl does not limit an answer that comes without its length. */
+function readLimited(file: string): string {
+  const size = fs.statSync(file, { throwIfNoEntry: false })?.size ?? Infinity;
+  return size > MOST_BYTES ? "" : fs.readFileSync(file, "utf8");
+}

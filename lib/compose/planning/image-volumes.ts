@@ -1,0 +1,191 @@
+/**
+ * Decides which services get a folder for their image's `VOLUME`. The agent finds the paths, so a service whose image is unread gets one
+ * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
+ */
+import { posix } from "node:path";
+import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
+import type { IVolume } from "../../mesos/volumes/volume";
+import { ComposeMount } from "./compose-service-options";
+import type { ImageConfigurations } from "./image-configurations";
+import type { PlannedMount } from "./mounts";
+import type { PlannedService } from "./plan";
+
+/** Where a service keeps the volumes of its image. */
+export interface PlannedImageVolumes {
+  /** In the application's volume. Anonymous volumes are there too, so data stays if the file begins or ceases to list its path. */
+  readonly folder: string;
+  /** The paths that are known at synth. */
+  readonly paths: readonly string[];
+  /** Paths at which the agent must add no volume. */
+  readonly unkept: readonly string[];
+}
+
+/** The application's volume: the user's, one that the cluster can add, or none. */
+export type VolumeSource = IVolume | "cluster" | "none";
+
+/** The kernel's folders have no data. */
+const OF_KERNEL = /^\/(?:dev|proc|sys)(?:\/|$)/;
+
+const DECLINE = "set keepImageVolumes: false";
+
+/** Adds the folders, and the mounts by which `volumes_from` shares them. It reports each `VOLUME` that is not kept, or not known. */
+export function withImageVolumes(
+  services: readonly PlannedService[],
+  configurations: ImageConfigurations,
+  source: VolumeSource,
+): PlannedService[] {
+  const byName = new Map(services.map((one) => [one.service.name, one]));
+  const lenders = new Set(services.flatMap((one) => lendersOf(one).map(([name]) => name)));
+  const done = new Map<PlannedService, { result: PlannedService; lent: PlannedMount[] }>();
+  const plan = (planned: PlannedService): { result: PlannedService; lent: PlannedMount[] } => {
+    const known = done.get(planned);
+    if (known !== undefined) return known;
+    // A circle is refused with the order of the services.
+    done.set(planned, { result: planned, lent: [] });
+    const offered = lendersOf(planned).flatMap(([name = "", access]) => {
+      const other = byName.get(name);
+      return (other ? plan(other).lent : []).map((mount) =>
+        access === "ro" ? { ...mount, isReadOnly: true } : mount,
+      );
+    });
+    const taken = takenPaths(planned);
+    const borrowed = [...new Map(offered.map((one) => [one.path, one])).values()].filter(
+      ({ path }) => !taken.has(path),
+    );
+    const mounted = { ...planned, mounts: [...planned.mounts, ...borrowed] };
+    const imageVolumes = planOwn(mounted, configurations, source, lenders.has(planned.service.name));
+    done.set(planned, {
+      result: { ...mounted, imageVolumes },
+      lent: [...borrowed, ...knownMounts(imageVolumes)],
+    });
+    return plan(planned);
+  };
+  return services.map((one) => plan(one).result);
+}
+
+/** The mounts that the agent is known to add. */
+export function knownMounts(volumes: PlannedImageVolumes | undefined): PlannedMount[] {
+  const { folder = "", paths = [] } = volumes ?? {};
+  return paths.map((path) => ({ kind: ComposeMount.VOLUME, path, source: folder + path, isReadOnly: false }));
+}
+
+function lendersOf({ service }: PlannedService): string[][] {
+  return (service.keys.volumes_from ?? []).map((entry) => entry.split(":"));
+}
+
+function planOwn(
+  planned: PlannedService,
+  configurations: ImageConfigurations,
+  source: VolumeSource,
+  lends: boolean,
+): PlannedImageVolumes | undefined {
+  const { service } = planned;
+  const { keepImageVolumes: wish } = service.options;
+  const [{ volumes, unread }, taken] = [configurations(service), takenPaths(planned)];
+  const open = volumes.filter((path) => !taken.has(path) && !OF_KERNEL.test(path));
+  if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
+  const outside = open.filter((path) => !isInVolume(planned, path));
+  const obstacle = obstacleOf(planned, source);
+  if (obstacle !== undefined || (service.guesses && !wish)) {
+    reportLoss(planned, outside, unread, obstacle);
+    return undefined;
+  }
+  // The services of `volumes_from` share the mount around such a path, so its data stays there.
+  const shares = lends || lendersOf(planned).length > 0;
+  const paths = shares ? outside : open;
+  if (unread !== undefined && lends)
+    service.report(
+      "warning",
+      [],
+      `${notRead(unread)}, so volumes_from does not share it; list its path in volumes`,
+    );
+  else if (unread !== undefined && !wish)
+    service.report(
+      "warning",
+      [],
+      `${notRead(unread)}. If it has one, that is kept, so the service runs on the volume's agent and stops before updates; ` +
+        "set keepImageVolumes to true, or to false if it has no data there",
+    );
+  if (paths.length > 0)
+    service.report(
+      "decided",
+      [],
+      `the image's VOLUME ${paths.join(", ")} is kept under the name of the service`,
+    );
+  const unkept = [...leftOut(planned), ...(shares ? open.filter((path) => isInVolume(planned, path)) : [])];
+  return { folder: posix.join("services", service.name), paths, unkept };
+}
+
+function notRead(cause: string): string {
+  return `the image's VOLUME cannot be read (${cause})`;
+}
+
+function reportLoss(
+  { service, isJob }: PlannedService,
+  paths: readonly string[],
+  unread?: string,
+  obstacle?: string,
+): void {
+  if (service.options.keepImageVolumes)
+    return service.report("refused", [], `keepImageVolumes cannot be true, because ${obstacle}`);
+  const subject =
+    paths.length > 0
+      ? `the image's VOLUME ${paths.join(", ")}`
+      : unread && `${notRead(unread)}. One that the file does not mount`;
+  if (!subject) return;
+  const loss = `${subject} loses its data ${isJob ? "after each run" : "at each restart"}`;
+  if (obstacle === undefined) service.reportRisk([], loss);
+  else service.report("warning", [], `${loss}, because ${obstacle}, or ${DECLINE}`);
+}
+
+/** The reason why a service cannot have the folder, and the fix. */
+function obstacleOf(
+  { service: { options }, properties, mounts }: PlannedService,
+  source: VolumeSource,
+): string | undefined {
+  const { updateStrategy = properties.updateStrategy, replicas = properties.replicas ?? 1 } = options;
+  const { spread, agentGroup, volumes = [] } = options;
+  if (source === "none") return "its cluster is in another stack; give the application a volume";
+  if (updateStrategy === UpdateStrategy.START_FIRST)
+    return "its old and its new version would both write there; set updateStrategy to STOP_FIRST";
+  if (spread && replicas > 1) return "its replicas are on several agents; remove spread";
+  // The task itself refuses a place that does not fit.
+  if (options.keepImageVolumes || mounts.some(isOfVolume)) return undefined;
+  const place = source === "cluster" ? undefined : source._place;
+  if (agentGroup !== undefined && agentGroup !== place?.agentGroup)
+    return "it has an agentGroup; give the application a volume in that group";
+  if (volumes.some(({ volume }) => volume?._place?.host !== place?.host))
+    return "it runs on the agent of its own volumes; give the application a volume on that agent";
+  return undefined;
+}
+
+function isOfVolume({ kind }: PlannedMount): boolean {
+  return kind !== ComposeMount.FILES && kind !== ComposeMount.NONE;
+}
+
+/** Whether a path lies within a mount that keeps what is written there. */
+function isInVolume({ service, mounts }: PlannedService, path: string): boolean {
+  const own = (service.options.volumes ?? []).filter(({ readOnly }) => !readOnly);
+  return [...own, ...mounts.filter((one) => isOfVolume(one) && !one.isReadOnly)].some((one) =>
+    path.startsWith(`${one.path}/`),
+  );
+}
+
+/** Mounts of the file that are left out, so that the task sees the image's files. A volume there would keep the first version of those. */
+function leftOut({ service, mounts }: PlannedService): string[] {
+  const made = new Set(mounts.filter(isOfVolume).map(({ path }) => path));
+  return (service.keys.volumes ?? [])
+    .map(({ target }) => posix.resolve("/", target))
+    .filter((path) => !made.has(path));
+}
+
+/** The paths for which the file or the user has chosen. */
+function takenPaths(planned: PlannedService): Set<string> {
+  const { service, properties, mounts } = planned;
+  const { volumes = [], files = {}, tmpfs = properties.tmpfs ?? [] } = service.options;
+  return new Set([
+    ...[...mounts, ...volumes, ...tmpfs].map(({ path }) => path),
+    ...Object.keys(files),
+    ...leftOut(planned),
+  ]);
+}
