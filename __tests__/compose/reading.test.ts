@@ -202,3 +202,23 @@ it("endpoint_mode: vip gets a warning only on a cluster without fixed addresses"
   expect(JSON.stringify(declare(yaml).application.node.metadata)).toContain("fixedAddresses");
   expect(inspect(yaml).findings.warning).toEqual([]);
 });
+
+it("a large image may grow beyond the usual limit", () => {
+  expect(inspect("services: { git: { image: sameersbn/gitlab:19 } }").services).toMatchObject([
+    { memoryLimitMiB: 8192 },
+  ]);
+});
+
+it("a URL of a port that Docker would publish gets a warning, until a property replaces it", () => {
+  const yaml = web("ports: [8080:80]\nenvironment: [SITE=http://localhost:8080/, SELF=http://localhost]");
+  const services = { web: { environment: { SITE: "https://example.com" } } };
+
+  expect(inspect(yaml).findings.warning).toEqual([expect.stringContaining("environment.SITE: points to")]);
+  expect(inspect(yaml, {}, { services }).findings.warning).toEqual([]);
+});
+
+it("a no-break space from a web page is named", () => {
+  expect(inspect(web("user:\u00a0a\nhostname: b")).findings.refused).toEqual([
+    expect.stringContaining("line 4 has a no-break space"),
+  ]);
+});

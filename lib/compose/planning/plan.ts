@@ -10,6 +10,7 @@ import type { ImageCatalog } from "../image-lookup/image-catalog";
 import { imageConfigurations } from "./image-configurations";
 import { type PlannedImageVolumes, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { ServiceImages } from "./images";
+import { reportLocalUrls } from "./local-urls";
 import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
@@ -80,6 +81,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     read.folder,
     (one) => images.builderOf(one)?.keys.build?.context,
   );
+  reportLocalUrls(services);
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];

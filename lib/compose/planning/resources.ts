@@ -45,7 +45,7 @@ export function sizeOf(service: ComposeService): Properties {
   else if (memory.memoryLimitMiB < right.memoryLimitMiB)
     service.reportRisk(
       [],
-      "its memory limit ignores a heap or cache in its command or variables, so it may be killed",
+      "its memory limit leaves too little room for its heap or cache, so it may be killed",
     );
   return {
     cpus: cpus ? Math.max(cpus, 0.01) : RESERVED.cpus,

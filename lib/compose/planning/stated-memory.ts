@@ -38,6 +38,10 @@ const SETTINGS: readonly Setting[] = [
   { part: "bound", before: /(?:GOMEMLIMIT|MaxDirectMemorySize|PHP_MEMORY_LIMIT|-d ?memory_limit)=/, unit: 1 },
 ];
 
+/** Images that state no size, but may outgrow the usual limit. Their bound is an estimate, and reserves nothing. */
+const LARGE_IMAGE = /(?:^|\/)(?:gitlab|clickhouse(?:-server)?|azure-sql-edge|sonarqube|ollama)(?:[:@]|$)/;
+const LARGE_IMAGE_MIB = 4096;
+
 const SIZE = /[\s"']{0,3}(\d{1,13}(?:\.\d{1,4})?)(?:([kmgt])i?)?b?(?![\w.%])/;
 
 /** Reads `entrypoint`, `command` and `environment`, or the properties that replace them. It reads no configuration files. */
@@ -45,9 +49,10 @@ export function statedMemory({ keys, options }: ComposeService): StatedMemory {
   const words = options.command ?? [...(keys.entrypoint ?? []), ...(options.args ?? keys.command ?? [])];
   const variables = Object.entries({ ...keys.environment, ...options.environment });
   const texts = [words.join(" "), ...variables.map(([name, value]) => `${name}=${value ?? ""}`)];
-  const largest = { heap: 0, cache: 0, bound: 0 };
+  const image = options.image ?? keys.image ?? "";
+  const largest = { heap: 0, cache: 0, bound: LARGE_IMAGE.test(image) ? LARGE_IMAGE_MIB : 0 };
   for (const { part, before, unit = 0, program } of SETTINGS) {
-    if (program?.test(`${options.image ?? keys.image} ${words[0]}`) === false) continue;
+    if (program?.test(`${image} ${words[0]}`) === false) continue;
     const pattern = new RegExp(`(?<![a-z\\d])(?:${before.source})${SIZE.source}`, "gi");
     for (const [, amount, letter] of texts.flatMap((text) => [...text.matchAll(pattern)])) {
       const factor = letter === undefined ? unit : 1024 ** ("kmgt".indexOf(letter.toLowerCase()) + 1);

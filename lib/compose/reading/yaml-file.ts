@@ -29,7 +29,12 @@ export function readYaml(file: string, text: string, budget: Budget, rounds = fa
   return yaml.parseAllDocuments(text, options).map(({ errors: [error], contents }) => {
     if (error !== undefined) {
       const reason = error.message.replace(/:? ".*$|: .*$/s, "");
-      throw new Fatal(`this is no valid YAML: ${reason}`, placeOf(error.pos[0]));
+      const blank = text.search(/^ *\u00a0|[:-]\u00a0/m);
+      const hint =
+        blank < 0
+          ? ""
+          : `; line ${placeOf(blank).line} has a no-break space, so replace that with a plain one`;
+      throw new Fatal(`this is no valid YAML: ${reason}${hint}`, placeOf(error.pos[0]));
     }
     return new Converter(yaml, placeOf, budget, rounds).tree(contents, { file, line: 1 }, 0);
   });
