@@ -54,7 +54,9 @@ export class Findings {
     const steps = path.map((step, index) =>
       index > 2 && typeof step === "string" ? this.hidden.hide(step, path.slice(0, 3)) : step,
     );
-    this.all.push({ level, at, path: steps, text: this.hidden.hide(text, path) });
+    // Without a line, the file may not exist, and its name may be any value.
+    const place = at.line > 0 ? at : { ...at, file: this.hidden.hide(at.file) };
+    this.all.push({ level, at: place, path: steps, text: this.hidden.hide(text, path) });
   }
 
   /** Runs one step. If that finds something unreadable, it becomes a refusal, and the result is `undefined`. */

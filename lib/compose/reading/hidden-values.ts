@@ -71,6 +71,14 @@ export class HiddenValues {
       for (const text of [value, JSON.stringify(value).slice(1, -1)]) this.index(scope, reference, text);
   }
 
+  /** Notes the values in a completed template, and the words that they form with the text beside them, as in `v${TAG}`. */
+  public addCompleted(path: Path, values: ReadonlyMap<string, string>, text: string): void {
+    for (const [name, value] of values) this.add(path, [name], value);
+    const own = new Set([...values.values()].join(" ").match(WORD));
+    const formed = (text.match(WORD) ?? []).filter((word) => !own.has(word) && !this.written.has(word));
+    this.add(path, [...values.keys()], formed.join("|"));
+  }
+
   /**
    * A message without those values.
    *

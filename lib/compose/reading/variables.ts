@@ -40,10 +40,11 @@ export function interpolated(tree: Tree, path: Path, reading: Reading): Tree | u
   if (typeof value !== "string" || !value.includes("$")) return tree;
   return reading.findings.attempt(at, path, () => {
     const { text, variables } = new Template(value, at, reading).whole();
-    const key = keyOf(path, value);
-    for (const name of variables) hidden.add(key, [name], reading.lookup(name) ?? "");
-    // A value may also form a word with the text beside it.
-    hidden.add(key, variables, text);
+    hidden.addCompleted(
+      keyOf(path, value),
+      new Map(variables.map((name) => [name, reading.lookup(name) ?? ""])),
+      text,
+    );
     return { ...tree, value: text, variables, template: value };
   });
 }

@@ -1,0 +1,74 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { App } from "cdktf";
+import { ComposeMount } from "../../lib";
+import { HiddenValues } from "../../lib/compose/reading/hidden-values";
+import { declare, inspect, web } from "./application";
+
+it.each([
+  ["#p@ss-W0rd!", 'got "app:#p@ss-W0rd!"', 'got "app:${A}"'],
+  ["one\ncanary", 'got "one\\ncanary"', 'got "${A}"'],
+  ["canary", "a task cannot get CANARY; remove it", "a task cannot get ${A}; remove it"],
+  ["canary:other", "must give canary an address", "must give ${A} an address"],
+  ["canary0123456789", 'they begin with "canary01"', 'they begin with "${A}"'],
+  ["./canary", 'there is no file "/app/canary"', 'there is no file "/app/${A}"'],
+  ["./data", "./data is data, so it is kept", "${A} is data, so it is kept"],
+  ["mail.example.com", "to send mail, add its port", undefined],
+  ["1", "must be at least 1, got 0", undefined],
+  ["db", "it waits for db", undefined],
+  ["1000", 'must be a user like "app", "1000" or "app:web"', undefined],
+])("with the value %j, %j is shown as %j", (value, message, expected) => {
+  const [hidden, path] = [new HiddenValues(), ["services", "web", "user"]];
+  hidden.add(path, ["A"], value);
+
+  expect(hidden.hide(message, path)).toBe(expected ?? message);
+});
+
+it("values that are only passed on change no message about another key", () => {
+  const yaml = web("env_file: .env\nprivileged: true\ncap_add: [NET_ADMIN]\nvolumes: [postgres:/data]");
+
+  expect(inspect(yaml, { ".env": "A=admin\nB=postgres\nC=remove it" }).findings).toEqual(
+    inspect(yaml, { ".env": "" }).findings,
+  );
+});
+
+it.each(["ab$canary", '"ab${canary}"', "ab${canary", "ab${canary:?canary}", "ab${canary!}"])(
+  "for the password %s, a message names file, line and key, and advises single quotes",
+  (value) => {
+    for (const file of [".env", "more.env"]) {
+      const found = inspect(web(`env_file: ${file}`), { [file]: `A=a\nDB_PASSWORD=${value}` });
+
+      expect([...found.findings.warning, ...found.findings.refused][0]).toMatch(
+        new RegExp(`^${file}:2: .*DB_PASSWORD.*single quotes`),
+      );
+      expect(JSON.stringify(found)).not.toContain("canary");
+    }
+  },
+);
+
+it("the manifest has the warnings of tasks without values", () => {
+  const files = { ".env": "FOLDER=canary", "canary/Dockerfile": "FROM scratch", "canary/.env": "" };
+  const app = App.of(declare(web("build: $FOLDER"), files).stack);
+
+  app.synth();
+
+  const manifest = fs.readFileSync(join(app.outdir, "manifest.json"), "utf8");
+  expect(manifest).toContain("${FOLDER}/.env");
+  expect(manifest).not.toContain("canary");
+});
+
+it("a wrong property lists the paths of the file without values", () => {
+  const services = { web: { mounts: { "/other": ComposeMount.NONE } } };
+
+  expect(() => declare(web("volumes: [/$A]"), { ".env": "A=canary" }, { services })).toThrow(
+    "there are /${A}",
+  );
+});
+
+it("the text that the Compose file has around a variable stays", () => {
+  const { refused } = inspect(web("env_file: [$A/web, $A/storage/web]"), { ".env": "A=/canary" }).findings;
+
+  expect(refused).toEqual(
+    ['"${A}/web"', '"${A}/storage/web"'].map((path) => expect.stringContaining(path) as string),
+  );
+});
