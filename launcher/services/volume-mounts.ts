@@ -1,5 +1,6 @@
 /** Describes the task that fills empty volumes, and the mounts that Mesos cannot make. */
 import {
+  BINDS_VARIABLE,
   type Mount,
   type TaskInfo,
   USER_VARIABLE,
@@ -49,11 +50,11 @@ export function fillDefinition(task: TaskId, definition: TaskInfo, script: strin
   const { agent_id, resources, labels, container } = definition;
   const volumes = inFillOrder(definition);
   const own = volumeResources(resources);
-  const mounts = volumes.flatMap(({ container_path: path, sub_path: subPath = "", host_path: folder }) => [
-    path,
-    subPath,
-    own.some((resource) => isOfVolume(folder, resource)) ? "own" : "shared",
-  ]);
+  const use = ({ fill, except = [], host_path: folder }: Mount): string =>
+    fill === "follow"
+      ? [fill, container.mesos?.image?.docker.name, ...except].join("\n")
+      : (fill ?? (own.some((resource) => isOfVolume(folder, resource)) ? "own" : "shared"));
+  const mounts = volumes.flatMap((mount) => [mount.container_path, mount.sub_path ?? "", use(mount)]);
   return {
     name: "cdktf-mesos-fill",
     task_id: { value: fillId(task) },
@@ -96,7 +97,9 @@ export function volumeRefusal(definition: TaskInfo, message = ""): string | unde
   if (volume === undefined) return undefined;
   const problem = [
     `has a file or a symbolic link where its 'subPath' ${JSON.stringify(volume.sub_path)} needs a folder; remove that, or name another folder`,
-    "is a file or a symbolic link in the image, or lies behind one; name the real folder",
+    volume.fill === "never" && volume.is_bind
+      ? "is a file in the image and a folder in the volume, or the reverse; a missing source becomes a folder, so create the file and deploy again"
+      : "is a file or a symbolic link in the image, or lies behind one; name the real folder",
     `has lost its data or its disk, so its agent lacks ${volume.host_path}; see: npx cdktf-mesos status`,
   ][Math.floor((code - 33) / 32)];
   return `the volume at ${JSON.stringify(volume.container_path)} ${problem}`;
@@ -107,14 +110,16 @@ export function withMounts(definition: TaskInfo): TaskInfo {
   const { command, container } = definition;
   const { volumes = [] } = container;
   if (!needsWrapper(volumes)) return definition;
-  const lines = [...volumes]
+  const binds = volumes.filter((mount) => mount.is_bind);
+ const lines = (mounts: readonly Mount[]) => [...mounts]
     .sort((a, b) => a.container_path.length - b.container_path.length)
     .map(({ mode, host_path: data, sub_path: subPath = "", container_path: path }) =>
       [mode, data, `/${subPath}`, path].join("\t"),
-    );
+    ).join("\n");
   const variables = [
     ...(command.environment?.variables ?? []),
-    { name: VOLUMES_VARIABLE, value: lines.join("\n") },
+    { name: VOLUMES_VARIABLE, value: lines(volumes) },
+...(binds.length === 0 ? [] : [{ name: BINDS_VARIABLE, value: lines(binds) }]),
   ];
   return {
     ...definition,

@@ -454,6 +454,8 @@ export const NOT_TAKEN: Readonly<Record<NodeRole, Readonly<Record<string, string
         "images/bin/supervise-task",
         "images/bin/check-task",
         "lib/image-volumes.sh",
+        "images/bin/follow-image",
+        "images/bin/grant-access",
         "lib/task-user.sh",
         "lib/volume-mounts.sh",
       ].map((file) => [

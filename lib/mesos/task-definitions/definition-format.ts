@@ -86,8 +86,21 @@ export interface Image {
   readonly docker: { readonly name: string };
 }
 
+/** Not of Mesos: how a mount of a Compose file differs from other volumes. It always has a `sub_path`. */
+export interface MountTraits {
+  /**
+   * With `never`, it gets nothing from the image, and may be a single file. With `follow`, each new image replaces the files of the last
+   * one that no task has changed. By default, it is filled if it is empty.
+   */
+  readonly fill?: "never" | "follow";
+  /** Paths within it that do not follow the image. */
+  readonly except?: readonly string[];
+  /** Whether the agent gives the task's user access to it at each start. */
+  readonly is_bind?: true;
+}
+
 /** A folder of the agent, or an image, at a path in the container. */
-export interface Mount {
+export interface Mount extends MountTraits {
   readonly container_path: string;
   readonly mode: "RO" | "RW";
   readonly host_path?: string;
@@ -194,6 +207,8 @@ export const IMAGE_VOLUMES_PATH = "/.image-volumes";
 
 /** Variable with the paths that get no such folder, one on each line. */
 export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
+/** Variable with those of its lines whose mounts have `is_bind`. */
+export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
 
 /** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
 export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";

@@ -1,5 +1,13 @@
 import type { TaskVolume } from "../task-properties/task-volume";
-import { LABELS, type Mount } from "./definition-format";
+import { LABELS, type Mount, type MountTraits } from "./definition-format";
+
+/** Key of the traits of a mount. It is a symbol, because they are no public property. */
+export const TRAITS = Symbol("traits");
+
+/** A mount as a Compose application declares it. */
+export interface VolumeWithTraits extends TaskVolume {
+  readonly [TRAITS]?: MountTraits;
+}
 
 /** The resources of a task's volumes, each once. */
 export function volumeResourcesOf(volumes: readonly TaskVolume[]): string[] {
@@ -7,9 +15,9 @@ export function volumeResourcesOf(volumes: readonly TaskVolume[]): string[] {
 }
 
 /** A mount as the launchers read it. */
-export function volumeInfo({ volume, path, readOnly, subPath }: TaskVolume): Mount {
+export function volumeInfo({ volume, path, readOnly, subPath, [TRAITS]: traits }: VolumeWithTraits): Mount {
   const mode = readOnly ? "RO" : "RW";
-  return { container_path: path, host_path: `${volume._place.folder}/data`, mode, sub_path: subPath };
+  return { container_path: path, host_path: `${volume._place.folder}/data`, mode, sub_path: subPath, ...traits };
 }
 
 /** The label with the volumes to which several replicas may write at once, if there are any. */

@@ -16,8 +16,9 @@ mount_for_task() ( # ROOT OWNER
 
   while IFS=$'\t' read -r kind name detail path; do
     if [[ $kind != volume ]]; then continue; fi
-    mkdir "$stage/$name"
-    open_in_root target "$1" "$path" folder
+    if [[ -f $(path_in_root "$1" "$path") ]]; then kind='file'; else kind=folder; fi
+    create_in_root "$(pwd -P)/$stage" "/$name" "$kind"
+    open_in_root target "$1" "$path" "$kind"
     mount --no-canonicalize --rbind "$target" "$stage/$name"
   done <<<"$CDKTF_MESOS_MOUNTS"
 
@@ -29,7 +30,8 @@ mount_for_task() ( # ROOT OWNER
         ;;
       file | folder | volume)
         if [[ $detail != - ]]; then chown --recursive --no-dereference "${detail/user/$user}" "$stage/$name"; fi
-        open_in_root target "$1" "$path" "${kind/volume/folder}"
+        if [[ -f $stage/$name ]]; then kind='file'; else kind=folder; fi
+        open_in_root target "$1" "$path" "$kind"
         [[ $target -ef $stage/$name ]] || mount --no-canonicalize --rbind "$stage/$name" "$target"
         ;;
     esac
