@@ -38,6 +38,8 @@ export interface DockerfileImage {
   readonly volumes: readonly string[];
   /** Words of `VOLUME` that depend on the base image, as they are written. */
   readonly unknownVolumes: readonly string[];
+  /** The words of their `EXPOSE`, like `80` or `53/udp`, apart from those that depend on the base image. */
+  readonly exposed: readonly string[];
   readonly steps: readonly BuildStep[];
 }
 
@@ -71,8 +73,8 @@ export function readDockerfile(text: string, options: DockerfileOptions = {}): D
   if (base === undefined) return undefined;
   const build = new Build(base === "scratch" ? { env: {} } : options.base, given, lookup);
   for (const { instructions } of chain.reverse()) instructions.forEach((one) => build.follow(one));
-  const { volumes, unknownVolumes, steps } = build;
-  return { base: known(base) || undefined, volumes: [...volumes], unknownVolumes, steps };
+  const { volumes, unknownVolumes, exposed, steps } = build;
+  return { base: known(base) || undefined, volumes: [...volumes], unknownVolumes, exposed, steps };
 }
 
 const PLATFORM = /^(?:TARGET|BUILD)(?:PLATFORM|OS|ARCH|VARIANT)$/;
@@ -81,6 +83,7 @@ const PLATFORM = /^(?:TARGET|BUILD)(?:PLATFORM|OS|ARCH|VARIANT)$/;
 class Build {
   public readonly volumes = new Set<string>();
   public readonly unknownVolumes: string[] = [];
+  public readonly exposed: string[] = [];
   public readonly steps: BuildStep[] = [];
   private readonly args = new Map<string, string>();
   private readonly env: Map<string, string>;
@@ -111,6 +114,8 @@ class Build {
     if (keyword === "WORKDIR") this.workdir = this.absolute(value(rest));
     if (keyword === "RUN") this.steps.push({ sources: [] });
     if (keyword === "COPY" || keyword === "ADD") this.copy(instruction, listedWords(instruction).map(value));
+    if (keyword === "EXPOSE")
+      for (const word of rawWords(instruction).map(value)) if (known(word)) this.exposed.push(word);
     if (keyword === "VOLUME") for (const word of listedWords(instruction)) this.volume(word, value(word));
   }
 
