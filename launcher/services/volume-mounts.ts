@@ -111,15 +111,17 @@ export function withMounts(definition: TaskInfo): TaskInfo {
   const { volumes = [] } = container;
   if (!needsWrapper(volumes)) return definition;
   const binds = volumes.filter((mount) => mount.is_bind);
- const lines = (mounts: readonly Mount[]) => [...mounts]
-    .sort((a, b) => a.container_path.length - b.container_path.length)
-    .map(({ mode, host_path: data, sub_path: subPath = "", container_path: path }) =>
-      [mode, data, `/${subPath}`, path].join("\t"),
-    ).join("\n");
+  const lines = (mounts: readonly Mount[]) =>
+    [...mounts]
+      .sort((a, b) => a.container_path.length - b.container_path.length)
+      .map(({ mode, host_path: data, sub_path: subPath = "", container_path: path }) =>
+        [mode, data, `/${subPath}`, path].join("\t"),
+      )
+      .join("\n");
   const variables = [
     ...(command.environment?.variables ?? []),
     { name: VOLUMES_VARIABLE, value: lines(volumes) },
-...(binds.length === 0 ? [] : [{ name: BINDS_VARIABLE, value: lines(binds) }]),
+    ...(binds.length === 0 ? [] : [{ name: BINDS_VARIABLE, value: lines(binds) }]),
   ];
   return {
     ...definition,

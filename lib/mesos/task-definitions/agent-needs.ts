@@ -42,7 +42,11 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
   { property: "tmpfs", level: 1, isUsed: ({ tmpfs = [] }) => tmpfs.length > 0 },
   { property: "sharedMemoryMiB", level: 1, isUsed: (spec) => spec.sharedMemoryMiB !== undefined },
   { property: "volumes", level: 1, isUsed: (spec) => needsWrapper(spec.volumes.map(volumeInfo)) },
-  { property: "volumes", level: 4, isUsed: (spec) => spec.volumes.map(volumeInfo).some((one) => one.fill ?? one.is_bind) },
+  {
+    property: "volumes",
+    level: 4,
+    isUsed: (spec) => spec.volumes.map(volumeInfo).some((one) => one.fill ?? one.is_bind),
+  },
 ];
 
 /** The properties of a task that agents of earlier releases would ignore. */

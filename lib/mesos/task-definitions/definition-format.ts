@@ -93,7 +93,7 @@ export interface MountTraits {
    * one that no task has changed. By default, it is filled if it is empty.
    */
   readonly fill?: "never" | "follow";
-  /** Paths within it that do not follow the image. */
+  /** Paths within it that do not follow the image. `.` stands for the files directly in it that are no programs. */
   readonly except?: readonly string[];
   /** Whether the agent gives the task's user access to it at each start. */
   readonly is_bind?: true;

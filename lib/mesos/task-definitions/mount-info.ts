@@ -2,7 +2,13 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import { BINDS_VARIABLE, FILE_PREFIX, FILES_VARIABLE, MOUNTS_VARIABLE, VOLUMES_VARIABLE } from "./definition-format";
+import {
+  BINDS_VARIABLE,
+  FILE_PREFIX,
+  FILES_VARIABLE,
+  MOUNTS_VARIABLE,
+  VOLUMES_VARIABLE,
+} from "./definition-format";
 import { type FilesArchive, packFiles } from "../task-properties/files-archive";
 import type { TaskTmpfs } from "../task-properties/mount-options";
 import type { TaskFile } from "../task-properties/task-file";
@@ -100,7 +106,9 @@ function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
 /** An agent would take them for its settings. */
 function validateOwnVariables(scope: Construct, task: CompleteTask): void {
   for (const property of ["environment", "secrets"] as const) {
-    const name = [MOUNTS_VARIABLE, FILES_VARIABLE, VOLUMES_VARIABLE, BINDS_VARIABLE].find((one) => one in task[property]);
+    const name = [MOUNTS_VARIABLE, FILES_VARIABLE, VOLUMES_VARIABLE, BINDS_VARIABLE].find(
+      (one) => one in task[property],
+    );
     if (name === undefined) continue;
     throw new ValidationError(
       scope,

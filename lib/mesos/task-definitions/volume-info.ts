@@ -17,7 +17,13 @@ export function volumeResourcesOf(volumes: readonly TaskVolume[]): string[] {
 /** A mount as the launchers read it. */
 export function volumeInfo({ volume, path, readOnly, subPath, [TRAITS]: traits }: VolumeWithTraits): Mount {
   const mode = readOnly ? "RO" : "RW";
-  return { container_path: path, host_path: `${volume._place.folder}/data`, mode, sub_path: subPath, ...traits };
+  return {
+    container_path: path,
+    host_path: `${volume._place.folder}/data`,
+    mode,
+    sub_path: subPath,
+    ...traits,
+  };
 }
 
 /** The label with the volumes to which several replicas may write at once, if there are any. */

@@ -7,7 +7,7 @@
 mount_volumes() ( # ROOT MOUNTS
   local mode data sub_path path kind source target mounted read_only=()
   while IFS=$'\t' read -r mode data sub_path path; do
-    open_source
+    open_source "$data" "$sub_path" "$path"
     open_in_root target "$1" "$path" "$kind"
     mount --no-canonicalize --bind "$source" "$target"
     open_in_root mounted "$1" "$path" "$kind"
@@ -18,9 +18,10 @@ mount_volumes() ( # ROOT MOUNTS
   for mounted in "${read_only[@]}"; do mount --no-canonicalize --options remount,bind,ro,nodev,nosuid "$mounted"; done
 )
 
-# Sets `source` and `kind` for the line that the caller has read.
-open_source() {
-  data=$(realpath --canonicalize-existing "$data") kind=folder
+# Sets `source` and `kind`.
+open_source() { # DATA SUB_PATH PATH
+  local data sub_path=$2 path=$3
+  data=$(realpath --canonicalize-existing "$1") kind=folder
   if [[ -f $data$sub_path ]]; then kind='file'; fi
   open_in_root source "$data" "$sub_path" "$kind"
   [[ $(readlink "$source") == "$data${sub_path%/}" ]] || refuse_mount "$path" "has a symbolic link where its 'subPath' needs a folder"
@@ -40,7 +41,7 @@ with_image_owners() { # ROOT MOUNTS
 grant_mounts() ( # LINES UID [USER…]
   local owner mode data sub_path path kind source
   while IFS=$'\t' read -r owner mode data sub_path path; do
-    open_source
+    open_source "$data" "$sub_path" "$path"
     "${BASH_SOURCE[0]%/*}/../images/bin/grant-access" "$source" "$mode" "$path" "$2" ${3:+"$owner" "$3"} "${@:3}"
   done <<<"$1"
 )

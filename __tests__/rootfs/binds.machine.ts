@@ -1,0 +1,118 @@
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { shipped } from "./sandbox";
+
+/** The agent's steps for a task whose image is in "image", and whose volume has the folder $D. */
+const STEPS = `set -euo pipefail
+umask 022
+for name in in-root volume-mounts mounts task-user; do source "$AGENT/opt/cdktf-mesos/lib/$name.sh"; done
+root=$PWD/image data=$PWD/volume-1/data D=volume-1/data/d
+info='{"environment":{"variables":[{"name":"PUID","value":""}]}}'
+declare -A settings=()
+put() { mkdir -p "$(dirname "$1")"; echo "\${2:-x}" >"$1"; }
+upload() { for name; do put "$D/$name"; done; chgrp -R 65500 $D; }
+fill() { bash -c "$(sed "s,=/opt/,=$AGENT/opt/," "$FILL")" fill-volumes wrapper "$1" "$2" "$(printf '%s\\n' "\${@:3}")"; }
+line() { printf '%s\\t%s\\t%s\\t%s' "\${3:-RW}" "$data" "/\${2:-d}" "$1"; }
+start() { uid=$1; grant_mounts "$(with_image_owners "$root" "$(line "\${@:2}")")" "$uid" $(later_users); }
+as() { (cd $D; setpriv --reuid="$1" --regid="$1" --clear-groups sh -ec "$2" 2>/dev/null) && echo yes || echo no; }
+modes() { (cd $D; stat -c %u:%a "$@"); }
+put image/etc/passwd $'root:x:0:0\\nwww-data:x:33:33\\nnobody:x:65534:1\\npostgres:x:999:999'
+mkdir -p "$data"`;
+
+const isRoot = process.getuid?.() === 0;
+
+/** The words that a script prints. */
+function run(script: string): string {
+  const cwd = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-binds-")));
+  const env = {
+    PATH: process.env.PATH,
+    AGENT: shipped("machine/rootfs/agent"),
+    FILL: shipped("mesos/launcher/bin/fill-volumes"),
+  };
+  const command = [
+    ...(isRoot ? [] : ["--map-root-user"]),
+    "--mount",
+    "bash",
+    "--norc",
+    "-c",
+    `${STEPS}\n${script}`,
+  ];
+  const { status, stdout, stderr } = spawnSync("unshare", command, { cwd, env, encoding: "utf8" });
+  fs.rmSync(cwd, { recursive: true });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+  return stdout.trim().replace(/\s+/g, " ");
+}
+
+describe("a bind", () => {
+  it("hides the files of the image", () => {
+    expect(run("put image/app/a; fill /app d never; find $D")).toBe("volume-1/data/d");
+  });
+
+  it("may be a single file, also within a tmpfs", () => {
+    const script = `put $D/db old; fill /app/db d/db never; mount_volumes "$root" "$(line /app/db d/db)"
+      CDKTF_MESOS_MOUNTS=$'tmpfs\\t-\\tmode=755\\t/app\\nvolume\\tv1\\t-\\t/app/db' mount_for_task "$root" 0:0
+      echo new >>image/app/db; cat $D/db`;
+    expect(run(script)).toBe("old new");
+  });
+
+  it("is refused if it is missing where the image has a file", () => {
+    expect(run("put image/a.conf; fill /a.conf d never || echo $?; ls $data")).toBe("65");
+  });
+});
+
+describe("a folder that follows the image", () => {
+  it("gets each new image's files, and keeps those of the task", () => {
+    const script = `for name in a gone/b edited db kind; do put image/m/$name 1; done; ln -s a image/m/link
+      touch -d @1 image/m/*; fill /m d follow web:1
+      put $D/edited t; put $D/own t; put $D/db-wal t
+      rm -r image/m/{gone,kind}; for name in a edited own db kind/c; do put image/m/$name 2; done
+      touch -d @1 image/m/*; fill /m d follow web:2; cd $D; grep -R . | LC_ALL=C sort; test ! -e gone`;
+    expect(run(script)).toBe("a:2 db-wal:t db:1 edited:t kind/c:2 link:2 own:t");
+  });
+
+  it("skips what it is told to, and writes behind no link", () => {
+    const script = `for name in index.html server src/a lib/a out/a; do put image/m/$name; done; chmod +x image/m/server
+      mkdir outside $D; ln -s $PWD/outside $D/out; fill /m d follow web:1 . src; ls $D; ls outside`;
+    expect(run(script)).toBe("lib out server");
+  });
+});
+
+// Other users need root.
+(isRoot ? describe : describe.skip)("uploaded files", () => {
+  it("belong to the task's user, with their modes", () => {
+    expect(run("upload a/b key; chmod 600 $D/key; start 472 /app; modes . a/b key")).toBe(
+      "472:755 472:644 472:600",
+    );
+  });
+
+  it("are writable for a user that root becomes, but not for all", () => {
+    const script = `upload a/my.cnf; info=\${info/'""'/'"1234"'}; start 0 /app
+      for user in 33 1234 4321; do as $user "echo >>a/my.cnf; mkdir a/$user"; done; modes a/my.cnf a/33`;
+    expect(run(script)).toBe("yes yes no 0:664 33:755");
+  });
+
+  it("go to the owner of the image's folder", () => {
+    expect(run("upload a; install -d -o 33 image/www; start 0 /www/content; as 33 'chmod 644 a'")).toBe(
+      "yes",
+    );
+  });
+
+  it("are shared by two users, with what each creates", () => {
+    const script = `upload a; start 5 /app; as 5 'mkdir b; touch b/c'; start 6 /app
+      as 6 'echo >>a; echo >>b/c; mkdir e; touch e/f'; as 5 'echo >>e/f; rm -r e'`;
+    expect(run(script)).toBe("yes yes yes");
+  });
+
+  it("keep the modes that strict programs want", () => {
+    const script = `upload key job; chmod 600 $D/key; start 0 /certs/key d/key RO; start 0 /etc/cron.d/job d/job; modes key job`;
+    expect(run(script)).toBe("999:600 0:644");
+  });
+
+  it("leave alone what a task has made private, and what lies behind links", () => {
+    const script = `mkdir $D; start 0 /data; put $D/own; put outside; chgrp 65500 outside; ln -s $PWD/outside $D/link
+      chown 999 $D; chmod 700 $D; start 0 /data; modes . own; start 5 /data; modes . $PWD/outside`;
+    expect(run(script)).toBe("999:700 0:644 999:700 0:644");
+  });
+});
