@@ -1,8 +1,12 @@
 import { tmpdir } from "node:os";
-import { ComposeMount } from "../../lib";
+import { ComposeMount, DefaultsVersion } from "../../lib";
 import { allResources } from "../support/template";
-import { declare, inspect, web } from "./application";
+import { declare, inspect as inspectWith, web } from "./application";
 import type { Files } from "./projects";
+
+/** These tests are about the versions that guess; binds.test.ts has the later ones. */
+const inspect = (yaml: string, files?: Files) =>
+  inspectWith(yaml, files, { defaultsVersion: DefaultsVersion.V9 });
 
 const FILES: Files = {
   ...{ Dockerfile: "FROM scratch", "nginx.conf": "", "src/main.js": "", "init/1.sql": "", "data/local": "" },
@@ -16,15 +20,15 @@ const FILES: Files = {
 
 describe("a mount of a service that is built", () => {
   it.each([
-    ["./nginx.conf:/etc/nginx/nginx.conf", "decided", "./nginx.conf is uploaded, read-only"],
-    ["./init:/docker-entrypoint-initdb.d", "decided", "./init is uploaded, read-only"],
-    ["./conf.d:/srv/conf.d", "decided", "./conf.d is uploaded, read-only"],
+    ["./nginx.conf:/etc/nginx/nginx.conf", "warning", "./nginx.conf is uploaded, read-only"],
+    ["./init:/docker-entrypoint-initdb.d", "warning", "./init is uploaded, read-only"],
+    ["./conf.d:/srv/conf.d", "warning", "./conf.d is uploaded, read-only"],
     ["./src:/app/src:ro", "decided", "./src is uploaded"],
-    ["./src:/app/src", "decided", "./src is left out: it is code"],
-    [".:/app", "decided", ". is left out: it is the code"],
-    ["/app/node_modules", "decided", "/app/node_modules is left out"],
+    ["./src:/app/src", "warning", "./src is left out: it is code"],
+    [".:/app", "warning", ". is left out: it is the code"],
+    ["/app/node_modules", "warning", "/app/node_modules is left out"],
     ["./pg:/var/lib/postgresql/18", "decided", "./pg is data"],
-    ["./empty:/app/state", "decided", "./empty is empty or missing"],
+    ["./empty:/app/state", "warning", "./empty is empty or missing"],
     ["./instance:/app/instance", "warning", "./instance has a database, so it is kept in the volume"],
     ["./data:/data", "warning", "what is in it on this computer is not uploaded"],
     [
@@ -33,7 +37,7 @@ describe("a mount of a service that is built", () => {
       "/srv/photos is on the host, so a folder in the volume takes its place",
     ],
     ["/usr/local/mysql/data:/var/lib/mysql", "warning", "a folder in the volume takes its place"],
-    ["./example.com:/www/example.com", "decided", "./example.com is empty or missing"],
+    ["./example.com:/www/example.com", "warning", "./example.com is empty or missing"],
     ["/var/lib/mysql", "warning", "name the volume"],
     ["/etc/localtime:/etc/localtime:ro", "no effect", "set the variable TZ"],
     ["./missing.conf:/etc/app.conf", "refused", "./missing.conf is missing"],
@@ -120,18 +124,6 @@ describe("data", () => {
 
     expect(findings.refused).toEqual([]);
     expect(services[0]?.data).toMatchObject([{ folder: "folders/data" }]);
-  });
-
-  it.each([
-    ["image: postgres:16", 1],
-    ["image: docker.io/library/mysql, command: --skip-name-resolve", 1],
-    ["image: postgres:16, volumes: [./pg:/var/lib/postgresql/data]", 0],
-    ["image: postgres:16, tmpfs: /var/lib/postgresql/data", 0],
-    ["image: postgres:16, command: sh backup.sh", 0],
-  ])("of a database with %s gets %i warnings that it is lost", (keys, count) => {
-    const { warning } = inspect(`services: { db: { ${keys} } }`).findings;
-
-    expect(warning.filter((line) => line.includes("loses its data"))).toHaveLength(count);
   });
 
   it("has several writers only if the file or the user says so", () => {

@@ -230,7 +230,7 @@ describe("the properties of an application", () => {
     ],
     [
       { services: { web: { mounts: { "/a": "yes" } } as object } },
-      `'services.web.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got "yes"`,
+      `'services.web.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got "yes"`,
     ],
     [{ applicationName: "My App" }, `'applicationName' must be at most 27 lower-case letters`],
     [{ files: [] }, `'files' must name a file, got []`],

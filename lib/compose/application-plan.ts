@@ -6,6 +6,7 @@ import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import { originalProject } from "../mesos/images/image-plan";
+import { otherKeyFiles } from "../mesos/ssh/host-logins";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { DefaultsVersion, validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { validateProtection } from "../mesos/task-properties/protection-checks";
@@ -144,6 +145,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
+  const { ssh } = props.cluster._launcher;
   const isProtected =
     (props.protection ?? defaultProtection({ cluster: props.cluster })) === Protection.ENFORCE;
   const services =
@@ -155,6 +157,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
             applicationName,
             services: options,
             project: folder,
+            keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
             isProtected,
             guesses,
             catalog,
@@ -212,7 +215,7 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
     const got = Token.isUnresolved(wrong) ? "a token" : JSON.stringify(wrong);
     throw new ValidationError(
       scope,
-      `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`,
+      `'${name}.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got ${got}`,
     );
   }
 }

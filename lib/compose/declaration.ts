@@ -17,6 +17,7 @@ import type { ComposeService, Properties } from "./planning/service";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
 import { serviceProps } from "./service-props";
+import { declareUploads } from "./uploads";
 
 /** The constructs of an application. */
 export interface Declaration {
@@ -61,6 +62,9 @@ export function declareApplication(
   const { cluster } = props;
   const volume =
     props.volume ?? (plan.keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
+  if (volume !== undefined)
+    for (const planned of plan.services)
+      attempt(planned.service, () => declareUploads(scope, planned, volume));
   const secretFiles = new SecretFiles(scope, "Secret files");
   const services = plan.services.flatMap((planned) => {
     const { service, isJob } = planned;

@@ -8,6 +8,7 @@ import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication, VOLUME_GIB } from "./declaration";
 import { knownMounts } from "./planning/image-volumes";
+import { NEEDS_CONSENT } from "./planning/kept-binds";
 import type { PlannedService } from "./planning/plan";
 import { findingLines, type Level, pathFrom } from "./reading/findings";
 import { webPortOf } from "./web-port";
@@ -39,8 +40,15 @@ export interface InspectedService {
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];
   /** Names of its secret variables, and paths of its secret files. */
   readonly secrets: readonly string[];
-  /** Its folders in the volume. One is fragile if only the emptiness of its folder on this computer has made it one. */
-  readonly data: readonly { readonly path: string; readonly folder: string; readonly isFragile: boolean }[];
+  /** Its folders and files in the volume. */
+  readonly data: readonly {
+    readonly path: string;
+    readonly folder: string;
+    /** Always false. It stays for programs that read the output of `compose --json`. */
+    readonly isFragile: boolean;
+    /** The size of its upload, if that needs the user's consent. */
+    readonly unconfirmedMiB?: number;
+  }[];
 }
 
 /**
@@ -70,10 +78,13 @@ export function inspectCompose(
   const scope = new Construct(stack, "Application");
   const plan = applicationPlan(scope, props);
   const { volume } = declareApplication(scope, props, plan);
-  const isRefused = plan.findings().some(({ level }) => level === "refused");
+  const findings = plan
+    .findings()
+    .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
+  const isRefused = findings.some(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(
-      plan.findings().filter((one) => one.level === level),
+      findings.filter((one) => one.level === level),
       plan.folder,
     );
   return {
@@ -124,6 +135,11 @@ function inspected(
     ],
     data: [...mounts, ...knownMounts(imageVolumes)]
       .filter(({ kind }) => kind === ComposeMount.VOLUME)
-      .map(({ path, source, isFragile = false }) => ({ path, folder: source, isFragile })),
+      .map(({ path, source, unconfirmedMiB }) => ({
+        path,
+        folder: source,
+        isFragile: false,
+        unconfirmedMiB,
+      })),
   };
 }

@@ -1,4 +1,5 @@
 import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/task-definitions/definition-format";
+import { TRAITS } from "../mesos/task-definitions/volume-info";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { TaskFile } from "../mesos/task-properties/task-file";
 import type { TaskVolume } from "../mesos/task-properties/task-volume";
@@ -77,7 +78,8 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
   } = service.options;
   return mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
-    .map(({ path, source, isReadOnly }) => ({
+    .map(({ path, source, isReadOnly, traits }) => ({
+      ...(traits && { [TRAITS]: traits }),
       volume,
       path,
       subPath: source,

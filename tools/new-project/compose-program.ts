@@ -60,19 +60,13 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
   const { applicationName, volumeGiB, services, web } = inspection;
   const volume = `cluster.addVolume("${applicationName}-data"${isOnAws ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
   const additions = services.flatMap(({ name, data }) => {
-    // These are data only because their folders are empty now, and must stay data.
-    const mounts = data
-      .filter(({ isFragile }) => isFragile)
-      .map(({ path }) => `${JSON.stringify(path)}: ComposeMount.VOLUME`);
-    const properties = [
-      ...(web?.service === name ? [`routes: [{ port: ${web.port} }]`] : []),
-      ...(mounts.length > 0 ? [`mounts: { ${mounts.join(", ")} }`] : []),
-    ];
-    const hint =
-      web?.service === name
-        ? ' // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs'
-        : "";
-    return properties.length === 0 ? [] : `    ${propertyName(name)}: { ${properties.join(", ")} },${hint}`;
+    const key = propertyName(name);
+    const route = web?.service === name ? `routes: [{ port: ${web.port} }]` : undefined;
+    const hint = '// for HTTPS, add host: "www.example.com" to the route, and open router.cidrs';
+    const consent = consentLines(data);
+    if (consent.length === 0) return route === undefined ? [] : `    ${key}: { ${route} }, ${hint}`;
+    const properties = [...(route === undefined ? [] : [`${route}, ${hint}`]), ...consent];
+    return [`    ${key}: {`, ...properties.map((line) => `      ${line}`), "    },"];
   });
   return [
     'new ComposeApplication(stack, "Application", {',
@@ -83,6 +77,20 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
     ...(additions.length === 0 ? [] : ["  services: {", ...additions, "  },"]),
     "});",
   ];
+}
+
+/** Only the user can consent to a large upload, so the choice is a comment, and the synth refuses until it is made. */
+function consentLines(data: Inspection["services"][number]["data"]): string[] {
+  const lines = data.flatMap(({ path, unconfirmedMiB: mib }) =>
+    mib === undefined
+      ? []
+      : [
+          `  // To upload these ${mib} MiB, uncomment the next line. For an empty folder, write VOLUME instead of UPLOAD.`,
+          // These two characters would end the comment.
+          `  // ${JSON.stringify(path).replace(/[\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16)}`)}: ComposeMount.UPLOAD,`,
+        ],
+  );
+  return lines.length === 0 ? [] : ["mounts: {", ...lines, "},"];
 }
 
 /** A service's name as a property in TypeScript. */

@@ -18,6 +18,11 @@ export enum ComposeMount {
   FILES = "files",
   /** Nothing is mounted. */
   NONE = "none",
+  /**
+   * A folder or file in the application's volume, to which deploys upload the files on your computer. It gives your consent for more than
+   * 100 MiB, or for a path outside the application, like `~/photos`. It needs `DefaultsVersion.V10`.
+   */
+  UPLOAD = "upload",
 }
 
 /**
@@ -46,7 +51,7 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * How its mounts are provided, by their paths in the container.
    *
-   * @default - decided by their names and by what is there; `cdktf-mesos compose` prints the result
+   * @default - kept in the volume if a task may write there, or before `V10` decided by their names; `cdktf-mesos compose` prints the result
    */
   readonly mounts?: Record<string, ComposeMount>;
   /**

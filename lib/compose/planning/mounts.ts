@@ -2,65 +2,58 @@
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
 import type { TaskTmpfs } from "../../mesos/task-properties/mount-options";
+import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";
 import type { Mount, Project } from "../reading/model";
 import { parseBytes } from "../reading/shapes";
-import { type Bind, isWithin, judgeBind, judgeShared, type Verdict } from "./bind-mounts";
+import { guessBinds, looksLikePackages } from "../guesses/bind-mounts";
+import { isWithin, type ServiceBind, type Verdict } from "./bind-mounts";
+import { judgeBinds, type Surroundings } from "./bind-verdicts";
+import { BuiltFiles } from "./built-files";
 import { mebibytes } from "./resources";
 import type { ComposeService } from "./service";
 import { own } from "../reading/tree";
 
-/** Where the images of well-known databases keep their data. */
-const DATABASE_FOLDERS: Readonly<Record<string, string>> = {
-  postgres: "/var/lib/postgresql/data, or from version 18 at /var/lib/postgresql",
-  mysql: "/var/lib/mysql",
-  mariadb: "/var/lib/mysql",
-  mongo: "/data/db",
-};
-
 /** A mount that is carried out. */
-export interface PlannedMount {
+export interface PlannedMount extends Pick<Verdict, "traits" | "upload" | "unconfirmedMiB"> {
   readonly kind: ComposeMount;
   /** In the container. */
   readonly path: string;
   /** Of a volume, its folder in the application's volume; of files, their path on this computer. */
   readonly source: string;
   readonly isReadOnly: boolean;
-  /** Whether it would become another kind if its folder on this computer got a content. */
-  readonly isFragile?: boolean;
 }
 
 /** The mounts of an application's services. What one service keeps in the volume, all others find there too. */
 export class ServiceMounts {
-  private readonly verdicts = new Map<Mount, Verdict>();
+  private readonly binds = new Map<Mount, ServiceBind>();
+  private readonly verdicts: Map<ServiceBind, Verdict>;
   private readonly planned = new Map<ComposeService, PlannedMount[]>();
-  /** Paths of this computer that have become folders of the volume, and whether each is the application's own. */
-  private readonly kept = new Map<string, boolean>();
 
   /** @param folder of the first Compose file */
   constructor(
     private readonly services: readonly ComposeService[],
     private readonly project: Project,
     private readonly folder: string,
-    contextOf: (service: ComposeService) => string | undefined,
+    private readonly around: Surroundings,
   ) {
-    const binds: [Mount, Bind, Verdict][] = [];
     for (const service of services) {
       for (const mount of service.keys.volumes ?? []) {
-        const { type, source = "", target, read_only: isReadOnly = false } = mount;
-        if (type !== "bind") continue;
-        const bind = { source, target, isReadOnly, isOwn: this.isOwn(mount), context: contextOf(service) };
-        const verdict = judgeBind(bind);
-        binds.push([mount, bind, verdict]);
-        if ((own(service.options.mounts, target) ?? verdict.kind) === ComposeMount.VOLUME)
-          this.kept.set(source, bind.isOwn);
+        const { type, source, target, read_only: isReadOnly = false } = mount;
+        if (type !== "bind" || source === undefined) continue;
+        this.binds.set(mount, {
+          ...{ service, source, target, isReadOnly },
+          isOwn: this.isOwn(mount),
+          context: around.buildOf(service)?.context,
+          given: service.guesses ? own(service.options.mounts, target) : choiceOf(service, target),
+          name: this.shown(mount, source),
+          folder: this.folderFor(mount, source),
+        });
       }
     }
-    for (const [mount, bind, verdict] of binds) {
-      const kept = this.keptAround(bind);
-      this.verdicts.set(mount, kept === undefined ? verdict : judgeShared(bind, verdict, kept));
-    }
+    const binds = [...this.binds.values()];
+    this.verdicts = services[0]?.guesses ? guessBinds(binds) : judgeBinds(binds, project, around);
   }
 
   /** Its own mounts, and those of `volumes_from`. */
@@ -77,6 +70,7 @@ export class ServiceMounts {
       );
     });
     const mounts = [
+      ...(service.guesses ? [] : this.bridges(service)),
       ...borrowed,
       ...(service.keys.volumes ?? []).flatMap((mount, index) => this.plan(service, mount, index) ?? []),
     ];
@@ -90,43 +84,85 @@ export class ServiceMounts {
     return this.of(service);
   }
 
+  /** In the volume, `..` does not contain `./data`. So a service that mounts the former also gets the latter, at its place. */
+  private bridges(service: ComposeService): PlannedMount[] {
+    const kept = [...this.verdicts].filter(([, { kind }]) => kind === ComposeMount.VOLUME);
+    const targets = (service.keys.volumes ?? []).map(({ target }) => target);
+    return kept
+      .filter(([outer]) => outer.service === service && outer.isOwn)
+      .flatMap(([outer]) =>
+        kept.flatMap(([inner, { kind, upload }]): PlannedMount[] => {
+          if (!inner.isOwn || !isWithin(inner.source, outer.source)) return [];
+          const below = relative(outer.source, inner.source);
+          const path = posix.join(outer.target, below);
+          const isHidden = targets.some((one) => isWithin(path, one) && !isWithin(outer.target, one));
+          if (isHidden || posix.join(outer.folder, below) === inner.folder) return [];
+          const traits = { fill: "never", is_bind: true } as const;
+          return [{ kind, path, source: inner.folder, isReadOnly: outer.isReadOnly, traits, upload }];
+        }),
+      );
+  }
+
   private plan(service: ComposeService, mount: Mount, index: number): PlannedMount | undefined {
-    const { type, source, target: path, read_only: isReadOnly = false } = mount;
-    const { mounts, volumes = [], files } = service.options;
-    const given =
-      volumes.some((one) => one.path === path) || own(files, path) ? ComposeMount.NONE : own(mounts, path);
-    const report = ({ level, text }: Pick<Verdict, "level" | "text">) =>
-      service.report(level, ["volumes", index], text);
-    if (given === ComposeMount.NONE || type === "tmpfs") return undefined;
-    if (type === "volume") {
-      const folder = source ? this.named(source, mount, report) : anonymous(service, path, report);
-      return folder === undefined
-        ? undefined
-        : { kind: ComposeMount.VOLUME, path, source: folder, isReadOnly };
-    }
-    const verdict = this.verdicts.get(mount);
-    if (verdict === undefined || source === undefined) {
+    const { type, target: path, read_only: isReadOnly = false } = mount;
+    const report: Report = ({ level, text, isRisk }) =>
+      isRisk ? service.reportRisk(["volumes", index], text) : service.report(level, ["volumes", index], text);
+    if (choiceOf(service, path) === ComposeMount.NONE || type === "tmpfs") return undefined;
+    if (type === "volume") return this.volume(service, mount, report);
+    const bind = this.binds.get(mount);
+    const verdict = bind && this.verdicts.get(bind);
+    if (bind === undefined || verdict === undefined) {
       report({
         level: "refused",
         text: "must be a volume, a tmpfs, or a bind with a source; use one of them",
       });
       return undefined;
     }
-    const kind = given ?? verdict.kind;
-    if (given === undefined) report({ ...verdict, text: `${this.shown(mount, source)} ${verdict.text}` });
+    const { kind, text, traits, upload, unconfirmedMiB } = verdict;
+    if (text !== "") report({ ...verdict, text: `${bind.name} ${text}` });
     if (kind === ComposeMount.NONE) return undefined;
-    const isFragile = given === undefined && verdict.isFragile;
-    return {
-      kind,
-      path,
-      source: kind === ComposeMount.FILES ? source : this.folderFor(mount, source),
-      isReadOnly,
-      isFragile,
-    };
+    const source = kind === ComposeMount.FILES ? bind.source : bind.folder;
+    return { kind, path, source, isReadOnly, traits, upload, unconfirmedMiB };
   }
 
-  private named(name: string, { volume }: Mount, report: Report): string | undefined {
-    const declared = own(this.project.volumes, name);
+  private volume(service: ComposeService, mount: Mount, report: Report): PlannedMount | undefined {
+    const { source: name, target: path, read_only: isReadOnly = false, volume } = mount;
+    const follows = !name && !service.guesses && !volume?.nocopy && this.liesInCode(service, path);
+    const source = name
+      ? this.named(service, name, mount, report)
+      : anonymous(service, path, follows, report);
+    if (source === undefined) return undefined;
+    const planned = { kind: ComposeMount.VOLUME, path, source, isReadOnly };
+    if (!volume?.nocopy) return follows ? { ...planned, traits: { fill: "follow" } } : planned;
+    if (!service.guesses) return { ...planned, traits: { fill: "never" } };
+    report({ level: "warning", text: `${path} gets the image's files in spite of nocopy`, isRisk: true });
+    return planned;
+  }
+
+  /** Developers put an anonymous volume there so that their mounted code does not hide the image's packages. */
+  private liesInCode(service: ComposeService, path: string): boolean {
+    if (choiceOf(service, path) !== undefined) return false;
+    return (
+      (service.keys.volumes ?? []).some(({ type, target }) => type === "bind" && isWithin(path, target)) ||
+      new BuiltFiles(this.around.buildOf(service)).copiesAround(path)
+    );
+  }
+
+  private named(
+    service: ComposeService,
+    name: string,
+    { volume }: Mount,
+    report: Report,
+  ): string | undefined {
+    let declared = own(this.project.volumes, name);
+    // Docker refuses it. Keeping it is harmless, unless a folder was meant.
+    if (declared === undefined && !service.guesses && statsOf(posix.join(this.folder, name)) === undefined) {
+      report({
+        level: "warning",
+        text: `the file does not declare the volume ${name}, which is kept anyway; add it under volumes: at the top`,
+      });
+      declared = {};
+    }
     if (declared !== undefined && (declared.driver ?? "local") === "local")
       return posix
         .join(
@@ -147,13 +183,6 @@ export class ServiceMounts {
     return isRelative === true || isWithin(source, this.folder);
   }
 
-  /** The nearest kept path that is this one, or contains it. The application's paths are kept apart from the host's. */
-  private keptAround({ source, isOwn }: Bind): string | undefined {
-    for (let path = source; path.startsWith("/") && path !== "/"; path = posix.dirname(path))
-      if (this.kept.get(path) === isOwn) return path;
-    return undefined;
-  }
-
   /** The same on every computer, wherever the project is. */
   private folderFor(mount: Mount, source: string): string {
     if (this.isOwn(mount))
@@ -171,41 +200,32 @@ export class ServiceMounts {
   }
 }
 
-type Report = (verdict: Pick<Verdict, "level" | "text">) => void;
+type Report = (verdict: Pick<Verdict, "level" | "text" | "isRisk">) => void;
 
-/** Developers use such a volume to keep the image's packages from being hidden by their mounted code. */
-function anonymous(service: ComposeService, path: string, report: Report): string | undefined {
-  const isPackages = /\/(?:node_modules|vendor|\.venv|\.next|__pycache__|target|build|dist|bin|obj)$/.test(
-    path,
-  );
-  if (isPackages && own(service.options.mounts, path) === undefined) {
-    report({ level: "decided", text: `${path} is left out: it is for development, and the image has it` });
-    return undefined;
-  }
-  report({
-    level: "warning",
-    text: `${path} is kept under the name of the service; name the volume, or it starts empty after a renaming`,
-  });
-  return posix.join("services", service.name, path);
+/** A mount that the user replaces with a volume or a file is left out. */
+function choiceOf({ options }: ComposeService, path: string): ComposeMount | undefined {
+  const { mounts, volumes = [], files } = options;
+  return volumes.some((one) => one.path === path) || own(files, path) ? ComposeMount.NONE : own(mounts, path);
 }
 
-/** Warns of a database without a volume. Docker would give it one, because its image declares `VOLUME`. */
-export function reportLostData(service: ComposeService, mounts: readonly PlannedMount[]): void {
-  const { keys, options } = service;
-  const name = posix.basename((options.image ?? keys.image ?? "").replace(/@.*/, "")).replace(/:.*/, "");
-  const folder = own(DATABASE_FOLDERS, name);
-  // With another program, the image is only a client.
-  const program = (options.command ?? keys.entrypoint ?? options.args ?? keys.command)?.[0] ?? "-";
-  if (folder === undefined || !/^(?:-|(?:postgres|mysqld|mariadbd|mongod)$)/.test(program)) return;
-  const hasPlace =
-    mounts.some(({ kind }) => kind === ComposeMount.VOLUME) ||
-    [options.volumes, options.tmpfs, tmpfsOf(service)].some((list) => list?.length);
-  if (!hasPlace)
-    service.report(
-      "warning",
-      [],
-      `it has no volume, so it loses its data at each restart; mount one at ${folder}`,
-    );
+function anonymous(
+  service: ComposeService,
+  path: string,
+  follows: boolean,
+  report: Report,
+): string | undefined {
+  if (service.guesses && looksLikePackages(path) && choiceOf(service, path) === undefined) {
+    const text = `${path} is left out because of its name, so what the task writes there is lost`;
+    report({ level: "warning", text, isRisk: true });
+    return undefined;
+  }
+  const kept = `${path} is kept under the name of the service`;
+  report(
+    follows
+      ? { level: "decided", text: `${kept}; a new image replaces the files that the task has not changed` }
+      : { level: "warning", text: `${kept}; name the volume, or it starts empty after a renaming` },
+  );
+  return posix.join("services", service.name, path);
 }
 
 /** Folders in memory, from `tmpfs` and from mounts of that type. */

@@ -1,3 +1,4 @@
+import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
 import { sha256 } from "../../private/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings } from "../reading/findings";
@@ -11,6 +12,7 @@ import { imageConfigurations } from "./image-configurations";
 import { type PlannedImageVolumes, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { ServiceImages } from "./images";
 import { reportLocalUrls } from "./local-urls";
+import { loadSecOf } from "./load-time";
 import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
@@ -40,6 +42,8 @@ export interface PlanOptions {
   readonly services: Readonly<Record<string, ComposeServiceOptions>>;
   /** Folder of the cdktf project. */
   readonly project: string;
+  /** The keys with which a deploy logs in to machines. */
+  readonly keyFiles?: readonly string[];
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
   /** Whether it has a version before `V10`, which guess from names. */
@@ -75,12 +79,12 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const secretsFor = secretsOf(services);
   const images = new ServiceImages(services, options.project);
   const configurations = imageConfigurations(services, images, options.catalog);
-  const mounts = new ServiceMounts(
-    services,
-    project,
-    read.folder,
-    (one) => images.builderOf(one)?.keys.build?.context,
-  );
+  const mounts = new ServiceMounts(services, project, read.folder, {
+    ...options,
+    buildOf: (one) => images.builderOf(one)?.keys.build,
+  });
+  // Any service may wait for a database, also without saying so.
+  const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));
   reportLocalUrls(services);
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
   const planned = services.map((service) => {
@@ -91,6 +95,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
       tmpfs: tmpfsOf(service),
+      ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
       ...rightsOf(service),
@@ -98,7 +103,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
-      ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"))),
+      ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
     const files = grantedFiles(service, secrets, read);
     return {

@@ -39,8 +39,16 @@ function programOf(service: ComposeService, secrets: ServiceSecrets): Properties
   return {};
 }
 
-/** @param isAwaited whether another service waits until this one is healthy */
-export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwaited: boolean): Properties {
+/**
+ * @param isAwaited whether another service waits until this one is healthy
+ * @param loadSec the time that a first start may take to load data
+ */
+export function healthOf(
+  service: ComposeService,
+  secrets: ServiceSecrets,
+  isAwaited: boolean,
+  loadSec = 0,
+): Properties {
   const { keys, options } = service;
   if (options.healthCheck !== undefined || options.routes?.some(({ healthPath }) => healthPath !== undefined))
     return {};
@@ -60,7 +68,7 @@ export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwa
   const timing = {
     intervalSec: Math.min(time("interval"), LONGEST_INTERVAL_SEC),
     timeoutSec: time("timeout"),
-    graceSec: time("start_period"),
+    graceSec: time("start_period") + (options.restartWhenUnhealthy ? loadSec : 0),
     // The task stays healthy for as long as under Compose.
     consecutiveFailures: Math.min(
       Math.ceil(time("retries") * Math.max(1, time("interval") / LONGEST_INTERVAL_SEC)),
@@ -69,7 +77,10 @@ export function healthOf(service: ComposeService, secrets: ServiceSecrets, isAwa
     restartWhenUnhealthy: options.restartWhenUnhealthy ?? false,
   };
   const patience = time("start_period") + time("retries") * time("interval");
-  const startTimeoutSec = Math.min(DEFAULT_START_TIMEOUT_SEC + (patience > 300 ? patience : 0), 86400);
+  const startTimeoutSec = Math.min(
+    DEFAULT_START_TIMEOUT_SEC + loadSec + (patience > 300 ? patience : 0),
+    86400,
+  );
   if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
   if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
     service.report(

@@ -91,7 +91,7 @@ export interface Mount {
   readonly isRelative?: boolean;
   readonly target: string;
   readonly read_only?: boolean;
-  readonly volume?: { readonly subpath?: string };
+  readonly volume?: { readonly subpath?: string; readonly nocopy?: boolean };
   readonly tmpfs?: { readonly size?: number; readonly mode?: number };
 }
 

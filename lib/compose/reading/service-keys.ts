@@ -121,7 +121,8 @@ const longMount = object({
   volume: carried(
     object({
       subpath: carried(text),
-      ...idle("nocopy labels", "an empty volume always gets the image's files"),
+      nocopy: carried(flag),
+      ...idle("labels", "a folder in the volume has no labels"),
     }),
   ),
   tmpfs: carried(object({ size: carried(bytes), mode: carried(mode) })),

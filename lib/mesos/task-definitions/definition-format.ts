@@ -207,7 +207,8 @@ export const IMAGE_VOLUMES_PATH = "/.image-volumes";
 
 /** Variable with the paths that get no such folder, one on each line. */
 export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
-/** Variable with those of its lines whose mounts have `is_bind`. */
+
+/** Variable with the lines of `VOLUMES_VARIABLE` whose mounts have `is_bind`. */
 export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
 
 /** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */

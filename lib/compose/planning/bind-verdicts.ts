@@ -1,0 +1,150 @@
+/** Decides where each bind goes. Only the Compose file decides what is kept, so no computer can hide data that another has deployed. */
+import { join } from "node:path";
+import { TaskFile } from "../../mesos/task-properties/task-file";
+import { listSource } from "../../mesos/volumes/uploads/source-files";
+import type { Project, Service } from "../reading/model";
+import { own } from "../reading/tree";
+import { isWithin, refusal, type ServiceBind, type Verdict } from "./bind-mounts";
+import { shareOfFiles, withheldPaths } from "./bind-sources";
+import { BuiltFiles } from "./built-files";
+import { ComposeMount } from "./compose-service-options";
+import { judgeSystem, needsContent } from "./host-binds";
+import { choiceLine, KeptBinds, overlap } from "./kept-binds";
+import type { ComposeService } from "./service";
+
+/** The facts about an application that its mounts depend on. */
+export interface Surroundings {
+  /** Folder of the cdktf project. */
+  readonly project: string;
+  /** The keys with which a deploy logs in to machines. */
+  readonly keyFiles?: readonly string[];
+  /** The `build` that makes the image of a service. */
+  buildOf(service: ComposeService): Service["build"];
+}
+
+/** The share of the limits of `files` that paths may take. The rest is for texts and secrets. */
+const ROOM = 0.95;
+
+/** The verdicts about all binds of an application. */
+export function judgeBinds(
+  binds: readonly ServiceBind[],
+  project: Project,
+  around: Surroundings,
+): Map<ServiceBind, Verdict> {
+  const verdicts = new Map<ServiceBind, Verdict>();
+  const open = () => binds.filter((bind) => !verdicts.has(bind));
+  const judge = (some: readonly ServiceBind[], rule: (bind: ServiceBind) => Verdict | undefined): void => {
+    for (const bind of some) {
+      const verdict = rule(bind);
+      if (verdict !== undefined) verdicts.set(bind, verdict);
+    }
+  };
+  judge(binds, judgeAlone);
+  const written = open().filter(({ isReadOnly, given }) => !isReadOnly || given !== undefined);
+  judge(open(), (bind) => judgeOfHost(bind, written));
+  const isWithheld = withheldPaths(around.project, around.keyFiles ?? []);
+  const services = [...new Set(open().map(({ service }) => service))];
+  const builds = new Map(services.map((one) => [one, new BuiltFiles(around.buildOf(one))]));
+  for (const [service, built] of builds) {
+    const read = open().filter(
+      (bind) => bind.service === service && bind.isOwn && !written.some((one) => overlap(one, bind)),
+    );
+    const plain = read.filter((bind) => !built.addsTo(bind) && !isWithheld(bind.source));
+    const small = fitting(plain, roomOf(service, binds, project), isWithheld);
+    judge(read, (bind) => {
+      if (small.includes(bind)) return { kind: ComposeMount.FILES, level: "decided", text: "is uploaded" };
+      if (isLent(service, project) || !isInImage(bind, built, isWithheld)) return undefined;
+      return {
+        kind: ComposeMount.NONE,
+        level: "decided",
+        text: "is left out: the Dockerfile copies it there",
+      };
+    });
+  }
+  const kept = new KeptBinds(open(), isWithheld, around.project);
+  judge(open(), (bind) => kept.judge(bind, builds.get(bind.service)));
+  return verdicts;
+}
+
+function judgeAlone(bind: ServiceBind): Verdict | undefined {
+  const { given, isOwn } = bind;
+  if (given === ComposeMount.NONE || given === ComposeMount.FILES)
+    return { kind: given, level: "decided", text: "" };
+  return isOwn || given !== undefined ? undefined : judgeSystem(bind);
+}
+
+function judgeOfHost(bind: ServiceBind, written: readonly ServiceBind[]): Verdict | undefined {
+  if (bind.isOwn || written.some(({ source, given }) => source === bind.source && given !== undefined))
+    return undefined;
+  if (
+    !needsContent(
+      bind,
+      written.filter(({ isOwn }) => !isOwn).map(({ source }) => source),
+    )
+  )
+    return undefined;
+  return refusal(
+    `is on the host, where agents do not have it; copy it beside the Compose file, or upload it from this computer with ${choiceLine(bind, "UPLOAD")}`,
+  );
+}
+
+/** The share of the limits that the other files of a service leave. */
+function roomOf(service: ComposeService, binds: readonly ServiceBind[], project: Project): number {
+  const sources = [
+    ...binds
+      .filter((bind) => bind.service === service && bind.given === ComposeMount.FILES)
+      .map(({ source }) => source),
+    ...(service.keys.configs ?? []).flatMap(({ source }) => own(project.configs, source)?.file ?? []),
+    // The task refuses a value that is no file.
+    ...Object.values(service.options.files ?? {}).flatMap((file) =>
+      file instanceof TaskFile && "source" in file._content ? file._content.source : [],
+    ),
+  ];
+  return sources
+    .map((source) => shareOfFiles(source))
+    .filter(Number.isFinite)
+    .reduce((room, share) => room - share, ROOM);
+}
+
+/** As many as possible, from the smallest on. */
+function fitting(
+  binds: readonly ServiceBind[],
+  room: number,
+  isWithheld: (path: string) => boolean,
+): ServiceBind[] {
+  let taken = 0;
+  return binds
+    .map((bind) => ({ bind, share: shareOfFiles(bind.source, isWithheld) }))
+    .sort((a, b) => a.share - b.share)
+    .filter(({ share }) => (taken += share) <= room)
+    .map(({ bind }) => bind);
+}
+
+/** Whether another service, with another image, gets its mounts. */
+function isLent({ name }: ComposeService, project: Project): boolean {
+  return Object.values(project.services ?? {}).some((one) =>
+    one.volumes_from?.some((entry) => entry.split(":")[0] === name),
+  );
+}
+
+function isInImage(bind: ServiceBind, built: BuiltFiles, isWithheld: (path: string) => boolean): boolean {
+  const {
+    source,
+    target,
+    service: { keys, options },
+  } = bind;
+  const others = [
+    ...(keys.volumes ?? []).map((one) => one.target),
+    ...(keys.tmpfs ?? []).map((one) => one.replace(/\/?(?::.*)?$/, "")),
+  ];
+  const mayBeHidden =
+    others.some((path) => path !== target && isWithin(target, path)) ||
+    [keys.volumes_from, options.volumes, options.tmpfs].some((list) => list?.length);
+  if (mayBeHidden || !built.endsWithCopyOf(bind)) return false;
+  try {
+    const { entries } = listSource(source, (path) => isWithheld(join(source, path)));
+    return entries.every(({ path }) => !built.ignores(join(source, path)));
+  } catch {
+    return false;
+  }
+}

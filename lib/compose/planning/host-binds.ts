@@ -1,0 +1,43 @@
+/** Tells the paths of a host that a folder of the volume can replace from those whose content only that host has. */
+import { homedir } from "node:os";
+import { dirname } from "node:path";
+import { statsOf } from "../../private/file-stats";
+import {
+  type Bind,
+  isWithin,
+  judgeSpecial,
+  looksLikeFile,
+  refusal,
+  SYSTEM,
+  type Verdict,
+} from "./bind-mounts";
+
+/** Applications make folders of their own here, like `/etc/pihole`. */
+const OF_APPLICATIONS = /^\/(?:etc|usr\/(?:share|local\/(?:etc|share)))\/([^/]+)/;
+
+/** The system's own entries in those folders. */
+const OF_SYSTEM =
+  /^(?:passwd|group|g?shadow|sudoers.*|hosts|hostname|machine-id|os-release|[fm]s?tab|ssl|pki|ca-certificates|ssh|systemd|docker|cni|kubernetes|fonts|X11)$/;
+
+/** The verdict about a path of the host's system, and none about other paths. */
+export function judgeSystem(bind: Bind): Verdict | undefined {
+  const [, name] = OF_APPLICATIONS.exec(bind.source) ?? [];
+  const isOfSystem = name === undefined ? SYSTEM.test(bind.source) : OF_SYSTEM.test(name);
+  const text =
+    "belongs to the host, of which a task gets nothing; use a named volume, or a path beside the Compose file";
+  return judgeSpecial(bind) ?? (isOfSystem ? refusal(text) : undefined);
+}
+
+/**
+ * Whether a path of the host would be useless if it started empty: a file, or a folder that the application only reads.
+ *
+ * @param written the host's paths that the application keeps. Beside one of them, an empty folder is a part of its layout.
+ */
+export function needsContent(bind: Bind, written: readonly string[]): boolean {
+  const { source, isReadOnly } = bind;
+  if (written.some((path) => path !== source && isWithin(source, path))) return false;
+  if (statsOf(source)?.isFile() ?? looksLikeFile(bind)) return true;
+  const parent = dirname(source);
+  const isCommon = parent === homedir() || dirname(parent) === "/";
+  return isReadOnly && !written.some((path) => isWithin(path, isCommon ? source : parent));
+}
