@@ -128,11 +128,11 @@ export function uploadToLaunchers(
 
 /** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
 export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
-  const members = Object.entries(secrets).flatMap(([name, { _value, _isBase64 }]) =>
-    _value === undefined
-      ? []
-      : `${definitionText(name)}:"${Fn.sensitive(_isBase64 ? _value : Fn.base64encode(_value))}"`,
-  );
+  const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
+    // An application may have thousands of files, and each call of `Fn` records a stack trace.
+    if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;
+    return _value === undefined ? [] : `"${name}":"${Fn.sensitive(Fn.base64encode(_value))}"`;
+  });
   return members.length === 0 ? undefined : `{${members.join(",")}}`;
 }
 

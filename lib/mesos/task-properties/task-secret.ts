@@ -1,4 +1,3 @@
-import { Fn } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateSecret } from "../../private/secret-check";
@@ -63,12 +62,12 @@ export class TaskSecret {
   /**
    * The bytes of a file, which Terraform reads when it uploads them.
    *
-   * @param path from the stack's folder, in which Terraform runs
+   * @param path from the stack's folder, in which Terraform runs; only letters, digits and `_./-`
    * @param literal its text, if that is written in a Compose file
    * @internal
    */
   public static _fromFile(path: string, literal?: string): TaskSecret {
-    return new TaskSecret(Fn.filebase64(path), undefined, true, literal);
+    return new TaskSecret(undefined, undefined, path, literal);
   }
 
   private constructor(
@@ -85,11 +84,11 @@ export class TaskSecret {
      */
     public readonly _stored?: StoredSecret,
     /**
-     * Whether `_value` is in base64 already.
+     * The file whose bytes Terraform uploads to the masters.
      *
      * @internal
      */
-    public readonly _isBase64?: boolean,
+    public readonly _file?: string,
     /**
      * Its text, if that is written in a Compose file. The synth looks for the host names of tasks in it.
      *
@@ -111,7 +110,7 @@ export function validateSecrets(
 ): void {
   for (const [name, secret] of Object.entries(secrets)) {
     // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
-    if (!(secret._isBase64 ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
+    if (!(secret._file ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
       throw new ValidationError(
         scope,
         `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,
@@ -125,8 +124,8 @@ export function validateSecrets(
 export function validateTaskSecret(
   scope: Construct,
   property: string,
-  { _value, _stored }: TaskSecret,
+  { _value, _stored, _file }: TaskSecret,
 ): void {
   if (_stored !== undefined) validateStoredSecret(scope, property, _stored);
-  else validateSecret(scope, property, _value ?? "");
+  else if (_file === undefined) validateSecret(scope, property, _value ?? "");
 }
