@@ -6,6 +6,7 @@ import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 import { boxImage } from "./containers/box-image";
 import { describeContainers } from "./containers/describe-containers";
+import { describeUploads } from "./containers/describe-uploads";
 import { describePlans } from "./describe-plans";
 
 const NOTHING_LEFT = "nothing is left: no process, no listener, no mount, no namespace, no file";
@@ -134,6 +135,7 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
 
   describePlans(() => kept, edit);
   describeContainers(() => kept, edit);
+  describeUploads(() => kept, edit);
 
   it("destroys everything, and leaves nothing", async () => {
     const { code, output } = await kept.end();

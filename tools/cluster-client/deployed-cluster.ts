@@ -10,7 +10,7 @@ import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
 import type { Bastion } from "./ssh/bastion";
 import { frontsOf } from "./urls";
-import { type DeployedVolume, volumesIn } from "./volumes/deployed-volumes";
+import { type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-volumes";
 
 /** A deployed cluster: addresses of its machines, and how to log in to them. */
 export interface DeployedCluster {
@@ -87,6 +87,7 @@ export function clusterOf(
     .filter((volume) => name === undefined || volume.cluster === name)
     .map((volume) => ({
       ...volume,
+      ...uploadsIn(outputs, volume, folder),
       host: hostOf(agents.find((one) => one.name === volume.agent) ?? { host: volume.host }),
     }));
   const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);

@@ -21,6 +21,8 @@ names the stacks that have left the program, but are still deployed. Each of sta
   routes         items with add, change or remove, named by their service
   access         items with change: services and jobs with another protection, or other links, networks or clusterAccess
   images         items with build or check
+  uploads        items with upload or check: folders and files of this computer that go into volumes
+  conflicts      texts that name the changed files that are not uploaded, and how to settle that
   data           items with delete, may-lose, keep or move
   cost           { before, after, difference, unknown } in US dollars a month, or null if nothing changes on AWS;
                  unknown lists the parts without a known price

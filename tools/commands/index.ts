@@ -23,6 +23,7 @@ export const CLUSTER_COMMANDS: readonly string[] = [
   "backup",
   "restore",
   "move-data",
+  "upload",
   "ssh",
   "open",
   "console",

@@ -5,7 +5,7 @@ import { withConstructPaths } from "../terraform/deploy-log";
 import { startProgress } from "./progress";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "./stack-runner";
-import { askMasters, summarize, summaryLines } from "./summary";
+import { askAgents, askMasters, summarize, summaryLines } from "./summary";
 
 /** Options of commands that change something. */
 export interface ApplyOptions extends SessionOptions {
@@ -15,7 +15,9 @@ export interface ApplyOptions extends SessionOptions {
 /** Prints a plan in our terms, after Terraform's own if the user has asked for that. */
 export async function showPlan(planned: PlannedStack, { verbose }: SessionOptions): Promise<void> {
   if (verbose) planned.lines.map(withConstructPaths(planned.template)).forEach(print);
-  summaryLines(planned.name, summarize(planned, await askMasters(planned))).forEach(print);
+  summaryLines(planned.name, summarize(planned, await askMasters(planned), await askAgents(planned))).forEach(
+    print,
+  );
 }
 
 /** @throws Error unless the user answers yes */

@@ -5,7 +5,7 @@ import { showPlan } from "./apply";
 import { moveStates } from "./move-states";
 import { inSession, type SessionOptions } from "./session";
 import type { PlannedStack } from "./stack-runner";
-import { askMasters, summarize } from "./summary";
+import { askAgents, askMasters, summarize } from "./summary";
 import { UnfinishedMoves } from "./unfinished-moves";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
@@ -43,7 +43,9 @@ export async function diff(
         isPlanned: planned !== undefined,
         after,
         ...(movesState && { movesState }),
-        ...(planned && options.json && summarize(planned, await askMasters(planned))),
+        ...(planned &&
+          options.json &&
+          summarize(planned, await askMasters(planned), await askAgents(planned))),
       });
       if (options.json) continue;
       if (movesState) print(`${stack.name}: ${UNMOVED}`);

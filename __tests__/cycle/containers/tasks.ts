@@ -1,5 +1,7 @@
+import { resolve } from "node:path";
 import { TerraformStack } from "cdktf";
-import { HealthCheck, type HostCluster, MesosTask, TaskFile, type TaskSecret } from "../../../lib";
+import { HealthCheck, type HostCluster, MesosJob, MesosTask, TaskFile, type TaskSecret } from "../../../lib";
+import { VolumeUpload } from "../../../lib/mesos/volumes/uploads/volume-upload";
 
 /** Name of the image that `boxImage` makes. */
 export const BOX = "registry.example/test/box:1";
@@ -43,5 +45,26 @@ export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
   new MesosTask(stack, "Unknown", {
     ...{ ...common, ...settings, taskName: "unknown", image: "unknown:1", aliases: ["cache"] },
     ...{ user: "www-data:www-data", environment: { PATH: "/opt/bin" } },
+  });
+}
+
+/** Adds the service `site`, and the job `prepare` before it. Both run scripts from the project's folder `site`. */
+export function addSite(cluster: HostCluster): void {
+  const stack = TerraformStack.of(cluster);
+  const place = { volume: cluster.addVolume("site"), subPath: "folders/site" };
+  new VolumeUpload(stack, "SiteFiles", {
+    ...place,
+    source: resolve("site"),
+    name: "./site",
+    isWritable: true,
+  });
+  const common = { cluster, image: BOX, user: "root", volumes: [{ ...place, path: "/site" }] };
+  new MesosJob(stack, "Prepare", { ...common, jobName: "prepare", command: ["sh", "/site/prepare"] });
+  new MesosTask(stack, "Site", {
+    ...common,
+    taskName: "site",
+    command: ["sh", "/site/start"],
+    startAfterJobs: ["prepare"],
+    startTimeoutSec: 60,
   });
 }

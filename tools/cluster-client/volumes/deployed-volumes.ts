@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import type { Plan } from "../../terraform/plan";
 
 /** A volume as the output of its stack lists it. */
@@ -27,6 +28,8 @@ export interface DeployedVolume extends VolumeOutput {
   readonly folder: string;
   /** Its resource in Mesos. */
   readonly resource: string;
+  /** The folders in the synthesized stack with the uploads of the last deploy; absent if it has none. */
+  readonly uploads?: readonly string[];
 }
 
 /** The part of a deployed cluster that lists its volumes. */
@@ -45,6 +48,18 @@ export function volumesIn(outputs: object, agents: readonly string[]): DeployedV
   return clusters
     .filter((volumes) => clusters.length === 1 || volumes.some(({ host }) => agents.includes(host)))
     .flat();
+}
+
+/** The `uploads` of a volume, from the outputs of `lib/mesos/volumes/uploads/volume-upload.ts`. */
+export function uploadsIn(
+  outputs: object,
+  { folder }: DeployedVolume,
+  stackFolder: string,
+): Pick<DeployedVolume, "uploads"> {
+  const uploads = Object.entries(outputs)
+    .filter(([key, { value }]) => key.startsWith("mesos_upload_") && value?.folder === folder)
+    .map(([, { value }]) => resolve(stackFolder, value.asset));
+  return uploads.length === 0 ? {} : { uploads };
 }
 
 function volumesOf(cluster: string, output: Readonly<Record<string, VolumeOutput>>): DeployedVolume[] {

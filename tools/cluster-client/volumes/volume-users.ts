@@ -5,6 +5,7 @@ import { launcherScript } from "../launcher-directory";
 import { declaredReplicas } from "../replicas";
 import { onLaunchers } from "../service-control";
 import type { DeployedVolume } from "./deployed-volumes";
+import { repeatUploads } from "./uploads";
 import { volumeData } from "./volume-data";
 
 /** The deployed services that use one of these volumes. */
@@ -43,12 +44,13 @@ export async function stopUsers(
   for (const { host, resource } of volumes) await volumeData(cluster, host, "await-end", resource);
 }
 
-/** Starts them again, without waiting for them. A master that was just replaced does not have them yet. */
+/** Starts them again with the files of the last deploy, without waiting for them. A master that was just replaced does not have them yet. */
 export async function startUsers(
   cluster: DeployedCluster,
   services: readonly string[],
   volumes: readonly DeployedVolume[],
 ): Promise<void> {
+  for (const volume of volumes) await repeatUploads(cluster, volume);
   for (const service of [...services, ...(await jobsOf(cluster, volumes))]) {
     progress(`starting ${service}`);
     const resume = launcherScript("resume-service", service);

@@ -125,6 +125,6 @@ function commandsFor({ kind, name }: Role, lines: readonly string[]): string[] {
   if (kind === "service" || kind === "job")
     return hasRun ? [`logs ${word}${since}`, `events ${word}`, "status"] : [];
   // ssh knows the agents of a group only by their number in the whole cluster
-  if (kind === "image" || /^agent-\w+-\d+$/.test(name)) return [];
+  if (kind === "image" || kind === "upload" || /^agent-\w+-\d+$/.test(name)) return [];
   return [`ssh ${kind === "cluster" ? "master-1" : word} sudo /opt/cdktf-mesos/bin/node-status`];
 }

@@ -9,7 +9,7 @@ import type { Session } from "../session";
 import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } from "./urls";
 
 /** Outputs that the library and cdktf add for programs. */
-const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|cross-stack-output-)/;
+const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|mesos_upload_|cross-stack-output-)/;
 
 /** Outputs of the library's app, which the commands read. */
 const OF_APP = ["cluster", "master_addresses", "agent_addresses", "ssh", "exports", "shop_urls"];

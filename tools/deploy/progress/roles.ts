@@ -5,7 +5,7 @@ import { constructPaths } from "../../terraform/deploy-log";
 import { CLUSTER_TAG, tagOf, type Values } from "../../terraform/plan";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */
-export const KINDS = ["master", "agent", "cluster", "image", "service", "job"] as const;
+export const KINDS = ["master", "agent", "cluster", "image", "upload", "service", "job"] as const;
 
 /** The part that a resource has in a deploy. */
 export interface Role extends Steps {
@@ -117,10 +117,12 @@ export class Roles {
   }
 }
 
-function scriptRole({ provisioner }: Block): Role | undefined {
+function scriptRole({ provisioner, triggers }: Block): Role | undefined {
   const commands = blocksOf(provisioner).flatMap((one) =>
     blocksOf(one["local-exec"]).map(({ command }) => String(command)),
   );
+  if (commands.some((command) => /\/bin\/upload-files"? upload /.test(command)))
+    return { kind: "upload", name: String((triggers as Block).upload), create: "uploading" };
   for (const [pattern, kind, create] of SCRIPTS) {
     const name = pattern.exec(commands.join("\n"))?.[1];
     if (name !== undefined) return { kind, name, create };

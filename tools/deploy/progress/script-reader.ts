@@ -20,6 +20,7 @@ const ROUTINE =
 const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
   [/^\S+: (uploading layer \d+, .*)$/, "$1"],
+  [/^.+: (uploading, \S+ \w+ of \S+ \w+)$/, "$1"],
   [/^leave-routes: the routers stop using .*$/, "waiting until it gets no more requests"],
   [/^wait-run: \S+ is TASK_STAGING$/, "pulling the image"],
   [/^wait-run: \S+ is TASK_(?:STARTING|RUNNING|FINISHED\b.*)$/, "running the job"],

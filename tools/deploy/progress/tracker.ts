@@ -55,6 +55,7 @@ const RESULTS = {
   agent: "ready",
   cluster: "ready",
   image: "ready",
+  upload: "uploaded",
   service: "running",
   job: "done",
 };

@@ -13,20 +13,24 @@ import { routeItems } from "./routes";
 import { serviceChanges } from "./services";
 import type { Summary } from "./summary";
 import { tasksOf } from "./tasks";
+import { type AskedUpload, uploadSummary } from "./uploads";
 import { volumesOf } from "./volumes";
 
 export { askMasters } from "./masters";
 export type { Summary } from "./summary";
 export { summaryLines } from "./text";
+export { askAgents } from "./uploads";
 
 /**
  * Finds out what a plan means for a cluster.
  *
  * @param answers from `askMasters`; without them, it knows only the state
+ * @param asked from `askAgents`
  */
 export function summarize(
   { plan = {}, template, folder }: PlannedStack,
   answers: Answers = new Map(),
+  asked: readonly AskedUpload[] = [],
 ): Summary {
   const all = changesOf(plan, template);
   // The old object of an interrupted replacement is no longer a machine or a volume of its cluster.
@@ -36,6 +40,7 @@ export function summarize(
   const volumes = volumesOf(changes, machines);
   const tasks = tasksOf(changes, clusters, answers);
   const services = serviceChanges(tasks, { changes, volumes, clusters });
+  const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
   const items = {
     machines: machines.flatMap(({ name, cluster, action, detail, addresses }) =>
       action ? { name, cluster, action, detail, addresses } : [],
@@ -45,19 +50,23 @@ export function summarize(
     routes: routeItems(tasks, clusters),
     access: accessItems(changes, tasks),
     images: imageItems(changes),
+    uploads,
     data: [...storedData(changes, volumes), ...containerData(services, machines)],
   };
   const listed = new Set(Object.values(items).flatMap((list) => list.flatMap(({ addresses }) => addresses)));
   return {
     ...items,
+    conflicts,
     cost: costOf(all, plan, template, () => loadPlannedCosts(folder)),
     others: all.flatMap(({ address, type, name, action, planned: { deposed } }) => {
       if (action === undefined || (listed.has(address) && deposed === undefined)) return [];
       return { address, type, name: deposed === undefined ? name : `${name} (old object)`, action };
     }),
     outputsChange: Object.values(plan.output_changes ?? {}).some(({ actions }) => actions[0] !== "no-op"),
-    warnings: [...majorityWarnings(machines), ...movedMountWarnings(tasks)],
-    notes: [...answers].flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : [])),
+    warnings: [...[...majorityWarnings(machines), ...warnings], ...movedMountWarnings(tasks)],
+    notes: [...answers]
+      .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
+      .concat(notes),
   };
 }
 

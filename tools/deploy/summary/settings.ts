@@ -211,6 +211,8 @@ function labelEntries(key: string, value: string): Entry[] {
         [SECRET_VALUES, "hidden", hash],
       ];
     }
+    case "uploads":
+      return [["uploaded files", "hidden", value]];
     case "concurrent":
       return [member("allowConcurrentWriters")];
     case "names":

@@ -8,6 +8,10 @@ export interface Summary {
   /** Services and jobs whose protection, links, networks or `clusterAccess` change. */
   readonly access: readonly Item<"change">[];
   readonly images: readonly Item<"build" | "check">[];
+  /** Folders and files of this computer that go into volumes. */
+  readonly uploads: readonly Item<"upload" | "check">[];
+  /** Lines that name the changes that are not uploaded, and how to settle them. */
+  readonly conflicts: readonly string[];
   readonly data: readonly Item<DataAction>[];
   /** Null if no resource of AWS changes. */
   readonly cost: Cost | null;

@@ -32,6 +32,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     Routes: routes,
     Access: access,
     Images: images,
+    Files: summary.uploads,
     Data: data,
   });
   const clusters = new Set(sections.flatMap(([, items]) => items.flatMap(({ cluster }) => cluster ?? [])));
@@ -42,11 +43,19 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     ...textTable(["Machines", "", "", ""], rows).slice(1),
     ...titled("Other", otherLines(others, outputsChange)),
     ...titled("Cost", cost === null ? [] : costLines(cost)),
+  ];
+  const remarks = [
+    ...titled(
+      "Conflict",
+      summary.conflicts.map((line) => line.replace(/^conflict: /, "")),
+    ),
     ...titled("Note", summary.notes),
     ...titled("WARNING", warnings),
   ];
-  const all =
-    lines.length === 0 ? [`${stack}: no changes`] : [`${stack}:`, ...lines.map((line) => `  ${line}`)];
+  const all = [
+    lines.length === 0 ? `${stack}: no changes` : `${stack}:`,
+    ...[...lines, ...remarks].map((line) => `  ${line}`),
+  ];
   return all.map((line) => line.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "?"));
 }
 

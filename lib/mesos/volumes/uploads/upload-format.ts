@@ -29,6 +29,8 @@ export interface UploadManifest {
   /** Path of the source in the volume. */
   readonly root: string;
   readonly version: string;
+  /** Like `12 files (5.4 MB)`, for a plan that cannot ask the agent. */
+  readonly total: string;
   readonly isWritable: boolean;
   readonly entries: readonly UploadEntry[];
   /** Paths that are excluded or unreadable, or belong to another upload. Nothing in them is touched. */

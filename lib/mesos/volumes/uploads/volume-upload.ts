@@ -9,6 +9,7 @@ import {
   type ITerraformDependable,
   Lazy,
   type LocalExecProvisioner,
+  TerraformOutput,
   TerraformStack,
 } from "cdktf";
 import { Construct } from "constructs";
@@ -24,7 +25,7 @@ import { VolumeHost } from "../volume-host";
 import { cachedDigests } from "./digest-cache";
 import { listSource } from "./source-files";
 import { uploadEntries, versionOf } from "./upload-entries";
-import { liesIn, type UploadEntry, type UploadManifest } from "./upload-format";
+import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "./upload-format";
 
 /** Properties for `VolumeUpload`. */
 export interface VolumeUploadProps {
@@ -54,6 +55,9 @@ export interface UploadUser {
   /** The cluster's `repair`. */
   readonly repair: string;
 }
+
+/** Beginning of the output of an upload, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
+const OUTPUT = "mesos_upload_";
 
 const DECLARED = new WeakMap<IVolume, VolumeUpload[]>();
 
@@ -112,10 +116,7 @@ export class VolumeUpload extends Construct {
       dependsOn: [this.agent.offered],
       provisioners: [this.run("upload")],
     });
-    this.settled = new NullResource(this, "Settled", {
-      triggers: { uploaded: this.uploaded.id, settled: this.path },
-      provisioners: [this.run("settle")],
-    });
+    this.settled = this.createSettled();
     DECLARED.set(volume, [...VolumeUpload.into(volume), this]);
     Aspects.of(this).add({ visit: (node) => node === this && this.write() });
   }
@@ -140,6 +141,18 @@ export class VolumeUpload extends Construct {
     this.users.push(user);
     uploaded.dependsOn = [...(uploaded.dependsOn ?? []), ...user.builds.map(dependable)];
     settled.dependsOn = [...(settled.dependsOn ?? []), dependable(user.updated)];
+  }
+
+  private createSettled(): NullResource {
+    const settled = new NullResource(this, "Settled", {
+      triggers: { uploaded: this.uploaded.id, settled: this.path },
+      provisioners: [this.run("settle")],
+    });
+    new TerraformOutput(this, "Output", {
+      description: "Deployed version of an upload, for the command cdktf-mesos",
+      value: { folder: this.manifest.folder, asset: settled.getStringAttribute("triggers.settled") },
+    }).overrideLogicalId(`${OUTPUT}${sha256(this.node.path).slice(0, 8)}`);
+    return settled;
   }
 
   private run(verb: string): LocalExecProvisioner {
@@ -207,7 +220,9 @@ function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadMani
       `${sha256(`${scope.node.path} ${source}`).slice(0, 16)}.json`,
     );
     const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache));
-    return { ...upload, ...listed, version: versionOf(listed.entries, upload.folder) };
+    const { length } = listed.entries.filter(({ content }) => content !== "folder");
+    const total = `${length} ${length === 1 ? "file" : "files"} (${sizeText(files.bytes)})`;
+    return { ...upload, ...listed, total, version: versionOf(listed.entries, upload.folder) };
   } catch (error) {
     throw new ValidationError(
       scope,
