@@ -10,7 +10,7 @@ const REASONS: Readonly<Record<Reason, string>> = {
   "no-folder": "is in a folder that a task has deleted or replaced",
   missing: "is missing here, but may be data that this computer never had",
   database: "belongs to a database, which a deploy never changes",
-  related: "may belong to the same database as another conflict",
+  related: "may belong to a database, as a task has written similar files there",
 };
 
 /** Number of conflicts that are named for each reason. */

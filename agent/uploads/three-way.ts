@@ -1,5 +1,6 @@
 /** Decides what an upload changes, from the files of this computer, the record of earlier uploads, and the files on the agent. */
 import { createHash } from "crypto";
+import { extname } from "path";
 import { mainFileOf, marksDatabase } from "../../lib/mesos/volumes/uploads/databases";
 import {
   type Content,
@@ -80,6 +81,7 @@ class Comparison implements Merge {
   private readonly databases = new Map<string, UploadEntry[]>();
   /** The databases on the agent, by the folder in which they were recognized. */
   private readonly live = new Map<string, ReadonlySet<string>>();
+  private readonly foreign = new Map<string, ReadonlySet<string>>();
 
   /** @param suspect folders in which opaque files stay as they are */
   constructor(
@@ -132,19 +134,14 @@ class Comparison implements Merge {
       if (content !== "folder") this.conflicts.set(path, "missing");
       return;
     }
-    // From now on it is the task's, if it stays.
-    if (!isReplaced) this.record.delete(path);
-    if (there === undefined) return;
-    if (this.isInDatabase(path)) return;
-    if (there !== plain(content) && !wins) this.conflicts.set(path, "removed");
-    else if (this.isSuspect(old) && !wins) this.conflicts.set(path, "related");
-    else if (
-      there !== "folder" ||
-      (this.isEmpty(path) && (isReplaced || !this.local.mounted.includes(path)))
-    ) {
-      this.add(path, undefined);
-      this.record.delete(path);
+    if (there !== undefined && !this.isInDatabase(path)) {
+      if (!wins && there !== plain(content)) return this.refuse(path, "removed");
+      if (!wins && this.isSuspect(old)) return this.refuse(path, "related");
+      const isNeeded = !isReplaced && this.local.mounted.includes(path);
+      if (there !== "folder" || (this.isEmpty(path) && !isNeeded)) this.add(path, undefined);
     }
+    // A folder that stays is the task's from now on.
+    if (!isReplaced || this.planned.has(path)) this.record.delete(path);
   }
 
   /** Whether this computer may never have had an entry, as a fresh clone lacks all that git ignores. */
@@ -193,7 +190,7 @@ class Comparison implements Merge {
     return this.look(path) === "folder" ? this.isEmpty(path) : this.look(path) === EMPTY_FILE;
   }
 
-  /** A database is uploaded once, as a whole, and only where there is nothing. A task may have it open without having changed it yet. */
+  /** A database is uploaded once, as a whole, into a folder where tasks have created nothing. One may be open, though unchanged. */
   private putDatabase(path: string, parts: readonly UploadEntry[]): void {
     const hash = createHash("sha256");
     for (const part of parts) hash.update(`${part.path}\0${part.content}\0`);
@@ -205,7 +202,10 @@ class Comparison implements Merge {
     const isFree = there === undefined || (isFolder && there === "folder" && this.isEmpty(path));
     // To overwrite one, its folder is not enough: you must name it.
     const isNamed = this.local.overwrite?.includes(path) === true;
-    const mayGo = isNamed ? isFree || (!isFolder && there !== "folder") : isFree && old === "folder";
+    const isAlone = path === this.local.root || this.foreignTypes(parentOf(path)).size === 0;
+    const mayGo = isNamed
+      ? isFree || (!isFolder && there !== "folder")
+      : isFree && old === "folder" && isAlone;
     if (!mayGo || !this.hasFolder(path) || this.isInDatabase(path)) return this.refuse(path, "database");
     for (const part of parts) if (this.look(part.path) !== "folder") this.add(part.path, part);
     this.record.set(path, { path, content });
@@ -258,7 +258,26 @@ class Comparison implements Merge {
   }
 
   private isSuspect({ path, isOpaque }: UploadEntry): boolean {
-    return isOpaque === true && lineage(path).some((one) => this.suspect.has(one));
+    if (isOpaque !== true || path === this.local.root) return false;
+    // A task has created files of this type there, which may be the segments of a log.
+    if (!this.uploaded.has(path) && this.foreignTypes(parentOf(path)).has(extname(path))) return true;
+    return lineage(path).some((one) => this.suspect.has(one));
+  }
+
+  /** The extensions of the names in a folder on the agent that are not from an upload. */
+  private foreignTypes(folder: string): ReadonlySet<string> {
+    const isKnown = (path: string) =>
+      this.uploaded.has(path) || !this.isOwn(path) || (this.look(path) === "folder" && this.isEmpty(path));
+    const types =
+      this.foreign.get(folder) ??
+      new Set(
+        this.remote
+          .names(folder)
+          .filter((name) => !isKnown(`${folder}/${name}`))
+          .map(extname),
+      );
+    this.foreign.set(folder, types);
+    return types;
   }
 
   private wins(path: string): boolean {

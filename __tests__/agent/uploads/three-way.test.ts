@@ -88,6 +88,8 @@ describe("the three-way rule", () => {
     ["adds no database to one without a record", {}, POSTGRES, { ...POSTGRES, "pg/wal/2": "1" }, POSTGRES, { "app/pg": "database" }],
     ["adds no stray file to it either", {}, POSTGRES, { "pg/wal/2": "1" }, POSTGRES, { "app/pg/wal/2": "database" }],
     ["adds no journal to SQLite", { "x.sqlite": "1" }, {}, { "x.sqlite": "1", "x.sqlite-wal": "1", a: "1" }, { "x.sqlite": "1", a: "1" }, { "app/x.sqlite": "database" }],
+    ["adds no database beside another", {}, { "a.sqlite": "t" }, { "b.sqlite": "1" }, { "a.sqlite": "t" }, { "app/b.sqlite": "database" }],
+    ["adds no segment beside those of a task", {}, { "1.bin": "t" }, { "2.bin": "1", a: "1" }, { "1.bin": "t", a: "1" }, { "app/2.bin": "related" }],
     ["does not mix an unknown database", { "d/head.bin": "1" }, { "d/head.bin": "t" }, { "d/head.bin": "2", "d/2.bin": "1", "d/conf": "1" },
       { "d/head.bin": "t", "d/conf": "1" }, { "app/d/head.bin": "changed", "app/d/2.bin": "related" }],
   ])("%s", (...[, first, task, second, result, conflicts, options]) => {

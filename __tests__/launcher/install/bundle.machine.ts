@@ -10,7 +10,7 @@ import { Sandbox } from "../../rootfs/sandbox";
 
 const REPOSITORY = join(__dirname, "../../..");
 const FORMAT = "lib/mesos/task-definitions/definition-format.ts";
-const SHARED = ["lib/mesos/task-definitions", "lib/mesos/node/ports.ts"];
+const SHARED = ["lib/mesos/task-definitions", "lib/mesos/volumes/uploads", "lib/mesos/node/ports.ts"];
 
 describe("the launcher's bundle", () => {
   let clone: Sandbox;
@@ -65,5 +65,6 @@ describe("the launcher's bundle", () => {
       readFileSync(join(launcherFolder(), "launcher.js"), "utf8"),
     );
     expect(clone.read("stage/lib/machine/bundles/agent.js")).toBe(programText("agent"));
+    expect(clone.read("stage/lib/machine/upload-bundle/upload.js")).toContain("manifest.json");
   });
 });
