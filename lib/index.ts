@@ -44,7 +44,7 @@ export { FolderImageOptions, TaskImage } from "./mesos/images/task-image";
 export { ImageStore } from "./mesos/images/image-store";
 export { TaskLink, TaskLinkOptions } from "./mesos/task-properties/task-link";
 export { RouteCertificate } from "./mesos/task-properties/route-certificate";
-export { TaskRoute } from "./mesos/task-properties/task-route";
+export { PathMatch, RouteRedirect, TaskRoute } from "./mesos/task-properties/task-route";
 export { TaskSecret } from "./mesos/task-properties/task-secret";
 export { TaskVolume } from "./mesos/task-properties/task-volume";
 export { UpdateStrategy } from "./mesos/task-properties/update-strategy";

@@ -1075,6 +1075,39 @@ export const TEXTS: Places<string> = {
     put: (stack, redirectTo) => route(stack, { redirectTo }),
     named: "routes.redirectTo",
   },
+  "TaskRoute.requestHeaders": {
+    like: ["a value"],
+    put: (stack, value) => route(stack, { requestHeaders: { "X-Name": value } }),
+    named: "routes.requestHeaders",
+    secret: true,
+  },
+  "TaskRoute.responseHeaders": {
+    like: ["a value"],
+    put: (stack, value) => route(stack, { responseHeaders: { "X-Name": value } }),
+    named: "routes.responseHeaders",
+    secret: true,
+  },
+  "TaskRoute.htpasswd": {
+    like: [],
+    put: (stack, htpasswd) => route(stack, { htpasswd }),
+    named: "routes.htpasswd",
+    secret: true,
+  },
+  "TaskRoute.taskPath": {
+    like: ["/there/is-one"],
+    put: (stack, taskPath) => route(stack, { taskPath }),
+    named: "routes.taskPath",
+  },
+  "RouteRedirect.pattern": {
+    like: ["/seven/(.*)"],
+    put: (stack, pattern) => route(stack, { redirects: [{ pattern, location: "/" }] }),
+    named: "routes.redirects.pattern",
+  },
+  "RouteRedirect.location": {
+    like: ["/seven/$1"],
+    put: (stack, location) => route(stack, { redirects: [{ pattern: "/old", location }] }),
+    named: "routes.redirects.location",
+  },
   "TaskRoute.unavailablePage": {
     like: ["<p>Back soon</p>"],
     put: (stack, unavailablePage) => route(stack, { unavailablePage }),

@@ -41,7 +41,10 @@ export class ConfigurationFiles {
       certified: new Set(list.keys()),
     };
     const [draft, listed] = [haproxyConfiguration(routes, around), formatList(list)];
-    const id = idOf(secret, listed + draft + files.read(paths.lua) + packages);
+    const id = idOf(
+      secret,
+      listed + draft + files.read(paths.lua) + (files.read(paths.logins) ?? "") + packages,
+    );
     const text = draft.replace(around.id, id);
     const marks = routes.map((route) => JSON.stringify([route, list.get(route.host), packages]));
     if (text !== files.read(paths.configuration)) {

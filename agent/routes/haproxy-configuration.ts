@@ -1,8 +1,9 @@
 /**
  * The configuration of HAProxy: https://docs.haproxy.org/2.6/configuration.html. It also works with 2.4, which Ubuntu 22.04 has.
  *
- * The synth has checked all values. Only a page is free text.
+ * The synth has checked all values. Free text must be `quoted`.
  */
+import { changes, quoted, userCheck, userList } from "./haproxy-changes";
 import { HEALTH_PATH, type RouterPaths, STATE_PATH } from "./paths";
 import { backendName, type Route, titleOf } from "./routes";
 
@@ -50,7 +51,11 @@ const DIRECT = `  http-request set-var(txn.copy) lua.copy if { stopping } { nbsr
 /** @param routes in the order in which they are tried */
 export function haproxyConfiguration(routes: readonly Route[], around: Surroundings): string {
   return [
-    general(around.paths),
+    general(
+      around.paths,
+      routes.some(({ users }) => users !== undefined),
+    ),
+    ...routes.flatMap(userList),
     frontend(around),
     ...proxies(around.trustedProxies),
     FORWARDED,
@@ -60,14 +65,15 @@ export function haproxyConfiguration(routes: readonly Route[], around: Surroundi
     NO_ROUTE,
     ...routes.flatMap((route, index) => [
       `\nbackend ${backendName(route, index)}`,
-      ...guards(route, around.certified.has(route.host)),
+      ...guards(route, index, around.certified.has(route.host)),
+      ...changes(route),
       ...answers(route),
     ]),
     "",
   ].join("\n");
 }
 
-function general(paths: RouterPaths): string {
+function general(paths: RouterPaths, hasUsers: boolean): string {
   return `global
   user haproxy
   group haproxy
@@ -81,7 +87,7 @@ function general(paths: RouterPaths): string {
   tune.maxrewrite 4096
   # with the default, uploads over HTTP/2 are several times slower
   tune.h2.initial-window-size 1048576
-  lua-load ${paths.lua}
+  lua-load ${paths.lua}${hasUsers ? `\n  lua-load ${paths.logins}` : ""}
 
 defaults
   mode http
@@ -156,7 +162,8 @@ function ambiguousPaths(routes: readonly Route[]): string[] {
     "!{ path,url_dec -m found }",
     "{ path -m sub %00 '#' }",
   ];
-  return unique(routes.filter((route) => isGuarded(route) && route.path !== "").map(hostTest)).map(
+  const divided = new Set(routes.filter(({ path }) => path !== "").map(({ host }) => host));
+  return unique(routes.filter((route) => isGuarded(route) && divided.has(route.host)).map(hostTest)).map(
     (host) => `  http-request deny deny_status 400 if ${tests.map((test) => host + test).join(" || ")}`,
   );
 }
@@ -168,22 +175,33 @@ function hostTest({ host }: Route): string {
 }
 
 function requestTest(route: Route): string {
-  const { path } = route;
-  if (path === "") return `${hostTest(route)}TRUE`;
-  // Many applications ignore the case of a path, and what follows a semicolon.
-  const tests = isGuarded(route)
-    ? [`-i -m str ${path}`, `-i -m beg ${path}/ ${path};`]
-    : [`-m str ${path}`, `-m beg ${path}/`];
-  return tests.map((test) => `${hostTest(route)}{ var(txn.path) ${test} }`).join(" || ");
+  if (route.path === "") return `${hostTest(route)}TRUE`;
+  return pathTests(route)
+    .map((test) => `${hostTest(route)}{ var(txn.path) ${test} }`)
+    .join(" || ");
 }
 
-function* guards(route: Route, isCertified: boolean): Iterable<string> {
+function pathTests(route: Route): string[] {
+  const { path, pathMatch = "names" } = route;
+  // Many applications ignore the case of a path, a final slash, and what follows a semicolon.
+  const tests = isGuarded(route)
+    ? {
+        names: [`-i -m str ${path}`, `-i -m beg ${path}/ ${path};`],
+        prefix: [`-i -m beg ${path}`],
+        exact: [`-i -m str ${path} ${path}/`, `-i -m beg ${path};`],
+      }
+    : { names: [`-m str ${path}`, `-m beg ${path}/`], prefix: [`-m beg ${path}`], exact: [`-m str ${path}`] };
+  return tests[pathMatch];
+}
+
+function* guards(route: Route, index: number, isCertified: boolean): Iterable<string> {
   const { cidrs, certificate, login, redirectTo } = route;
   if (cidrs !== undefined)
     yield* [...acl("allowed var(txn.client) -m ip", cidrs), "  http-request deny unless allowed"];
   // Before the certificate has come, visitors would see a warning. But a password must not be sent in clear text even then.
   if (certificate !== "none" && (login !== undefined || (isCertified && redirectTo === undefined)))
     yield "  http-request redirect prefix https://%[var(txn.host)] code 308 unless { var(txn.scheme) -m str https }";
+  if (route.users !== undefined) return yield* userCheck(route, index, quoted(titleOf(route)));
   if (login === undefined) return;
   const isLoggedIn = `{ req.fhdr(authorization),word(2,' '),sha2(256),hex -i ${login} }`;
   yield `  http-request auth realm ${quoted(titleOf(route))} unless ${isLoggedIn}`;
@@ -203,11 +221,6 @@ function* acl(nameAndTest: string, values: readonly string[]): Iterable<string> 
 
 function isGuarded({ cidrs, login }: Route): boolean {
   return cidrs !== undefined || login !== undefined;
-}
-
-function quoted(text: string): string {
-  // The buffer replaces half a surrogate pair, which the encoding would refuse.
-  return `"${encodeURIComponent(Buffer.from(text).toString()).replace(/%/g, "\\x")}"`;
 }
 
 function unique(texts: readonly string[]): string[] {

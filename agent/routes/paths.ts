@@ -4,6 +4,7 @@ export function routerPaths(root: string) {
   const own = `${run}/private`;
   return {
     lua: `${root}/opt/cdktf-mesos/router/lib/copies.lua`,
+    logins: `${root}/opt/cdktf-mesos/router/lib/logins.lua`,
     settings: `${root}/etc/cdktf-mesos/router/settings.json`,
     secret: `${root}/etc/cdktf-mesos/router/secret`,
     /** Outlasts a reboot. */

@@ -15,8 +15,18 @@ export interface RouterSettings {
 export interface DeclaredRoute {
   /** A name, `*.NAME`, or none for all others. */
   readonly host?: string;
-  /** Without a final slash, so it is empty for all paths. */
+  /** Empty for all paths. It has a final slash only with `pathMatch`. */
   readonly path: string;
+  readonly pathMatch?: "prefix" | "exact";
+  readonly taskPath?: string;
+  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
+  readonly requestHeaders?: Readonly<Record<string, string>>;
+  readonly responseHeaders?: Readonly<Record<string, string>>;
+  readonly compress?: boolean;
+  /** The lines of an htpasswd file, which count instead of `login`. */
+  readonly users?: readonly (readonly [name: string, hash: string])[];
+  /** The real networks of a route with fields that earlier releases would ignore. Its own `cidrs` then let nobody in. */
+  readonly extended?: { readonly cidrs?: readonly string[] };
   readonly port?: number;
   readonly redirectTo?: string;
   readonly cidrs?: readonly string[];
@@ -85,7 +95,13 @@ export function textOfRows(rows: Rows<string>): string {
 /** All routes, in the order in which the router tries them. */
 export function orderedRoutes(services: readonly Service[], settings: RouterSettings): Route[] {
   const routes = services.flatMap(({ task, copies, routes: own }) =>
-    own.map((route) => ({ ...route, task, copies, certificate: certificateOf(route, settings) })),
+    own.map((route) => ({
+      ...route,
+      ...(route.extended && { cidrs: route.extended.cidrs }),
+      task,
+      copies,
+      certificate: certificateOf(route, settings),
+    })),
   );
   const rank = ({ host }: Route) => (host === undefined ? "2" : `${host.startsWith("*") ? 1 : 0}${host}`);
   return routes.sort((one, other) => {

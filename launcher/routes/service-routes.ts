@@ -71,6 +71,10 @@ async function acceptRoutes(host: Host, name: string, upload: Upload): Promise<s
     );
     const said = stderr.trimEnd().replace(/^accept-routes: /, "");
     if (code !== 0) throw new Failure(said || `${name}: the router's accept-routes exits with ${code}`);
+    if (stdout.includes('"isExtended":true'))
+      throw new Failure(
+        `${name} has routes with properties that the cluster's router does not know yet; deploy the cluster's stack with this release first`,
+      );
     if (said !== "") host.log(said);
     return stdout.trimEnd();
   } finally {

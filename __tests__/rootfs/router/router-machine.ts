@@ -72,12 +72,14 @@ export class RouterMachine extends Sandbox {
    * Runs accept-routes on routes as a deploy uploads them. Passwords and keys are given as their values.
    *
    * @param others the lines of other tasks
+   * @param tokens the values that Terraform would put in
    */
-  accept(task: string, routes: TaskRoute[], others = ""): Promise<Run> {
+  accept(task: string, routes: TaskRoute[], others = "", tokens: Record<string, string> = {}): Promise<Run> {
     const spec = { routes, replicas: 2 } as TaskSpec;
-    const values = routes.flatMap(({ password, certificate }) => [password, certificate?._privateKey]);
-    const given = values.filter((value) => value !== undefined).map((value) => Buffer.from(value));
-    const secrets = Object.keys(routeSecrets(spec)).map((name, at) => [name, given[at]?.toString("base64")]);
+    const secrets = Object.entries(routeSecrets(spec)).map(([name, { _value = "" }]) => [
+      name,
+      Buffer.from(tokens[_value] ?? _value).toString("base64"),
+    ]);
     const files = [JSON.stringify(routeUpload(spec)), JSON.stringify(Object.fromEntries(secrets)), others];
     const [upload, secret, input] = files.map((text, at) => this.write(`upload-${this.scripts}/${at}`, text));
     return this.begin(`accept-routes ${task} '${upload}' '${secret}' <'${input}'`).ended;

@@ -82,7 +82,13 @@ export class RunningRouter {
       const body = sha256(Buffer.concat(await request.toArray()));
       const { cookie, ...seen } = request.headers;
       response
-        .writeHead(200, { copy: name, seen: JSON.stringify(seen), cookies: cookie?.length ?? 0 })
+        .writeHead(200, {
+          copy: name,
+          seen: JSON.stringify(seen),
+          url: request.url,
+          "content-type": "text/plain",
+          cookies: cookie?.length ?? 0,
+        })
         .end(body);
     });
     server.on("upgrade", ({ headers }, socket) => {

@@ -120,7 +120,7 @@ export class DeclaredRoutes {
   private warnOfPasswords(cluster: IConstruct): void {
     const { options, balancer } = this.routers ?? {};
     for (const [title, { route, path }] of this.routes) {
-      if (options === undefined || route.password === undefined) continue;
+      if (options === undefined || (route.password ?? route.htpasswd) === undefined) continue;
       const hasHttps =
         balancer?.proxies === undefined ? hasCertificate(route, options) : balancer.isPlain !== true;
       if (hasHttps) continue;

@@ -1,4 +1,4 @@
-import { redirectTarget, type TaskRoute, titleOf } from "../task-properties/task-route";
+import { PathMatch, redirectTarget, type TaskRoute, titleOf } from "../task-properties/task-route";
 
 /** Browsers give up after this many redirects. */
 const MOST_REDIRECTS = 20;
@@ -25,7 +25,7 @@ export function redirectLoop(
     const names = path.split("/");
     route = names
       .map((_, index) => find(host + names.slice(0, names.length - index).join("/")))
-      .find((found) => found !== undefined);
+      .find((found) => found !== undefined && (found.pathMatch !== PathMatch.EXACT || found.path === path));
   }
   return undefined;
 }

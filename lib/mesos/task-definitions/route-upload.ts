@@ -1,5 +1,6 @@
+import { Token } from "cdktf";
 import { forwardings, publishedTaskPorts } from "../task-properties/published-port";
-import { hasPublicName, hostOf, pathOf, routedPorts } from "../task-properties/task-route";
+import { hasPublicName, hostOf, pathOf, routedPorts, type TaskRoute } from "../task-properties/task-route";
 import { TaskSecret } from "../task-properties/task-secret";
 import type { TaskSpec } from "../task-properties/task-rules";
 
@@ -29,22 +30,48 @@ export function routeUpload(spec: TaskSpec): object | undefined {
       port: route.port,
       redirectTo: route.redirectTo?.replace(/\/$/, ""),
       cidrs: route.cidrs,
-      user: route.password === undefined ? undefined : (route.user ?? "admin"),
+      user: (route.password ?? route.htpasswd) === undefined ? undefined : (route.user ?? "admin"),
       page: route.unavailablePage,
       certificate: route.certificate?._kind ?? "automatic",
       chain: route.certificate?._chain,
       isPublic: hasPublicName(route),
+      ...extensions(route),
     })),
     ...(ports.length > 0 && { ports }),
   };
 }
 
-/** The passwords and keys of a task's routes. They are uploaded with its other secrets, under names that no variable can have. */
+/** The fields that routers of earlier releases lack. Their `accept-routes` leaves `isExtended` in, so the launcher refuses the route. */
+function extensions(route: TaskRoute): object {
+  const withoutSecrets = (headers?: Record<string, string>) =>
+    headers &&
+    Object.fromEntries(
+      Object.entries(headers).map(([name, value]) => [name, Token.isUnresolved(value) ? null : value]),
+    );
+  const fields = {
+    pathMatch: route.pathMatch,
+    taskPath: route.taskPath,
+    redirects: route.redirects,
+    requestHeaders: withoutSecrets(route.requestHeaders),
+    responseHeaders: withoutSecrets(route.responseHeaders),
+    compress: route.compress ? true : undefined,
+    hasHashes: route.htpasswd === undefined ? undefined : true,
+  };
+  return Object.values(fields).some((value) => value !== undefined) ? { ...fields, isExtended: true } : {};
+}
+
+/** The secrets of a task's routes. They are uploaded with its other secrets, under names that no variable can have. */
 export function routeSecrets({ routes }: TaskSpec): Record<string, TaskSecret> {
-  const entries = routes.flatMap(({ password, certificate }, index) =>
-    Object.entries({ password, key: certificate?._privateKey }).flatMap(([part, value]) =>
+  const entries = routes.flatMap((route, index) => {
+    const headers = (["requestHeaders", "responseHeaders"] as const).flatMap((kind) =>
+      Object.entries(route[kind] ?? {})
+        .filter(([, value]) => Token.isUnresolved(value))
+        .map(([name, value]) => [`${kind}-${name}`, value] as const),
+    );
+    const others = { password: route.password ?? route.htpasswd, key: route.certificate?._privateKey };
+    return [...Object.entries(others), ...headers].flatMap(([part, value]) =>
       value === undefined ? [] : [[`route-${index + 1}-${part}`, TaskSecret.fromTerraform(value)] as const],
-    ),
-  );
+    );
+  });
   return Object.fromEntries(entries);
 }

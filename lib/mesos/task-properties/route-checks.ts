@@ -8,7 +8,8 @@ import { validateSecret } from "../../private/secret-check";
 import { validateWholeNumber } from "../../private/whole-number";
 import { HealthCheck } from "./health-check";
 import type { RouteCertificate } from "./route-certificate";
-import { hostOf, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
+import { validateHeaders, validateRedirects } from "./route-changes";
+import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
 
 const MOST_ROUTES = 100;
 
@@ -29,6 +30,14 @@ const TEXTS = {
     form: new RegExp(`^(?=/.{0,254}$)(?!/\\.well-known/cdktf-mesos)${PATH}$`, "i"),
     rule: 'a path like "/api", of at most 255 letters, digits and ._~-, and not below /.well-known/cdktf-mesos',
   },
+  taskPath: {
+    form: new RegExp(`^(?=/.{0,254}$)${PATH}$`, "i"),
+    rule: 'a path like "/", of at most 255 letters, digits and ._~-',
+  },
+  pathMatch: {
+    form: new RegExp(`^(?:${Object.values(PathMatch).join("|")})$`),
+    rule: "PathMatch.PREFIX or PathMatch.EXACT",
+  },
   healthPath: { form: /^\/[!-~]{0,1023}$/, rule: 'a path like "/health", in printable ASCII' },
   redirectTo: {
     form: new RegExp(`^(?=.{1,512}$)https?://${NAME}(?::\\d{1,5})?${PATH}$`, "i"),
@@ -43,7 +52,13 @@ const TEXTS = {
 const PROPERTIES: readonly (keyof TaskRoute)[] = [
   ...(Object.keys(TEXTS) as (keyof typeof TEXTS)[]),
   ...(["port", "cidrs", "password", "unavailablePage", "certificate"] as const),
+  ...(["htpasswd", "redirects", "requestHeaders", "responseHeaders", "compress"] as const),
 ];
+
+/** The rule that a text of a route breaks, if any. */
+export function brokenRule(name: keyof typeof TEXTS, text: string | undefined): string | undefined {
+  return text === undefined || TEXTS[name].form.test(text) ? undefined : TEXTS[name].rule;
+}
 
 /** @throws ValidationError when the router would refuse a route, or it has properties that contradict each other */
 export function validateRoutes(scope: Construct, property: string, routes: TaskRoute[]): void {
@@ -62,13 +77,15 @@ export function validateRoutes(scope: Construct, property: string, routes: TaskR
     validateGuards(scope, route);
     validatePage(scope, route.unavailablePage);
     validateRedirect(scope, route);
+    validateRedirects(scope, route);
+    validateHeaders(scope, route);
     validateCertificate(scope, route);
   }
 }
 
 function validateText(scope: Construct, name: keyof typeof TEXTS, text: string | undefined): void {
   validateKnownText(scope, name, text);
-  if (text === undefined || TEXTS[name].form.test(text)) return;
+  if (brokenRule(name, text) === undefined) return;
   throw new ValidationError(
     scope,
     `'routes.${name}' must be ${TEXTS[name].rule}, got ${JSON.stringify(text)}`,
@@ -80,7 +97,7 @@ function validateKnownText(scope: Construct, name: string, text: string | undefi
   validateKnown(scope, `routes.${name}`, text);
 }
 
-function validateGuards(scope: Construct, { cidrs, password, user }: TaskRoute): void {
+function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
   validateNetworks(scope, "routes.cidrs", cidrs);
   if (cidrs?.length === 0) {
     throw new ValidationError(
@@ -95,6 +112,13 @@ function validateGuards(scope: Construct, { cidrs, password, user }: TaskRoute):
     );
   }
   validateSecret(scope, "routes.password", password);
+  validateKind(scope, "routes.htpasswd", htpasswd, { kind: "text" });
+  validateSecret(scope, "routes.htpasswd", htpasswd);
+  if (htpasswd !== undefined && password !== undefined)
+    throw new ValidationError(
+      scope,
+      "'routes.htpasswd' must not be given with 'password', got both; remove one",
+    );
   if (user !== undefined && password === undefined) {
     throw new ValidationError(
       scope,
@@ -130,7 +154,7 @@ function validatePage(scope: Construct, page: string | undefined): void {
 function validateRedirect(scope: Construct, route: TaskRoute): void {
   const { redirectTo } = route;
   if (redirectTo === undefined) return;
-  const other = (["port", "healthPath", "unavailablePage"] as const).find(
+  const other = (["port", "healthPath", "unavailablePage", "taskPath"] as const).find(
     (name) => route[name] !== undefined,
   );
   if (other !== undefined) {

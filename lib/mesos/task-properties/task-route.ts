@@ -1,5 +1,31 @@
 import type { RouteCertificate } from "./route-certificate";
 
+/** How the `path` of a route is compared with that of a request. A final slash counts. */
+export enum PathMatch {
+  /** Every path that begins with these characters: `/api` also takes `/api-docs`. */
+  PREFIX = "prefix",
+  /** Only this path, with any query. */
+  EXACT = "exact",
+}
+
+/** A redirect for some URLs of a route. */
+export interface RouteRedirect {
+  /**
+   * Regular expression that is searched for in the whole URL, like `^https://([^/]+)/old/(.*)`.
+   *
+   * It may have 512 characters and 9 groups, but no flags, lookarounds, and named or repeated groups.
+   */
+  readonly pattern: string;
+  /** The new URL, in which `$1` to `$9` are the groups of the pattern, like `https://$1/new/$2`. */
+  readonly location: string;
+  /**
+   * Whether browsers may remember it. The status is then 308 instead of 307.
+   *
+   * @default false
+   */
+  readonly permanent?: boolean;
+}
+
 /** A host name and a path at which the routers of the cluster pass HTTP and HTTPS requests on to a task. */
 export interface TaskRoute {
   /**
@@ -9,13 +35,25 @@ export interface TaskRoute {
    */
   readonly host?: string;
   /**
-   * Path, like `/api`. The route takes it and everything below it, unless a longer one matches. The task gets the whole path.
+   * Path, like `/api`. The route takes it and everything below it, unless a longer one matches.
    *
    * With `password` or `cidrs`, it also covers other spellings, such as `/API`.
    *
    * @default "/"
    */
   readonly path?: string;
+  /**
+   * How `path` is compared.
+   *
+   * @default - by whole names: `/api` takes `/api` and `/api/users`, but not `/api-docs`
+   */
+  readonly pathMatch?: PathMatch;
+  /**
+   * Path that the task gets in place of `path`. With `path: "/api"` and `taskPath: "/"`, it gets `/api/users` as `/users`.
+   *
+   * @default - the task gets the whole path
+   */
+  readonly taskPath?: string;
   /**
    * Port at which the task serves HTTP.
    *
@@ -39,6 +77,12 @@ export interface TaskRoute {
    */
   readonly redirectTo?: string;
   /**
+   * Redirects for some of its URLs, at most 20. The first one that matches applies.
+   *
+   * @default - none
+   */
+  readonly redirects?: RouteRedirect[];
+  /**
    * Networks that may use the route, like `["203.0.113.0/24"]`, at most 1000. Others get the status 403.
    *
    * @default - all that reach the routers
@@ -60,6 +104,35 @@ export interface TaskRoute {
    */
   readonly user?: string;
   /**
+   * Up to 100 lines `USER:HASH`, instead of `user` and `password`: a Terraform value, like that of an ephemeral variable. If only the
+   * value changes, change `secretsVersion` of the task too.
+   *
+   * The hashes are those of the program `htpasswd`: bcrypt up to cost 12, MD5, SHA-1, SHA-256 or SHA-512.
+   *
+   * @default - none
+   */
+  readonly htpasswd?: string;
+  /**
+   * Headers that are set in each request, at most 30 with 3,000 bytes in all. An empty value removes the header.
+   *
+   * A Terraform value stays out of the state, as a `password` does. If only that value changes, change `secretsVersion` of the task too.
+   *
+   * @default - only `X-Real-IP` and those that begin with `X-Forwarded-`
+   */
+  readonly requestHeaders?: Record<string, string>;
+  /**
+   * Headers that are set in each answer, with the same rules as `requestHeaders`.
+   *
+   * @default - none
+   */
+  readonly responseHeaders?: Record<string, string>;
+  /**
+   * Whether the routers compress HTML, CSS, JavaScript, JSON and other text with gzip.
+   *
+   * @default false
+   */
+  readonly compress?: boolean;
+  /**
    * HTML page that visitors get with the status 503 while no replica serves, at most 12,000 bytes.
    *
    * @default - a short page of the router
@@ -80,9 +153,10 @@ export function hostOf({ host }: TaskRoute): string | undefined {
   return host?.toLowerCase();
 }
 
-/** The path of a route without a final slash, so empty for all paths. */
-export function pathOf({ path = "/" }: TaskRoute): string {
-  return path.replace(/\/$/, "");
+/** The path of a route as the routers compare it: empty for all paths, and with a final slash only if that counts. */
+export function pathOf({ path = "/", pathMatch }: TaskRoute): string {
+  const keepsSlash = pathMatch === PathMatch.EXACT || (pathMatch === PathMatch.PREFIX && path !== "/");
+  return keepsSlash ? path : path.replace(/\/$/, "");
 }
 
 /** The parts of a checked `redirectTo`, as the routers compare them: the host in lower case, and the path without a final slash. */

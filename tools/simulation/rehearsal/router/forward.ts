@@ -1,6 +1,8 @@
 import * as http from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream";
+import { taskUrl, withHeaders } from "./changes";
+import type { Route } from "./routes";
 
 /**
  * Passes a request on to a replica, and its answer back. After an upgrade, as to a WebSocket, it joins the two connections.
@@ -12,16 +14,22 @@ export function forward(
   request: http.IncomingMessage,
   response: http.ServerResponse,
   socket: Socket,
+  route: Route,
 ): Promise<boolean> {
-  const { method, url: path } = request;
-  const onward = http.request({ method, path, headers: headersFor(request), createConnection: () => socket });
+  const { method, url = "/" } = request;
+  const onward = http.request({
+    method,
+    path: taskUrl(route, url),
+    headers: withHeaders(headersFor(request), route.requestHeaders),
+    createConnection: () => socket,
+  });
   response.once("close", () => socket.destroy());
   if (hasBody(request)) request.pipe(onward);
   else onward.end();
   return new Promise((resolve) => {
     onward.on("error", () => resolve(false));
     onward.once("response", (answer) => {
-      const headers = { ...answer.headers };
+      const headers = withHeaders(answer.headers, route.responseHeaders);
       delete headers.connection;
       pipeline(answer, response.writeHead(answer.statusCode ?? 502, headers), () => undefined);
       resolve(true);

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import * as http from "node:http";
@@ -6,6 +5,7 @@ import type { Socket } from "node:net";
 import * as path from "node:path";
 import type { Machine } from "../machine";
 import type { StandIn } from "../stand-in/stand-ins";
+import { isLoggedIn, redirectOf } from "./changes";
 import { forward, hasBody } from "./forward";
 import { findRoute, parseRoutes, type Route, type Target, targetsOf } from "./routes";
 
@@ -115,12 +115,12 @@ export class Router {
       const key = `${routes.indexOf(route)} ${Math.floor(response.statusCode / 100)}`;
       answers.set(key, (answers.get(key) ?? 0) + 1);
     });
+    const redirect = redirectOf(route, headers.host ?? "", url);
     if (!isLoggedIn(route, headers.authorization))
       response
         .writeHead(401, { "WWW-Authenticate": `Basic realm="${route.host ?? "*"}${route.path}"` })
         .end();
-    else if (route.redirectTo !== undefined)
-      response.writeHead(308, { Location: route.redirectTo + url }).end();
+    else if (redirect !== undefined) response.writeHead(redirect[0], { Location: redirect[1] }).end();
     else this.pass(route, routes, request, response).catch(() => response.destroy());
   }
 
@@ -146,7 +146,7 @@ export class Router {
     const first = this.turn++ % targets.length;
     for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);
-      if (socket !== undefined && (await forward(request, response, socket))) return;
+      if (socket !== undefined && (await forward(request, response, socket, route))) return;
       if (hasBody(request) || response.destroyed) break;
     }
     if (route.page === undefined)
@@ -176,11 +176,6 @@ export class Router {
     const names = ["# pxname", "svname", "act", ...STATUS_CLASSES.map((digit) => `hrsp_${digit}xx`)];
     return [names, ...rows].map((row) => `${row.join(",")}\n`).join("");
   }
-}
-
-function isLoggedIn({ login }: Route, authorization = ""): boolean {
-  const credentials = authorization.split(" ")[1] ?? "";
-  return login === undefined || createHash("sha256").update(credentials).digest("hex") === login;
 }
 
 function plain(response: http.ServerResponse, status: number, text: string): void {

@@ -7,7 +7,13 @@ export interface Route {
   readonly redirectTo?: string;
   /** SHA-256 of the credentials of basic authentication. */
   readonly login?: string;
+  readonly users?: readonly (readonly [name: string, hash: string])[];
   readonly page?: string;
+  readonly pathMatch?: "prefix" | "exact";
+  readonly taskPath?: string;
+  readonly redirects?: readonly { pattern: string; location: string; permanent?: boolean }[];
+  readonly requestHeaders?: Readonly<Record<string, string>>;
+  readonly responseHeaders?: Readonly<Record<string, string>>;
 }
 
 /** Address and port of a replica. */
@@ -29,8 +35,10 @@ export function parseRoutes(text: string): Route[] {
 export function findRoute(routes: readonly Route[], header: string, url: string): Route | undefined {
   const name = header.toLowerCase().replace(/\.?(:.*)?$/, "");
   const names = [name, name.replace(/^[^.]+/, "*")];
-  const asked = `${url.replace(/\?.*/, "")}/`;
-  return routes.find(({ host, path }) => (!host || names.includes(host)) && asked.startsWith(`${path}/`));
+  const asked = url.replace(/\?.*/, "");
+  const takes = ({ path, pathMatch }: Route) =>
+    asked === path || (pathMatch !== "exact" && asked.startsWith(pathMatch === "prefix" ? path : `${path}/`));
+  return routes.find((route) => (!route.host || names.includes(route.host)) && takes(route));
 }
 
 /**
