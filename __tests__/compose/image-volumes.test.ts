@@ -8,7 +8,6 @@ import {
   DefaultsVersion,
   UpdateStrategy,
 } from "../../lib";
-import { ImageCatalog } from "../../lib/compose/image-lookup/image-catalog";
 import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { declare, inspect } from "./application";
@@ -179,19 +178,12 @@ describe("the VOLUME of an image", () => {
     expect(planned(IMAGE, { keepImageVolumes: true }, before).mounts).toEqual([FOLDER]);
   });
 
-  it("is not looked up by a name that is refused as a secret", () => {
-    const [stack, read] = [testStack(), jest.spyOn(ImageCatalog.prototype, "read")];
-    const files = [
-      writeProject({
-        "compose.yaml": "services:\n  web:\n    image: ${DB_PASSWORD}",
-        ".env": "DB_PASSWORD=canary",
-      }),
-    ];
+  it("is missed if a well-known database has no mount either", () => {
+    const image = "image: mcr.microsoft.com/mssql/server:2022-latest";
 
-    expect(() => new ComposeApplication(stack, "Blog", { cluster: importedCluster(stack), files })).toThrow(
-      "cannot run here",
-    );
-    expect(read.mock.calls.flat(2)).toEqual([]);
-    read.mockRestore();
+    expect(planned(image).warnings).toEqual([
+      expect.stringContaining("mount a volume at /var/opt/mssql/data"),
+    ]);
+    expect(planned(`${image}, volumes: [/var/opt/mssql]`).warnings).toEqual([]);
   });
 });

@@ -21,12 +21,13 @@ const CONFIG = {
   Cmd: ["false", "of the image"],
   Env: ["COLOR=blue", "PATH=/bin"],
   User: "app",
+  Volumes: { "/shared": {} },
   StopSignal: "SIGQUIT",
   Healthcheck: { Test: ["CMD-SHELL", 'echo "$(id -un) $COLOR" >/scratch/checked'] },
 };
 
 /**
- * Makes an image of busybox with a user, a stop signal and a health check of its own. It needs no root.
+ * Makes an image of busybox with a user, a volume, a stop signal and a health check of its own. It needs no root.
  *
  * @returns its OCI layout
  */

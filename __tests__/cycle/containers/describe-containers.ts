@@ -66,6 +66,16 @@ export function describeContainers(
       expect(await (await fetch(`http://${address}`)).text()).toBe("of the task\n");
     });
 
+    it("keeps the VOLUME of an image in a Compose file, for each replica", async () => {
+      const replicas = ["kept-web-1", "kept-web-2"];
+      for (const name of replicas) await exec(name, `echo ${name} >>/shared/rows`);
+      await command("restart kept-web");
+
+      for (const name of replicas)
+        expect(await exec(name, "cat /shared/rows /shared/*.signal")).toBe(`${name}\nQUIT`);
+      expect(await command("logs box")).not.toContain("is not kept");
+    });
+
     it("stops each by its signal, which they note in their shared volume", async () => {
       await command("restart box");
       await command("restart peer");

@@ -1,6 +1,14 @@
 import { resolve } from "node:path";
 import { TerraformStack } from "cdktf";
-import { HealthCheck, type HostCluster, MesosJob, MesosTask, TaskFile, type TaskSecret } from "../../../lib";
+import {
+  ComposeApplication,
+  HealthCheck,
+  type HostCluster,
+  MesosJob,
+  MesosTask,
+  TaskFile,
+  type TaskSecret,
+} from "../../../lib";
 import { VolumeUpload } from "../../../lib/mesos/volumes/uploads/volume-upload";
 
 /** Name of the image that `boxImage` makes. */
@@ -42,6 +50,7 @@ export function addContainers(cluster: HostCluster, secret: TaskSecret): void {
     volumes: [{ volume, path: "/shared" }],
     healthCheck: HealthCheck.exec(["dd", "if=/proc/self/status", "of=/scratch/checked"], often),
   });
+  new ComposeApplication(stack, "Kept", { cluster, files: [__dirname] });
   new MesosTask(stack, "Unknown", {
     ...{ ...common, ...settings, taskName: "unknown", image: "unknown:1", aliases: ["cache"] },
     ...{ user: "www-data:www-data", environment: { PATH: "/opt/bin" } },

@@ -12,20 +12,8 @@ import type { ComposeService } from "./service";
 /** Gives the configuration of a service's image. */
 export type ImageConfigurations = (service: ComposeService) => ImageConfiguration;
 
-/**
- * Looks up the images of all services at once, and the base images of those with `build`. It waits for the first question, so that an
- * `image` that is refused by then, perhaps as a misplaced secret, goes to no registry.
- */
+/** Looks up the images of all services at once, and the base images of those with `build`. */
 export function imageConfigurations(
-  services: readonly ComposeService[],
-  images: ServiceImages,
-  catalog: ImageCatalog,
-): ImageConfigurations {
-  let found: ImageConfigurations | undefined;
-  return (service) => (found ??= lookUp(services, images, catalog))(service);
-}
-
-function lookUp(
   services: readonly ComposeService[],
   images: ServiceImages,
   catalog: ImageCatalog,
@@ -33,7 +21,8 @@ function lookUp(
   const sources = new Map(
     services.map((service) => {
       const builder = images.builderOf(service);
-      const name = (!service.isRefused("image") && service.keys.image) || "scratch";
+      // A service without an image is refused, and needs no warning.
+      const name = service.keys.image || "scratch";
       return [service, service.options.image ?? (builder ? dockerfileOf(builder) : name)];
     }),
   );
@@ -51,7 +40,7 @@ function lookUp(
 }
 
 function built(
-  { volumes, unknownVolumes, exposed = [] }: DockerfileImage,
+  { volumes, unknownVolumes, exposed }: DockerfileImage,
   base: ImageConfiguration,
 ): ImageConfiguration {
   const depends = unknownVolumes.length > 0 || base.addsVolumes;

@@ -9,6 +9,7 @@ import { ComposeMount } from "./compose-service-options";
 import type { ImageConfigurations } from "./image-configurations";
 import type { PlannedMount } from "./mounts";
 import type { PlannedService } from "./plan";
+import { reportUndeclaredData } from "./undeclared-data";
 
 /** Where a service keeps the volumes of its image. */
 export interface PlannedImageVolumes {
@@ -82,6 +83,7 @@ function planOwn(
   const { service } = planned;
   const { keepImageVolumes: wish } = service.options;
   const [{ volumes, unread }, taken] = [configurations(service), takenPaths(planned)];
+  reportUndeclaredData(planned, [...taken, ...volumes]);
   const open = volumes.filter((path) => !taken.has(path) && !OF_KERNEL.test(path));
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));

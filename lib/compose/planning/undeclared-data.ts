@@ -1,0 +1,31 @@
+import { own } from "../reading/tree";
+import type { PlannedService } from "./plan";
+
+/** The folders of databases that files often run without any volume. They only cause a warning, so a wrong entry does no harm. */
+const FOLDERS: Readonly<Record<string, string>> = {
+  "azure-sql-edge": "/var/opt/mssql/data",
+  "mssql/server": "/var/opt/mssql/data",
+  elasticsearch: "/usr/share/elasticsearch/data",
+  opensearch: "/usr/share/opensearch/data",
+};
+
+/**
+ * Warns of a database that writes to its container's own files. Docker keeps those until it recreates the container; a task loses them
+ * at each restart.
+ *
+ * @param covered the paths of its mounts, and of its image's `VOLUME`
+ */
+export function reportUndeclaredData({ service, isJob }: PlannedService, covered: readonly string[]): void {
+  const { keys, options } = service;
+  const [name = ""] = (options.image ?? keys.image ?? "").split("@");
+  const parts = name.split("/").map((part) => part.split(":")[0]);
+  const folder = own(FOLDERS, parts.slice(-2).join("/")) ?? own(FOLDERS, parts.at(-1) ?? "");
+  // Bitnami's images have other folders.
+  if (folder === undefined || isJob || options.keepImageVolumes === false || name.includes("bitnami")) return;
+  if (!covered.some((path) => `${folder}/`.startsWith(`${path}/`)))
+    service.report(
+      "warning",
+      [],
+      `it loses its data at each restart, unless its image has a VOLUME for that; mount a volume at ${folder}`,
+    );
+}
