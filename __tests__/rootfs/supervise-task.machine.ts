@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -35,6 +35,28 @@ describe("supervise-task", () => {
       expect(await once(front, "close")).toEqual(end);
       clearTimeout(mesos);
       rmSync(folder, { recursive: true });
+    },
+  );
+
+  test.each([
+    ["", true, [0, null]],
+    ["true", false, [0, null]],
+    ["true", true, [null, "SIGTERM"]],
+  ])(
+    "lets no task complete that exits with 0 because it is stopped: may complete %j, stopped %s",
+    async (may, isStopped, end) => {
+      const env = { ...process.env, CDKTF_MESOS_MAY_COMPLETE: may };
+      const script = `trap "exit 0" TERM; echo ready; ${isStopped ? "sleep 100 & wait" : ""}`;
+      const front = spawn(PROGRAM, argumentsFor(15, script), { env });
+      const closed = once(front, "close");
+      await once(front.stdout, "data");
+      // The task may be ready before this process catches signal 15.
+      const catchesTerm = () =>
+        /^SigCgt:.*[4-7c-f]...$/m.test(readFileSync(`/proc/${front.pid}/status`, "utf8"));
+      while (isStopped && !catchesTerm()) await new Promise(setImmediate);
+      if (isStopped) front.kill("SIGTERM");
+
+      expect(await closed).toEqual(end);
     },
   );
 

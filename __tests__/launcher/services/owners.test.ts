@@ -56,6 +56,35 @@ describe.each(["service", "job"])("a %s on a cluster that several stacks share",
       master.files.exists(`${master.paths.root}/${file}`),
     );
 
+  it.each([
+    [SHOP, true],
+    [BLOG, false],
+  ])(
+    `becomes a ${otherKind} only in its own stack, and keeps the new amendment: %s`,
+    async (owner, isOwn) => {
+      await install(SHOP);
+      await amend(owner, { user: "app" }, ...(kind === "job" ? [] : ["web"]));
+      master.files.put(`${UPLOADS}/web.json`, kind === "job" ? LINE : JOB);
+
+      const result = await run(
+        `install-${otherKind}`,
+        "web",
+        `${UPLOADS}/web.json`,
+        SECOND,
+        `--owner=${owner}`,
+      ).catch(String);
+
+      const has = (file: string) => master.files.exists(`${master.paths.root}/${file}`);
+      const isJob = (isOwn ? otherKind : kind) === "job";
+      expect(result.includes(`web is a ${kind} on this cluster`)).toBe(!isOwn);
+      expect(["jobs/web.json", "tasks/web-1.wanted", "tasks/web.amendment"].map(has)).toEqual([
+        isJob,
+        !isJob,
+        true,
+      ]);
+    },
+  );
+
   function expectRunning(): void {
     expect([isInstalled(), master.tornDown]).toEqual([true, []]);
   }

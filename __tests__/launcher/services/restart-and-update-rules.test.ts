@@ -1,5 +1,5 @@
 import { readService, type Service } from "../../../launcher/model/declared";
-import { LABELS } from "../../../launcher/model/definition";
+import { COMPLETE_VARIABLE, LABELS } from "../../../launcher/model/definition";
 import { MOVING_LABEL } from "../../../launcher/model/framework-info";
 import { DEFAULT_PERIODS } from "../../../launcher/model/periods";
 import { type Leader, type Task, viewOf } from "../../../launcher/model/view";
@@ -40,6 +40,7 @@ type Run = [Version, keyof typeof CONDITIONS, string?];
 
 interface Setting extends Partial<Circumstances> {
   readonly stopsFirst?: boolean;
+  readonly mayComplete?: boolean;
   /** Another version that this host has a definition of. */
   readonly earlier?: Version;
   /** The generation that has declared "mine" last. */
@@ -54,6 +55,7 @@ interface Setting extends Partial<Circumstances> {
 /** The service on a host that wants the version "mine". */
 function serviceOf({
   stopsFirst,
+  mayComplete,
   onlyStopping,
   earlier,
   declaredAt,
@@ -66,7 +68,9 @@ function serviceOf({
       [LABELS.definition]: version,
       [LABELS.update]: stopsFirst || version === onlyStopping ? "STOP_FIRST" : "START_FIRST",
     };
-    host.install(definitionOf(id(version, replica), labels), isWanted);
+    const environment = { variables: mayComplete ? [{ name: COMPLETE_VARIABLE, value: "true" }] : [] };
+    const command = { shell: false, user: "root", environment } as const;
+    host.install(definitionOf(id(version, replica), labels, { command }), isWanted);
   };
   for (let replica = 1; replica <= replicas; replica++) {
     install("mine", replica, true);
@@ -110,6 +114,7 @@ const FOLLOWS = { leads: false };
 const WENT_BACK = { declaredAt: GENERATIONS.new + 1 };
 const UPDATING = { files: { "web.previous": "" } };
 const STOPPED = { files: { "web.paused": `${NOW}\n` } };
+const COMPLETED = { mayComplete: true, files: { [`${MINE}.completion`]: '{"holds":true}' } };
 const FILL = `web-1-fill-${GENERATIONS.mine}`;
 
 describe("the wanted definition of a replica", () => {
@@ -117,6 +122,12 @@ describe("the wanted definition of a replica", () => {
   it.each<[string, Run[], Setting, string | undefined, string[]]>([
     ["nobody leads", [], { leader: undefined, leads: false }, "wait no leading master answers", []],
     ["nothing runs", [], {}, "start", []],
+    ["it has completed", [], COMPLETED, "completed", []],
+    ["it has completed, and another host leads", [], { ...COMPLETED, ...FOLLOWS }, "standby it has completed", []],
+    ["it has completed beside the old version", [["old", "serves"]], COMPLETED, "completed", ["F0"]],
+    ["it was restarted after it had completed", [], { ...COMPLETED, files: { [`${MINE}.completion`]: '{"holds":false}' } }, "start", []],
+    ["the other masters were not asked yet", [], { mayComplete: true, mayLackCompletions: true }, "wait another master may know that it has completed", []],
+    ["the other masters were not asked, but it never completes", [], { mayLackCompletions: true }, "start", []],
     ["another host leads", [], FOLLOWS, "standby 10.0.0.1 leads", []],
     ["agents are not back", [], { isSettled: false }, "wait 0 agents have not come back to the new leader", []],
     ["one agent is not back", [], { isSettled: false, leader: { ...LEADER, lacking: 1 } }, "wait 1 agent has not come back to the new leader", []],
@@ -353,4 +364,12 @@ describe("the replicas that an update may change", () => {
     const free = [...stages].filter(([replica, stage]) => /^[ms]/.test(stage) && !awaited.has(replica));
     expect(free.map(([replica]) => Number(replica))).toEqual(expected);
   });
+});
+
+it("an update passes a replica that has completed, once its old version has ended", () => {
+  const service = serviceOf({ ...COMPLETED, earlier: "old", replicas: 2 });
+  const stages = (...runs: Run[]) => [...stagesOf(service, tasksOf(runs), NOW, 5).values()];
+
+  expect(stages(["old", "serves"])).toEqual(["begun", "missing"]);
+  expect(stages()).toEqual(["done", "missing"]);
 });

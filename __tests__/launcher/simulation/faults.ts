@@ -182,6 +182,13 @@ export const HARMFUL: Readonly<Record<string, Fault>> = {
   relieveAgent: (scene) => alone(scene, "drain", () => scene.operator.relieve(someAgent(scene))),
 };
 
+/** A task exits with 0 by itself. */
+export function finishTask(scene: Scene): void {
+  const executor = someExecutor(scene);
+  if (executor !== undefined) scene.world.note("FAULT", `${executor.task} exits with 0`);
+  executor?.finish();
+}
+
 /** Replaces a service by one of another name. Terraform removes the one while it installs the other, so the old one may stay for long. */
 export function rename(scene: Scene): Promise<void> {
   const { world, workload, operator } = scene;
@@ -231,7 +238,9 @@ export function deploy(scene: Scene): Promise<void> {
   const spec = random.pick(workload.services);
   // Without a health check, any version that runs counts as healthy.
   const kind = random.chance(0.65)
-    ? "good"
+    ? spec.mayComplete
+      ? random.pick(["good", "ending"])
+      : "good"
     : random.pick(spec.isChecked ? ["missing", "crashing", "unhealthy"] : ["missing"]);
   const next: ServiceSpec = {
     ...spec,

@@ -19,7 +19,7 @@ export class Judge implements Witness {
   public readonly asked = new Map<string, number>();
   /** Set while only launchers and masters fail, which must neither end nor start a replica. */
   public expectsCalm = false;
-  private readonly tasks: Task[] = [];
+  public readonly tasks: Task[] = [];
   /** The fewest replicas that a deploy has declared of each service. A master that has missed a deploy may end the others. */
   private readonly fewest = new Map<string, number>();
   /** Replicas whose last serving task a launcher has ended. */
@@ -129,10 +129,20 @@ export class Judge implements Witness {
     if (this.standIns.get(task)?.size !== 0) return;
     this.takenAway.set(replica, task);
     const taken = [...this.takenAway.values()].filter(
-      ({ id }) => id.service === service && id.number <= (this.fewest.get(service) ?? 0),
+      ({ id }) =>
+        id.service === service &&
+        id.number <= (this.fewest.get(service) ?? 0) &&
+        this.finished(id.replica).length === 0,
     );
     if (taken.length > (stopsFirst ? 1 : 0))
       this.world.fail(`too many taken away: nothing serves instead of ${taken.join(" and ")}`);
+  }
+
+  /** The versions of a replica that have exited with 0 by themselves. Only that excuses a replica that does not run. */
+  private finished(replica: string): string[] {
+    return this.tasks
+      .filter(({ id, hasFinished }) => hasFinished && id.replica === replica && !id.isFill)
+      .map(({ version }) => version);
   }
 
   private lackOfReplicas(): string | undefined {
@@ -142,9 +152,10 @@ export class Judge implements Witness {
       return spec === undefined || id.number > spec.replicas || id.isFill || version !== spec.version;
     });
     if (surplus !== undefined) return `${surplus} runs, and is not declared`;
-    for (const { name, replicas } of this.services.values()) {
+    for (const { name, replicas, version, mayComplete } of this.services.values()) {
       for (let number = 1; number <= replicas; number++) {
         const own = running.filter(({ id }) => id.service === name && id.number === number);
+        if (own.length === 0 && mayComplete && this.finished(`${name}-${number}`).includes(version)) continue;
         if (own.length !== 1) return `${name}-${number} runs ${own.length} times`;
         if (!own[0]?.serves) return `${own[0]} does not serve`;
       }

@@ -1,6 +1,7 @@
 import { COMMANDS } from "../../../launcher/commands";
 import type { Context, LauncherClient } from "../../../launcher/commands/command";
 import { runCommand } from "../../../launcher/commands/run-command";
+import { sharedFile } from "../../../launcher/completions/shared-file";
 import { startLauncher } from "../../../launcher/daemon/start";
 import { damagedFiles } from "../../../launcher/model/damage";
 import { withoutLauncher } from "../../../launcher/system/control-socket";
@@ -36,6 +37,7 @@ export class LauncherMachine {
     this.disk.put(`${PATHS.root}/etc/master`, `zk://${servers.join(",")}/mesos`);
     this.disk.put(`${PATHS.root}/bin/fill-volumes`, "true\n");
     durableFiles(this.disk, PATHS).makeFolder(PATHS.tasks, 0o700);
+    cluster.completions.set(machine, () => this.disk.read(sharedFile(PATHS)));
     this.boot();
   }
 

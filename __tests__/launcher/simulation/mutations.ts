@@ -74,4 +74,12 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
     violation: "no recovery",
     seed: 1,
   },
+  {
+    name: "takes every end of a task for a completion",
+    file: "services/service-runner.ts",
+    from: 'state !== "TASK_FINISHED"',
+    to: "false",
+    violation: "no recovery",
+    seed: 5,
+  },
 ];

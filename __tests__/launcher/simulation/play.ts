@@ -1,9 +1,19 @@
-import { askRun, deploy, type Fault, HARMFUL, HARMLESS, removeUnheard, rename, type Scene } from "./faults";
+import {
+  askRun,
+  deploy,
+  type Fault,
+  finishTask,
+  HARMFUL,
+  HARMLESS,
+  removeUnheard,
+  rename,
+  type Scene,
+} from "./faults";
 import { Judge } from "./judge";
 import { LauncherMachine, type Outcome } from "./launcher-machine";
 import { Cluster } from "./mesos/cluster";
 import { Operator } from "./operator";
-import { AGENTS, RENAMED, SHARED, sharingWorkloadOf, workloadOf } from "./workload";
+import { AGENTS, completingWorkloadOf, RENAMED, SHARED, sharingWorkloadOf, workloadOf } from "./workload";
 import { World } from "./world/world";
 
 /** Enough for the longest back-off, after Mesos has waited ten minutes for an agent. */
@@ -13,6 +23,8 @@ const STEADY_SEC = 8;
 
 /** One seed in so many plays tasks that share a volume. */
 const SHARING_SEEDS = 4;
+/** One in so many of the others plays services that may complete. */
+const COMPLETING_SEEDS = 5;
 
 export interface Result {
   readonly seed: number;
@@ -41,7 +53,10 @@ async function story(world: World, seed: number): Promise<void> {
   for (const resources of AGENTS) cluster.addAgent(resources);
   const masters = cluster.machines.map((machine) => new LauncherMachine(cluster, machine));
   const operator = new Operator(cluster, masters, judge);
-  const workload = seed % SHARING_SEEDS === 0 ? sharingWorkloadOf(random) : workloadOf(random);
+  const workload =
+    seed % SHARING_SEEDS === 0
+      ? sharingWorkloadOf(random)
+      : (seed % COMPLETING_SEEDS === 0 ? completingWorkloadOf : workloadOf)(random);
   const scene: Scene = { world, cluster, masters, operator, workload, busy: new Set() };
   world.note("operator", `has ${masters.length} masters for ${JSON.stringify(workload)}`);
 
@@ -55,11 +70,28 @@ async function story(world: World, seed: number): Promise<void> {
   judge.expectsCalm = isCalm;
   await storm(scene, isCalm);
   world.note("operator", "the faults have ended");
-  world.after(RECOVERY_SEC, () =>
+  const cancel = world.after(RECOVERY_SEC, () =>
     world.fail(`no recovery: ${judge.lacks(cluster) ?? "the last deploy does not succeed"}`),
   );
   if (!isCalm) await lastDeploy(scene, judge);
   await Promise.all(workload.jobs.map(({ name }) => insist(world, () => operator.repeatAsk(name))));
+  await recovery(scene, judge, STEADY_SEC);
+  cancel();
+  if (mayComplete(scene)) await stayCompleted(scene, judge);
+}
+
+const mayComplete = ({ workload }: Scene): boolean => workload.services.some((spec) => spec.mayComplete);
+
+/** No failure of launchers or masters may run a replica again that has completed. */
+async function stayCompleted(scene: Scene, judge: Judge): Promise<void> {
+  // One whose end was lost in the faults before runs again, maybe after the longest back-off.
+  for (const name of judge.services.keys())
+    for (const master of scene.masters)
+      if ((await master.run("wait-service", [name, String(RECOVERY_SEC)])).code !== 0)
+        scene.world.fail(`no recovery: ${master.machine.name} still waits for ${name}`);
+  await recovery(scene, judge, 2 * STEADY_SEC);
+  judge.expectsCalm = true;
+  await storm(scene, true);
   await recovery(scene, judge, STEADY_SEC);
 }
 
@@ -70,7 +102,8 @@ async function storm(scene: Scene, isCalm: boolean): Promise<void> {
   const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
   const renames = scene.workload.services.some(({ volume }) => volume === SHARED) ? [rename, rename] : [];
-  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames])];
+  const ends = mayComplete(scene) ? [finishTask, finishTask] : [];
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames, ...ends])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {
@@ -97,7 +130,9 @@ async function lastDeploy({ world, operator, workload }: Scene, judge: Judge): P
     // Terraform does not repeat a removal that has succeeded.
     if (spec === undefined)
       return operator.removed.has(name) ? undefined : insist(world, () => operator.remove(name));
-    const good = spec.version.startsWith("good") ? spec.version : world.random.pick([version, "good-99999"]);
+    const good = /^(good|ending)/.test(spec.version)
+      ? spec.version
+      : world.random.pick([version, "good-99999"]);
     return insist(world, () => operator.install({ ...spec, version: good, volume }));
   });
   return Promise.all(deploys);

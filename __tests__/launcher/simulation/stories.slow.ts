@@ -1,11 +1,6 @@
 /** Single sequences of faults, on the model of Mesos that the seeds use. */
-import { Judge } from "./judge";
-import { LauncherMachine } from "./launcher-machine";
-import type { Agent } from "./mesos/agent";
-import { Cluster } from "./mesos/cluster";
-import { Operator } from "./operator";
-import { AGENTS, type ServiceSpec, SHARED } from "./workload";
-import { World } from "./world/world";
+import { Story } from "./story";
+import { type ServiceSpec, SHARED } from "./workload";
 
 const WEB: ServiceSpec = {
   name: "cache",
@@ -14,41 +9,6 @@ const WEB: ServiceSpec = {
   update: "STOP_FIRST",
   isChecked: false,
 };
-
-/** A cluster with one master. */
-class Story {
-  public readonly world = new World(1);
-  public readonly judge = new Judge(this.world);
-  public readonly cluster = new Cluster(this.world, 1, this.judge);
-  public readonly masters = this.cluster.machines.map(
-    (machine) => new LauncherMachine(this.cluster, machine),
-  );
-  public readonly master = this.masters[0] as LauncherMachine;
-  public readonly operator = new Operator(this.cluster, this.masters, this.judge);
-
-  public static async play(steps: (story: Story) => Promise<void>): Promise<void> {
-    const story = new Story();
-    for (const resources of AGENTS) story.cluster.addAgent(resources);
-    await story.world.run(story.world.sleep(20).then(() => steps(story)));
-    expect(story.world.violation).toBeUndefined();
-  }
-
-  /** The tasks that have processes, like `web-1:good-0`. */
-  public get running(): string[] {
-    const tasks = this.cluster.agents.flatMap(({ executors }) =>
-      [...executors.values()].map(({ task }) => task),
-    );
-    return tasks
-      .flatMap(({ id, version, hasProcesses }) => (hasProcesses ? `${id.replica}:${version}` : []))
-      .sort();
-  }
-
-  public agentOf(replica: string): Agent {
-    const runsIt = ({ executors }: Agent) =>
-      [...executors.values()].some(({ task }) => task.id.replica === replica);
-    return this.cluster.agents.find(runsIt) as Agent;
-  }
-}
 
 describe.each<[string, number, (story: Story) => unknown]>([
   ["the leader changes", 5, ({ cluster }) => cluster.elected?.process.kill()],

@@ -1,5 +1,6 @@
 /** The services and jobs that a simulation deploys. */
 import {
+  COMPLETE_VARIABLE,
   LABELS,
   type Ranges,
   type Scalar,
@@ -19,6 +20,7 @@ export interface ServiceSpec {
   readonly update: "START_FIRST" | "STOP_FIRST";
   readonly isChecked: boolean;
   readonly isSpread?: boolean;
+  readonly mayComplete?: boolean;
   readonly volume?: string;
   /** Whether its replicas may write to the volume at once. */
   readonly isConcurrent?: boolean;
@@ -73,6 +75,12 @@ export function workloadOf(random: Random): Workload {
   };
 }
 
+/** Services that stay ended once they exit with 0. */
+export function completingWorkloadOf(random: Random): Workload {
+  const { services } = workloadOf(random);
+  return { services: services.map((spec) => ({ ...spec, mayComplete: true })), jobs: [] };
+}
+
 /** One service that may be renamed, and others that share its volume. */
 export function sharingWorkloadOf(random: Random): Workload {
   const common = () => ({ version: "good-0", isChecked: random.chance(0.7), volume: SHARED, replicas: 1 });
@@ -118,6 +126,9 @@ export function serviceUpload(spec: ServiceSpec): string {
   const lines = Array.from({ length: spec.replicas }, (_, index) => ({
     ...info,
     task_id: { value: `${name}-${index + 1}` },
+    ...(spec.mayComplete && {
+      command: { ...info.command, environment: { variables: [{ name: COMPLETE_VARIABLE, value: "true" }] } },
+    }),
     resources: isSpread ? [...info.resources, spread] : info.resources,
     health_check: isChecked ? { type: "TCP", delay_seconds: 0 } : undefined,
   }));

@@ -1,3 +1,4 @@
+import { COMPLETIONS_ASSET } from "../../../../launcher/completions/shared-file";
 import type { Mesos, Subscription, SubscriptionListener } from "../../../../launcher/system/ports";
 import type { Process } from "../world/machine";
 import { request } from "../world/network";
@@ -52,7 +53,11 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
     tasks: () => askLeader(masterTasks),
     agentState: (endpoint) => askAgent(endpoint, agentState),
     agentTasks: (endpoint) => askAgent(endpoint, agentTasks),
-    read: (endpoint) => askAgent(endpoint, () => undefined),
+    read(endpoint, path) {
+      if (!path.endsWith(COMPLETIONS_ASSET)) return askAgent(endpoint, () => undefined);
+      const machine = cluster.machineAt(endpoint);
+      return request(process, machine, () => cluster.completions.get(machine)?.());
+    },
     async tearDown(endpoint, framework) {
       cluster.world.note(process.machine.name, `${process.args[0]} tears down ${framework}`);
       return (await ask(endpoint, (master) => master.remove(framework, "teardown")))?.result ?? false;

@@ -19,6 +19,8 @@ export class Cluster {
     draining: new Set<Agent>(),
     gone: new Set<Agent>(),
   };
+  /** Reads the file of completions that each master serves. */
+  public readonly completions = new Map<Machine | undefined, () => string | undefined>();
   /** The master that was elected last. It may be dead. */
   public elected?: Master;
   /** The masters that consider themselves the leader. */

@@ -28,6 +28,13 @@ export class Executor implements Known {
     if (this.task.hasProcesses) this.end(0, "TASK_FAILED", { message: "Command exited with status 1" });
   }
 
+  /** Exits with 0 by itself. */
+  public finish(): void {
+    if (!this.task.hasProcesses || this.isEnding) return;
+    this.task.hasFinished = true;
+    this.end(0, "TASK_FINISHED", { message: "Command exited with status 0" });
+  }
+
   /** Runs until it is ended. */
   public hang(): void {
     this.cancelNext?.();
@@ -98,9 +105,10 @@ export class Executor implements Known {
     this.agent.witness.begins(task);
     task.hasBegun = task.hasProcesses = true;
     this.report("TASK_RUNNING");
-    const finish = (): void => this.end(0, "TASK_FINISHED", { message: "Command exited with status 0" });
+    const finish = (): void => this.finish();
     if (task.id.isFill) this.next(random.period(0.05, 5), finish);
     else if (task.isRun) this.next(random.period(0.05, 40), finish);
+    else if (task.version.startsWith("ending")) this.next(random.period(0.001, 8), finish);
     else if (task.version.startsWith("crashing")) this.next(random.period(0.05, 8), () => this.crash());
     else if (task.version.startsWith("unhealthy")) this.failChecks(3);
     else this.next(task.info.health_check === undefined ? 0 : random.period(2, 10), () => this.serve());

@@ -15,12 +15,14 @@ export interface FrameworkInfo {
 /** One launch of a task, and what has really become of it. Masters and agents each have their own idea of that. */
 export class Task {
   public readonly id: TaskId;
-  /** The tag of its image. It is `good`, `missing`, `crashing` or `unhealthy`, and a number. */
+  /** The tag of its image. It is `good`, `ending`, `missing`, `crashing` or `unhealthy`, and a number. */
   public readonly version: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;
   public hasBegun = false;
   public hasProcesses = false;
+  /** Whether it has exited with 0 by itself. */
+  public hasFinished = false;
   /** Whether it works, and nobody has asked it to end. */
   public serves = false;
   /** Whether a launcher has subscribed to its framework. */

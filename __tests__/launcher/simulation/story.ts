@@ -1,0 +1,50 @@
+import { Judge } from "./judge";
+import { LauncherMachine } from "./launcher-machine";
+import type { Agent } from "./mesos/agent";
+import { Cluster } from "./mesos/cluster";
+import { Operator } from "./operator";
+import { AGENTS } from "./workload";
+import { World } from "./world/world";
+
+/** A cluster for a single sequence of faults. */
+export class Story {
+  public readonly world = new World(1);
+  public readonly judge = new Judge(this.world);
+  public readonly cluster: Cluster;
+  public readonly masters: LauncherMachine[];
+  public readonly operator: Operator;
+
+  private constructor(masters: number) {
+    this.cluster = new Cluster(this.world, masters, this.judge);
+    this.masters = this.cluster.machines.map((machine) => new LauncherMachine(this.cluster, machine));
+    this.operator = new Operator(this.cluster, this.masters, this.judge);
+  }
+
+  public static async play(steps: (story: Story) => Promise<void>, masters = 1): Promise<void> {
+    const story = new Story(masters);
+    for (const resources of AGENTS) story.cluster.addAgent(resources);
+    await story.world.run(story.world.sleep(20).then(() => steps(story)));
+    expect(story.world.violation).toBeUndefined();
+  }
+
+  /** The master that was elected last. */
+  public get master(): LauncherMachine {
+    return this.masters.find(({ machine }) => machine === this.cluster.elected?.machine) as LauncherMachine;
+  }
+
+  /** The tasks that have processes, like `web-1:good-0`. */
+  public get running(): string[] {
+    const tasks = this.cluster.agents.flatMap(({ executors }) =>
+      [...executors.values()].map(({ task }) => task),
+    );
+    return tasks
+      .flatMap(({ id, version, hasProcesses }) => (hasProcesses ? `${id.replica}:${version}` : []))
+      .sort();
+  }
+
+  public agentOf(replica: string): Agent {
+    const runsIt = ({ executors }: Agent) =>
+      [...executors.values()].some(({ task }) => task.id.replica === replica);
+    return this.cluster.agents.find(runsIt) as Agent;
+  }
+}
