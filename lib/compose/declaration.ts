@@ -60,6 +60,7 @@ export function declareApplication(
   plan: ApplicationPlan,
 ): Declaration {
   const { cluster } = props;
+  validateRouter(scope, cluster, plan);
   const volume =
     props.volume ?? (plan.keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
   if (volume !== undefined)
@@ -89,6 +90,16 @@ export function declareApplication(
     return declared === undefined ? [] : [[service.name, declared] as const];
   });
   return { volume, services: new Map(services) };
+}
+
+function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: ApplicationPlan): void {
+  const routed = services.filter(({ routes }) => routes.length > 0).map(({ service }) => service.name);
+  if (routed.length === 0 || !Launcher.of(cluster).lacksRouter) return;
+  throw new ValidationError(
+    scope,
+    `'cluster' must have 'router', which takes the place of the proxy for ${routed.join(", ")}, got one without; ` +
+      'add router: { cidrs: ["0.0.0.0/0"] } to the cluster, or to open nothing, give each of these services routes: []',
+  );
 }
 
 function addVolume(scope: Construct, cluster: IMesosCluster, name: string): IVolume {

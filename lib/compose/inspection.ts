@@ -10,6 +10,7 @@ import { declareApplication, VOLUME_GIB } from "./declaration";
 import { knownMounts } from "./planning/image-volumes";
 import { NEEDS_CONSENT } from "./planning/kept-binds";
 import type { PlannedService } from "./planning/plan";
+import type { PlannedRoute } from "./proxies/planned-routes";
 import { findingLines, type Level, pathFrom } from "./reading/findings";
 import { webPortOf } from "./web-port";
 
@@ -17,7 +18,9 @@ import { webPortOf } from "./web-port";
 export interface Inspection {
   readonly applicationName: string;
   readonly services: readonly InspectedService[];
-  /** The port that looks like that of the web page. */
+  /** The proxy's mail address for certificates, unless it comes from a variable. */
+  readonly acmeEmail?: string;
+  /** The port that looks like that of the web page, if the file gives no routes. */
   readonly web?: { readonly service: string; readonly port: number };
   /** Size of its volume on AWS, if it has one. */
   readonly volumeGiB?: number;
@@ -38,6 +41,8 @@ export interface InspectedService {
   readonly memoryLimitMiB: number;
   /** Those that the file publishes. */
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];
+  /** Those from a proxy's settings, with the names of variables in place of their values. */
+  readonly routes: readonly Pick<PlannedRoute, "url" | "effect" | "needsCertificate">[];
   /** Names of its secret variables, and paths of its secret files. */
   readonly secrets: readonly string[];
   /** Its folders and files in the volume. */
@@ -72,6 +77,7 @@ export function inspectCompose(
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
       defaultsVersion: NEWEST_DEFAULTS,
+      router: { cidrs: [] },
       ...hosts,
     }),
   };
@@ -92,6 +98,7 @@ export function inspectCompose(
     services: plan.services
       .map((planned) => inspected(planned, plan.folder))
       .map((service) => (isRefused ? withoutValues(service, plan) : service)),
+    acmeEmail: plan.services[0]?.acmeEmail,
     web: webPortOf(plan.services),
     volumeGiB: volume && VOLUME_GIB,
     findings: {
@@ -114,7 +121,7 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
 }
 
 function inspected(
-  { service, isJob, properties, secrets, mounts, imageVolumes, files }: PlannedService,
+  { service, isJob, properties, secrets, mounts, imageVolumes, files, routes }: PlannedService,
   folder: string,
 ): InspectedService {
   const { name, taskName, keys } = service;
@@ -129,6 +136,7 @@ function inspected(
     ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
     image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
+    routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
     secrets: [
       ...secrets.keys(),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),

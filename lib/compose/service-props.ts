@@ -9,6 +9,7 @@ import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";
 import { replicasOf } from "./planning/resources";
 import { defined, type Properties } from "./planning/service";
+import { taskRoutes } from "./proxies/task-routes";
 import type { SecretFiles } from "./secret-files";
 
 /** Options that the plan has used, and that no task gets as they are. */
@@ -40,6 +41,7 @@ export function serviceProps(
       .map(({ path, source }) => [path, TaskFile.fromPath(source)]),
     ...planned.files.map((file) => [file.path, taskFile(file, planned, secretFiles)]),
   ];
+  const routes = taskRoutes(planned.routes, (name, value) => secretFiles.add(planned, name, value));
   const given = Object.entries(defined(options)).filter(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
   );
@@ -48,6 +50,7 @@ export function serviceProps(
     defaultsVersion: DefaultsVersion.V7,
     secretsVersion: secretFiles.versionOf(service),
     ...properties,
+    routes,
     ...Object.fromEntries(given),
     environment: { ...properties.environment, ...options.environment, ...unkeptVolumes(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },

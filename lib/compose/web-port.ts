@@ -15,10 +15,11 @@ const FRONT = /proxy|nginx|caddy|front|web|gateway|dashboard|(?:^|[-_])(?:ui|app
 /** Tools beside an application, whose pages should not become its own. */
 const AIDE = /admin|mail|jaeger|zipkin|prometheus|grafana|minio|worker|socket|logstash|^db$|database/;
 
-/** The published port that looks most like that of the application's web page. */
+/** The published port that looks most like that of the application's web page; none if a proxy's settings give routes. */
 export function webPortOf(
   services: readonly PlannedService[],
 ): { service: string; port: number } | undefined {
+  if (services.some(({ routes }) => routes.length > 0)) return undefined;
   const isNeeded = (name: string) =>
     services.some(({ service }) => own(service.keys.depends_on, name) !== undefined);
   const candidates = services.flatMap(({ service: { name, keys }, isJob }) =>

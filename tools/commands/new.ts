@@ -11,7 +11,8 @@ The project has a small web application with its Dockerfile in web/. Its main.ts
 application with a route, PostgreSQL with a volume and backups, and a nightly job. The cluster gets the name of the folder.
 
 With --compose, it runs the services of that file instead, on agents that are large enough. The port that looks like the web page
-gets a route, which only your own address may use until you change main.ts.
+gets a route, which only your own address may use until you change main.ts. A file for Traefik or nginx-proxy gets the routes
+of that proxy instead; if they need certificates from Let's Encrypt, everyone reaches them.
 
 The library and these tools are copied into vendor/, so every clone of the project can install them with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.

@@ -50,10 +50,37 @@ export function composeProgram(template: string, source: ComposeSource): string 
   const { type, cpus, gib } = agentFor(source.inspection);
   const application = applicationLines(source, template.includes("MesosCluster")).join("\n");
   return template
+    .replace(/router: \{.*$/m, (line) => routerLine(source.inspection) ?? line)
+    .replace(
+      ", your private key and your own address",
+      isPublic(source.inspection) ? " and your private key" : "$&",
+    )
     .replace("t3.medium", type)
     .replace("2 CPUs and 4 GiB", `${cpus} CPUs and ${gib} GiB`)
     .replace(" ComposeApplication,", application.includes("ComposeMount.") ? "$& ComposeMount," : "$&")
     .replace(/^new ComposeApplication.*$/m, () => application);
+}
+
+/** A line for each route from a proxy's settings. */
+export function routeLines({ services }: Inspection): string[] {
+  return services.flatMap(({ name, routes }) =>
+    routes.map(({ url, effect }) => `${url}: ${name}, ${effect}`),
+  );
+}
+
+/** Whether the router of a new project is open to everyone, as the file's proxy was. Let's Encrypt needs that. */
+export function isPublic({ services }: Inspection): boolean {
+  return services.some(({ routes }) => routes.some(({ needsCertificate }) => needsCertificate));
+}
+
+function routerLine(inspection: Inspection): string | undefined {
+  if (!isPublic(inspection)) return undefined;
+  const { acmeEmail } = inspection;
+  const [email, hint] =
+    acmeEmail === undefined
+      ? ["", "; acmeEmail sets your address there"]
+      : [`, acmeEmail: ${JSON.stringify(acmeEmail)}`, ""];
+  return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, as Let's Encrypt must${hint}`;
 }
 
 function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean): string[] {

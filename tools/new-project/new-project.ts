@@ -4,7 +4,7 @@ import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
 import { isGeneric } from "./application-name";
-import type { ComposeSource } from "./compose-program";
+import { type ComposeSource, isPublic, routeLines } from "./compose-program";
 import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
 import { findOrigin, vendorPackages } from "./packages";
@@ -82,6 +82,8 @@ function composeSource(
     );
   }
   for (const line of warning) print(`warning: ${line}`);
+  for (const line of routeLines(inspection))
+    print(`route for ${isPublic(inspection) ? "everyone" : "your address"}: ${line}`);
   return { inspection, files: files.map((file) => path.relative(project, file)) };
 }
 

@@ -53,6 +53,10 @@ describe("the routes of an upload", () => {
         host.processes.run = async () => ({ code: 1, stdout: "", stderr });
       },
     ],
+    [
+      "web has routes with properties that the cluster's router does not know yet",
+      () => (host.processes.run = async () => printed('web {"routes":[{"isExtended":true}]}\n')),
+    ],
   ])("are refused: %s", async (message, arrange) => {
     arrange();
 

@@ -75,7 +75,8 @@ export function judgeSpecial({ source, target }: Bind): Verdict | undefined {
     };
   if (/(?:docker|podman|containerd)\.sock$/.test(source) || /docker\.sock$/.test(target))
     return refusal(
-      "is Docker's socket, and no Docker runs here; skip this service, and use the property routes instead of a proxy that reads labels",
+      `is Docker's socket, and no Docker runs here; skip this service, or if it works without, give it mounts: { ${JSON.stringify(target)}: ComposeMount.NONE }. ` +
+        "For a proxy other than the images of Traefik and nginx-proxy, use the property routes",
     );
   return undefined;
 }

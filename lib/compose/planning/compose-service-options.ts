@@ -173,9 +173,9 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly startTimeoutSec?: number;
   /**
-   * Host names and paths at which the cluster serves it.
+   * Host names and paths at which the cluster serves it. They replace all routes from its labels, including their logins.
    *
-   * @default - none
+   * @default - those from its labels for Traefik, or from its `VIRTUAL_HOST`
    */
   readonly routes?: TaskRoute[];
   /**

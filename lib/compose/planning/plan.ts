@@ -1,6 +1,8 @@
 import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
 import { sha256 } from "../../private/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
+import { Proxies, type ServiceRoutes } from "../proxies/proxies";
+import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
@@ -22,7 +24,7 @@ import { secretsOf } from "./secrets";
 import { ComposeService, defined, type Properties } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
-export interface PlannedService {
+export interface PlannedService extends ServiceRoutes {
   readonly service: ComposeService;
   readonly isJob: boolean;
   /** The properties that the file sets. */
@@ -69,12 +71,7 @@ const PLAIN_KEYS = [
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
   const tree = chosen(read.tree, options.services);
   const project = plain(tree) as Project;
-  reportFates(tree, findings);
-  const services = servicesOf({ ...read, tree }, options, findings);
-  const running = services.map(({ name }) => name);
-  const skipped = [...membersOf(find(read.tree, "services")).keys()].filter(
-    (name) => !running.includes(name),
-  );
+  const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
   const secretsFor = secretsOf(services);
   const images = new ServiceImages(services, options.project);
@@ -87,6 +84,8 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
   const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));
   reportLocalUrls(services);
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
+  const tasks = services.filter((one) => !order.isJob(one));
+  const routesOf = proxies.routes(tasks, configurations);
   const planned = services.map((service) => {
     const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
@@ -109,6 +108,7 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     return {
       service,
       isJob,
+      ...routesOf(service),
       properties,
       secrets: secrets.values,
       literals: secrets.literals,
@@ -117,6 +117,29 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
     };
   });
   return withImageVolumes(planned, configurations, options.volume);
+}
+
+/** The services that run, and the names of those that the user leaves out, or whose place the routers take. */
+function divided(
+  read: ReadProject,
+  tree: Tree,
+  options: PlanOptions,
+  findings: Findings,
+): { services: ComposeService[]; skipped: string[]; proxies: Proxies } {
+  const all = membersOf(find(read.tree, "services"));
+  const wanted = servicesOf({ ...read, tree }, options, findings);
+  const unwanted = [...all]
+    .filter(([name]) => own(options.services, name)?.skip)
+    .map(([name, keys]) => new ComposeService(name, name, keys, { skip: true }, findings, options.guesses));
+  const proxies = new Proxies(wanted, unwanted, read, findings);
+  const replaced = [...proxies.replaced].map(({ name }) => name);
+  reportFates(
+    mapServices(tree, (keys, name) => (replaced.includes(name) ? undefined : keys)),
+    findings,
+  );
+  const services = wanted.filter((one) => !proxies.replaced.has(one));
+  const skipped = [...all.keys()].filter((name) => !services.some((one) => one.name === name));
+  return { services, skipped, proxies };
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {

@@ -1,6 +1,7 @@
 /** Every key of a service, with its shape and what becomes of it. Source: https://github.com/compose-spec/compose-spec */
 import { posix } from "node:path";
 import { carried, idle, missed, refused } from "./key-fates";
+import { labelFiles, labels } from "./label-shapes";
 import {
   anything,
   bytes,
@@ -26,6 +27,8 @@ import {
 } from "./shapes";
 import { command, healthTest, hosts, parseMount, parsePorts, splitVariable } from "./short-forms";
 import { derived, find, membersOf, type Tree, withMember } from "./tree";
+
+const ROUTES = "[`routes`](compose-proxies.md), from those of Traefik; others have no effect";
 
 const texts = listOf(text);
 
@@ -222,7 +225,7 @@ const deploy = object({
   restart_policy: carried(anything, "overrides `restart`"),
   ...idle("placement", "use the properties agentGroup and spread"),
   endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
-  ...idle("labels", "only Swarm reads it"),
+  labels: carried(labels, ROUTES),
 });
 
 const network = object({
@@ -308,10 +311,9 @@ export const SERVICE: Shape = object({
     })),
     "read as by Compose",
   ),
-  ...idle(
-    "labels label_file annotations",
-    "no proxy or other tool reads them; for a domain, use the property routes",
-  ),
+  labels: carried(labels, ROUTES),
+  label_file: carried(labelFiles, ROUTES),
+  ...idle("annotations", "no tool reads them"),
   ...idle("logging attach", "the output goes to the agent's journal, and to cdktf-mesos logs"),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("init", "Mesos collects ended processes", flag),

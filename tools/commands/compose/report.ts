@@ -1,4 +1,4 @@
-import { propertyName } from "../../new-project/compose-program";
+import { propertyName, routeLines } from "../../new-project/compose-program";
 import type { Inspection } from "../../new-project/inspect-compose";
 import { COMMAND, TOOLS_COMMAND } from "../../terminal/command-name";
 import { plural } from "../../terminal/plural";
@@ -22,9 +22,14 @@ export function reportLines(
   choices: Choices = {},
 ): string[] {
   const { findings } = inspection;
+  const routed = routeLines(inspection);
   const sections: [string, readonly string[]][] = [
     ["Runs", runs(inspection)],
-    ["Open: nothing, until you add a route or a published port", ports(inspection)],
+    ["Routes, on the cluster's router", routed],
+    [
+      `Open: nothing${routed.length > 0 ? " else" : ""}, until you add a route or a published port`,
+      ports(inspection),
+    ],
     [`Kept in the volume ${inspection.applicationName}-data`, data(inspection)],
     ["Secret", secrets(inspection)],
     ["Decided", findings.decided],
@@ -77,6 +82,7 @@ function ports({ services, web }: Inspection): string[] {
     }),
     ...(all.length > MOST_PORTS ? [`${name}: ${all.length - MOST_PORTS} more`] : []),
   ]);
+  if (services.some(({ routes }) => routes.length > 0)) return lines;
   if (web === undefined) return lines.length > 0 ? lines : ["the file publishes no port"];
   return [
     ...lines,

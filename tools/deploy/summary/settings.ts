@@ -19,6 +19,8 @@ export interface Routes {
     readonly host?: string;
     readonly path?: string;
     readonly port?: number;
+    readonly pathMatch?: string;
+    readonly taskPath?: string;
     readonly redirectTo?: string;
     readonly cidrs?: readonly string[];
     readonly certificate?: string;
@@ -79,6 +81,8 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
       return [
         member(title),
         [`${title}: port`, "number", route.port],
+        [`${title}: pathMatch`, "name", route.pathMatch],
+        [`${title}: taskPath`, "name", route.taskPath],
         [`${title}: redirectTo`, "name", route.redirectTo],
         [`${title}: cidrs`, "name", route.cidrs?.join(" ")],
         [`${title}: certificate`, "name", route.certificate],

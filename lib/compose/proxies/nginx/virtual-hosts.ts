@@ -1,0 +1,215 @@
+/** Reads the variables of nginx-proxy and acme-companion: https://github.com/nginx-proxy/nginx-proxy/blob/main/docs/README.md */
+import type { ComposeService } from "../../planning/service";
+import { Fatal } from "../../reading/findings";
+import { membersOf } from "../../reading/tree";
+import { readYaml } from "../../reading/yaml-file";
+import { EVERYTHING, hostRank } from "../matches";
+import type { ProxyRule, ReadProxy, Surroundings } from "../proxy-rule";
+import { publicPorts, reaches } from "../recognition";
+import {
+  flattened,
+  listOf,
+  OWN_LOGIN,
+  OWN_ROUTES,
+  Refusal,
+  type Setting,
+  Settings,
+  variablesOf,
+} from "../settings";
+import { hostFrom, pathFrom, portFrom } from "../values";
+import { HostFiles } from "./host-files";
+
+/** As many as a task may have routes. */
+const MOST_LOCATIONS = 100;
+
+/** A host and a path of a service. */
+interface Location {
+  readonly service: ComposeService;
+  readonly variables: Settings;
+  readonly origin: Setting;
+  readonly host: string;
+  readonly path: string;
+  readonly port: number;
+  readonly taskPath?: string;
+}
+
+/** The variable by which a service asks nginx-proxy for requests, if it has one. */
+export function virtualHostOf(service: ComposeService): Setting | undefined {
+  const variables = variablesOf(service);
+  return variables.get("virtual_host_multiports") ?? variables.get("virtual_host");
+}
+
+/** @throws Refusal if the proxy's own settings cannot be read */
+export function readNginxProxy(around: Surroundings): ReadProxy {
+  const { proxy, services, takesRoutes, attempt, report } = around;
+  const common = proxy ? variablesOf(proxy) : new Settings();
+  const locations = services
+    .filter(takesRoutes)
+    .flatMap((one) => attempt(one, () => locationsOf(one, around)) ?? []);
+  const isOpen = (key: string, port: number) =>
+    !proxy || publicPorts(proxy, Number(common.get(key)?.value ?? port)).length > 0;
+  const open = { http: isOpen("http_port", 80), https: isOpen("https_port", 443) };
+  const files = new HostFiles(around);
+  const all = services.map(variablesOf);
+  const ordered = new Set(
+    all
+      .flatMap((one) => [...one.list("letsencrypt_host"), ...one.list("acme_host")])
+      .map((host) => host.toLowerCase()),
+  );
+  const certificates = around.files
+    .names("/etc/nginx/certs")
+    .flatMap((path) => /([^/]+)\.crt$/.exec(path)?.[1] ?? []);
+  const rules = groups(locations).flatMap((group) => {
+    const { service, variables, origin, host, path, port, taskPath } =
+      group.length > 1 ? listener(group, around) : (group[0] as Location);
+    const method = (variables.get("https_method") ?? common.get("https_method"))?.value;
+    const isCertified =
+      ordered.has(host) ||
+      variables.get("cert_name") !== undefined ||
+      certificates.some((name) => `.${host}`.endsWith(`.${name}`));
+    const hasTls = method === "nohttp" || (method !== "nohttps" && isCertified);
+    if (!(hasTls ? open.https : open.http)) {
+      report(
+        "warning",
+        service,
+        origin,
+        `gives no route, because the proxy does not publish its port for ${hasTls ? "HTTPS" : "HTTP"} on all addresses; to open it, use the property routes`,
+      );
+      return [];
+    }
+    if (hasTls && method === "noredirect")
+      report(
+        "warning",
+        service,
+        origin,
+        "HTTP is redirected to HTTPS in spite of HTTPS_METHOD; for HTTP alone, write nohttps",
+      );
+    const internal = group
+      .flatMap((one) => one.variables.get("network_access") ?? [])
+      .find(({ value }) => value !== "external");
+    const route = {
+      port,
+      taskPath,
+      ...(hasTls && strictTransport(variables.get("hsts") ?? common.get("hsts"))),
+    };
+    const rule = {
+      service,
+      origin: { ...origin },
+      hasTls,
+      priority: path.length,
+      answer: () => files.applyTo(route, host, path, internal),
+    };
+    const hosts = host === common.get("default_host")?.value.toLowerCase() ? [host, undefined] : [host];
+    return hosts.flatMap((name): ProxyRule[] => [
+      { ...rule, rank: hostRank(name), match: { host: name, path } },
+      // nginx chooses the host first, so its other paths do not go to a wildcard or to the default host.
+      {
+        origin,
+        hasTls,
+        rank: hostRank(name),
+        priority: 0,
+        match: { ...EVERYTHING, host: name },
+        isSpare: true,
+        answer: () => undefined,
+      },
+    ]);
+  });
+  const [email] = ["letsencrypt_email", "default_email"].flatMap((key) =>
+    all.flatMap((one) => one.get(key) ?? []),
+  );
+  return { rules, email };
+}
+
+function strictTransport(setting: Setting | undefined): { responseHeaders?: Record<string, string> } {
+  const value = setting?.value ?? "max-age=31536000";
+  return value === "off" ? {} : { responseHeaders: { "Strict-Transport-Security": value } };
+}
+
+function groups(locations: readonly Location[]): Location[][] {
+  const found = new Map<string, Location[]>();
+  for (const one of locations) {
+    const others = (found.get(one.host + one.path) ?? []).filter(({ service }) => service !== one.service);
+    found.set(one.host + one.path, [...others, one]);
+  }
+  return [...found.values()];
+}
+
+/** An `env_file` often gives the variables to a database and to workers too. nginx then uses the service that answers. */
+function listener(group: readonly Location[], { proxy, portsOf }: Surroundings): Location {
+  const reached = group.filter(({ service }) => !proxy || reaches(proxy, service));
+  const [only, second] = reached.filter(
+    ({ service, port }) => reached.length === 1 || portsOf(service)?.includes(port),
+  );
+  if (only !== undefined && second === undefined) return only;
+  const names = group.map(({ service }) => service.name).join(", ");
+  throw new Refusal(
+    (group[0] as Location).origin,
+    `${names} have the same host and path, but a route has one target; give the others routes: []`,
+  );
+}
+
+function locationsOf(service: ComposeService, around: Surroundings): Location[] {
+  const [origin, variables] = [virtualHostOf(service), variablesOf(service)];
+  if (origin === undefined) return [];
+  const clients = around.labelsOf(service).find(/nginx-proxy\.ssl_verify_client$/);
+  if (clients !== undefined && clients.value !== "off")
+    throw new Refusal(clients, `the cluster's router checks no client certificates; ${OWN_LOGIN}`);
+  const own = new Settings(
+    variables.all
+      .filter(({ key }) => key.startsWith("VIRTUAL_"))
+      .map((one) => ({ ...one, key: one.key.slice("VIRTUAL_".length) })),
+  );
+  const all = /ports$/i.test(origin.key)
+    ? multiports(origin, around)
+    : listOf(origin).map((host) => [host, own] as const);
+  if (all.length > MOST_LOCATIONS)
+    throw new Refusal(
+      origin,
+      `must have at most ${MOST_LOCATIONS} hosts and paths, got ${all.length}; use a wildcard`,
+    );
+  return all.map(([host, options]) => {
+    const [path, port, dest, proto] = ["path", "port", "dest", "proto"].map((key) => options.get(key));
+    if (proto !== undefined && proto.value !== "http")
+      throw new Refusal(
+        proto,
+        "the cluster's router sends only plain HTTP/1.1; use a port that serves that, or put a web server in front of the service",
+      );
+    return {
+      ...{ service, variables, origin, host: hostFrom(host, origin) },
+      path: path ? pathFrom(path.value, path) : "/",
+      port: port ? portFrom(port) : defaultPort(service, origin, around),
+      taskPath: dest?.value ? pathFrom(dest.value, dest) : undefined,
+    };
+  });
+}
+
+function defaultPort(service: ComposeService, origin: Setting, { portsOf, report }: Surroundings): number {
+  const ports = portsOf(service);
+  if (ports === undefined)
+    report(
+      "warning",
+      service,
+      origin,
+      "the ports of its image are not known, so the route uses 80; set VIRTUAL_PORT",
+    );
+  return ports?.length === 1 ? (ports[0] as number) : 80;
+}
+
+/** Each host in `VIRTUAL_HOST_MULTIPORTS` with the options of one of its paths. */
+function multiports(origin: Setting, { files }: Surroundings): (readonly [string, Settings])[] {
+  try {
+    const hosts = membersOf(readYaml(origin.tree.at.file, origin.value, files.budget)[0]);
+    if (hosts.size === 0) throw new Fatal("it is no mapping", origin.tree.at);
+    return [...hosts].flatMap(([host, paths]) =>
+      (membersOf(paths).size === 0 ? [["/", undefined] as const] : [...membersOf(paths)]).map(
+        ([path, tree]) => {
+          const options = [...flattened(tree), { key: "path", value: path }];
+          return [host, new Settings(options.map(({ key, value }) => ({ ...origin, key, value })))] as const;
+        },
+      ),
+    );
+  } catch (error) {
+    if (!(error instanceof Fatal)) throw error;
+    throw new Refusal(origin, `must be a mapping of hosts in YAML or JSON; correct it, or ${OWN_ROUTES}`);
+  }
+}

@@ -1,0 +1,75 @@
+/** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
+import { isIPv6 } from "node:net";
+import { brokenRule } from "../../mesos/task-properties/route-checks";
+import { type Cidr, cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
+import { OWN_ROUTES, Refusal, type Setting } from "./settings";
+
+/** The same as `is_user` in the router's `extended.jq`. A higher cost of bcrypt would stall HAProxy. */
+const HTPASSWD_LINE =
+  /^[!-9;-~]{1,64}:(?:\$(?:apr1|1)\$[./A-Za-z\d]{1,8}\$[./A-Za-z\d]{22}|\$2[aby]\$(?:0[4-9]|1[0-2])\$[./A-Za-z\d]{53}|\$[56]\$[./A-Za-z\d]{1,16}\$[./A-Za-z\d]{43,86}|\{SHA\}[+/A-Za-z\d]{27}=)$/;
+const MOST_USERS = 100;
+const MOST_NETWORKS = 1000;
+
+/** A host name, in lower case. */
+export function hostFrom(text: string, origin: Setting): string {
+  const rule = brokenRule("host", text);
+  if (rule === undefined) return text.toLowerCase();
+  const fix = origin.tree.template === undefined ? "correct it" : "check that .env sets its variables";
+  throw new Refusal(origin, `a host must be ${rule}; ${fix}, or ${OWN_ROUTES}`);
+}
+
+/** A path without patterns. */
+export function pathFrom(text: string, origin: Setting): string {
+  const rule = brokenRule("path", text);
+  if (rule === undefined) return text;
+  throw new Refusal(origin, `must have ${rule}; correct it, or ${OWN_ROUTES}`);
+}
+
+/** The number of a port. */
+export function portFrom(origin: Setting): number {
+  const port = /^\d{1,5}$/.test(origin.value.trim()) ? Number(origin.value) : 0;
+  if (port < 1 || port > 65535) throw new Refusal(origin, "must be a port from 1 to 65535; correct it");
+  return port;
+}
+
+/** The text of an htpasswd file with these lines. */
+export function usersFrom(lines: readonly string[], origin: Setting): string {
+  const users = lines.map((line) => line.trim()).filter((line) => line !== "" && !line.startsWith("#"));
+  if (users.length > 0 && users.length <= MOST_USERS && users.every((line) => HTPASSWD_LINE.test(line)))
+    return users.join("\n");
+  throw new Refusal(
+    origin,
+    `a login must have 1 to ${MOST_USERS} entries USER:HASH, with bcrypt up to cost 12, MD5 or SHA; make them with htpasswd -nB USER, ` +
+      "and write each $ as $$ in the Compose file, or use single quotes in .env",
+  );
+}
+
+/**
+ * The IPv4 networks among these addresses and networks. The routers have no IPv6.
+ *
+ * @param within networks of an earlier list, which a client must be in too
+ */
+export function networksFrom(
+  texts: readonly string[],
+  origin: Setting,
+  within: readonly string[] = ["0.0.0.0/0"],
+): string[] {
+  const refusal = new Refusal(
+    origin,
+    `must allow 1 to ${MOST_NETWORKS} IPv4 addresses or networks like 203.0.113.0/24; correct it`,
+  );
+  if (texts.length > MOST_NETWORKS) throw refusal;
+  const outer = within.map((one) => parseCidr(one) as Cidr);
+  const networks = [...new Set(texts)].flatMap((text) => {
+    const [, address = "", bits = "32"] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
+    if (isIPv6(address)) return [];
+    const [base, prefix] = [parseCidr(`${address}/32`)?.base, Number(bits)];
+    if (base === undefined || prefix > 32) throw refusal;
+    const own = { base: base - (base % cidrSize({ base, prefix })), prefix };
+    return outer.some((one) => cidrContains(one, own))
+      ? [own]
+      : outer.filter((one) => cidrContains(own, one));
+  });
+  if (networks.length === 0) throw refusal;
+  return [...new Set(networks.map(formatCidr))];
+}
