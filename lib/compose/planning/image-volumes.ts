@@ -8,7 +8,7 @@ import type { IVolume } from "../../mesos/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
 import type { ImageConfigurations } from "./image-configurations";
 import type { PlannedMount } from "./mounts";
-import type { PlannedService } from "./plan";
+import type { ComposeService, Properties } from "./service";
 import { reportUndeclaredData } from "./undeclared-data";
 
 /** Where a service keeps the volumes of its image. */
@@ -21,6 +21,15 @@ export interface PlannedImageVolumes {
   readonly unkept: readonly string[];
 }
 
+/** The parts of a service's plan that matter here. */
+export interface MountedService {
+  readonly service: ComposeService;
+  readonly isJob: boolean;
+  readonly properties: Properties;
+  readonly mounts: readonly PlannedMount[];
+  readonly imageVolumes?: PlannedImageVolumes;
+}
+
 /** The application's volume: the user's, one that the cluster can add, or none. */
 export type VolumeSource = IVolume | "cluster" | "none";
 
@@ -30,15 +39,15 @@ const OF_KERNEL = /^\/(?:dev|proc|sys)(?:\/|$)/;
 const DECLINE = "set keepImageVolumes: false";
 
 /** Adds the folders, and the mounts by which `volumes_from` shares them. It reports each `VOLUME` that is not kept, or not known. */
-export function withImageVolumes(
-  services: readonly PlannedService[],
+export function withImageVolumes<Planned extends MountedService>(
+  services: readonly Planned[],
   configurations: ImageConfigurations,
   source: VolumeSource,
-): PlannedService[] {
+): Planned[] {
   const byName = new Map(services.map((one) => [one.service.name, one]));
   const lenders = new Set(services.flatMap((one) => lendersOf(one).map(([name]) => name)));
-  const done = new Map<PlannedService, { result: PlannedService; lent: PlannedMount[] }>();
-  const plan = (planned: PlannedService): { result: PlannedService; lent: PlannedMount[] } => {
+  const done = new Map<Planned, { result: Planned; lent: PlannedMount[] }>();
+  const plan = (planned: Planned): { result: Planned; lent: PlannedMount[] } => {
     const known = done.get(planned);
     if (known !== undefined) return known;
     // A circle is refused with the order of the services.
@@ -70,12 +79,12 @@ export function knownMounts(volumes: PlannedImageVolumes | undefined): PlannedMo
   return paths.map((path) => ({ kind: ComposeMount.VOLUME, path, source: folder + path, isReadOnly: false }));
 }
 
-function lendersOf({ service }: PlannedService): string[][] {
+function lendersOf({ service }: MountedService): string[][] {
   return (service.keys.volumes_from ?? []).map((entry) => entry.split(":"));
 }
 
 function planOwn(
-  planned: PlannedService,
+  planned: MountedService,
   configurations: ImageConfigurations,
   source: VolumeSource,
   lends: boolean,
@@ -83,7 +92,7 @@ function planOwn(
   const { service } = planned;
   const { keepImageVolumes: wish } = service.options;
   const [{ volumes, unread }, taken] = [configurations(service), takenPaths(planned)];
-  reportUndeclaredData(planned, [...taken, ...volumes]);
+  if (!planned.isJob) reportUndeclaredData(service, [...taken, ...volumes]);
   const open = volumes.filter((path) => !taken.has(path) && !OF_KERNEL.test(path));
   if (!(wish ?? (open.length > 0 || unread !== undefined))) return undefined;
   const outside = open.filter((path) => !isInVolume(planned, path));
@@ -123,7 +132,7 @@ function notRead(cause: string): string {
 }
 
 function reportLoss(
-  { service, isJob }: PlannedService,
+  { service, isJob }: MountedService,
   paths: readonly string[],
   unread?: string,
   obstacle?: string,
@@ -142,7 +151,7 @@ function reportLoss(
 
 /** The reason why a service cannot have the folder, and the fix. */
 function obstacleOf(
-  { service: { options }, properties, mounts }: PlannedService,
+  { service: { options }, properties, mounts }: MountedService,
   source: VolumeSource,
 ): string | undefined {
   const { updateStrategy = properties.updateStrategy, replicas = properties.replicas ?? 1 } = options;
@@ -166,7 +175,7 @@ function isOfVolume({ kind }: PlannedMount): boolean {
 }
 
 /** Whether a path lies within a mount that keeps what is written there. */
-function isInVolume({ service, mounts }: PlannedService, path: string): boolean {
+function isInVolume({ service, mounts }: MountedService, path: string): boolean {
   const own = (service.options.volumes ?? []).filter(({ readOnly }) => !readOnly);
   return [...own, ...mounts.filter((one) => isOfVolume(one) && !one.isReadOnly)].some((one) =>
     path.startsWith(`${one.path}/`),
@@ -174,7 +183,7 @@ function isInVolume({ service, mounts }: PlannedService, path: string): boolean 
 }
 
 /** Mounts of the file that are left out, so that the task sees the image's files. A volume there would keep the first version of those. */
-function leftOut({ service, mounts }: PlannedService): string[] {
+function leftOut({ service, mounts }: MountedService): string[] {
   const made = new Set(mounts.filter(isOfVolume).map(({ path }) => path));
   return (service.keys.volumes ?? [])
     .map(({ target }) => posix.resolve("/", target))
@@ -182,7 +191,7 @@ function leftOut({ service, mounts }: PlannedService): string[] {
 }
 
 /** The paths for which the file or the user has chosen. */
-function takenPaths(planned: PlannedService): Set<string> {
+function takenPaths(planned: MountedService): Set<string> {
   const { service, properties, mounts } = planned;
   const { volumes = [], files = {}, tmpfs = properties.tmpfs ?? [] } = service.options;
   return new Set([

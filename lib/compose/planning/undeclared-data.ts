@@ -1,5 +1,5 @@
 import { own } from "../reading/tree";
-import type { PlannedService } from "./plan";
+import type { ComposeService } from "./service";
 
 /** The folders of databases that files often run without any volume. They only cause a warning, so a wrong entry does no harm. */
 const FOLDERS: Readonly<Record<string, string>> = {
@@ -15,13 +15,13 @@ const FOLDERS: Readonly<Record<string, string>> = {
  *
  * @param covered the paths of its mounts, and of its image's `VOLUME`
  */
-export function reportUndeclaredData({ service, isJob }: PlannedService, covered: readonly string[]): void {
+export function reportUndeclaredData(service: ComposeService, covered: readonly string[]): void {
   const { keys, options } = service;
   const [name = ""] = (options.image ?? keys.image ?? "").split("@");
   const parts = name.split("/").map((part) => part.split(":")[0]);
   const folder = own(FOLDERS, parts.slice(-2).join("/")) ?? own(FOLDERS, parts.at(-1) ?? "");
   // Bitnami's images have other folders.
-  if (folder === undefined || isJob || options.keepImageVolumes === false || name.includes("bitnami")) return;
+  if (folder === undefined || options.keepImageVolumes === false || name.includes("bitnami")) return;
   if (!covered.some((path) => `${folder}/`.startsWith(`${path}/`)))
     service.report(
       "warning",
