@@ -103,6 +103,16 @@ describe("nginx-proxy", () => {
     expect(JSON.stringify(inspect(yaml, files))).not.toContain("canary");
   });
 
+  it("may be built, if its Dockerfile only copies files", () => {
+    const yaml = file({ proxy: { ...proxy(), image: undefined, build: "proxy" }, web: web() });
+    const built = (step: string) =>
+      outcome(yaml, { "proxy/Dockerfile": `FROM jwilder/nginx-proxy\n${step}`, [`proxy/${HOST}`]: USER });
+    expect(built(`COPY ${HOST} /etc/nginx/htpasswd/`).routes).toEqual([
+      `http://${HOST}: web, port 3000, with a login`,
+    ]);
+    expect(built("RUN make-logins")).toMatchObject(refusal("Docker's socket"));
+  });
+
   it("opens nothing that was closed", () => {
     expect(outcome(file({ web: web() }))).toMatchObject(closed("no proxy"));
     expect(outcome(file({ proxy: { ...proxy(), ports: ["127.0.0.1:80:80"] }, web: web() }))).toMatchObject(

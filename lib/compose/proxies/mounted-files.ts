@@ -6,6 +6,7 @@ import { Budget } from "../reading/budget";
 import { Fatal, Unreadable } from "../reading/findings";
 import type { Project } from "../reading/model";
 import { find, own, type Tree } from "../reading/tree";
+import { imageWithFiles } from "./built-proxy";
 import { Refusal, type Setting, settingOf } from "./settings";
 
 /** A file that a proxy reads. */
@@ -17,7 +18,7 @@ export interface MountedFile {
   readonly tree: Tree;
 }
 
-/** A mount, config or secret. One without a source and a text is a volume, or is kept by Docker. */
+/** A mount, config, secret, or copy in a Dockerfile. One without a source and a text is a volume, or is kept by Docker. */
 interface Source {
   readonly target: string;
   readonly origin: Setting;
@@ -51,7 +52,11 @@ export class MountedFiles {
           origin: origin("volumes", index),
           ...(type === "bind" && { source, isOfHost: !isRelative }),
         }));
-        return [...mounts, ...granted("configs", "/"), ...granted("secrets", "/run/secrets")];
+        const copies = ((keys.build && imageWithFiles(keys.build))?.copies ?? []).map((one) => ({
+          ...one,
+          origin: origin("build", 0),
+        }));
+        return [...mounts, ...granted("configs", "/"), ...granted("secrets", "/run/secrets"), ...copies];
       })
       .filter(({ source }) => source !== "/dev/null")
       .sort((one, other) => other.target.length - one.target.length);
@@ -75,17 +80,18 @@ export class MountedFiles {
 
   /** @throws Refusal if the file is mounted, but cannot be read */
   public read(path: string): MountedFile | undefined {
-    const mount = this.sources.find(({ target }) => isBelow(path, target));
-    if (mount === undefined) return undefined;
-    if (mount.text !== undefined) return { path, text: String(mount.text.value), tree: mount.text };
-    const file = mount.source && join(mount.source, path.slice(mount.target.length));
-    if (file && statsOf(file)?.isFile())
-      return {
-        path,
-        text: this.attempt(mount.origin, () => this.budget.read(file)),
-        tree: { at: { file, line: 0 }, value: null },
-      };
-    if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`);
+    // A volume starts with the image's files, and several copies may fill one folder.
+    for (const mount of this.sources.filter(({ target }) => isBelow(path, target))) {
+      if (mount.text !== undefined) return { path, text: String(mount.text.value), tree: mount.text };
+      const file = mount.source && join(mount.source, path.slice(mount.target.length));
+      if (file && statsOf(file)?.isFile())
+        return {
+          path,
+          text: this.attempt(mount.origin, () => this.budget.read(file)),
+          tree: { at: { file, line: 0 }, value: null },
+        };
+      if (mount.target === path) throw new Refusal(mount.origin, `${UNSEEN}; ${FIX}`);
+    }
     return undefined;
   }
 
@@ -129,5 +135,5 @@ export class MountedFiles {
 }
 
 function isBelow(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`);
+  return `${path}/`.startsWith(folder === "/" ? folder : `${folder}/`);
 }

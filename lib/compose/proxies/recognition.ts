@@ -2,6 +2,7 @@
 import { networksOf } from "../planning/network";
 import type { ComposeService } from "../planning/service";
 import { own } from "../reading/tree";
+import { imageWithFiles } from "./built-proxy";
 
 /** A proxy whose place the routers take. */
 export interface Proxy {
@@ -13,8 +14,10 @@ export interface Proxy {
 const CERTIFICATES = /^(?:acme-companion|(?:docker-)?letsencrypt-nginx-proxy-companion)$/;
 const SOCKET_PROXY = /^(?:docker-)?socket-proxy$/;
 
-/** The name of a service's image, without its registry, owner and tag. */
-function programOf({ keys: { image = "" } }: ComposeService): string {
+/** The name of a service's image or its base, without the registry, owner and tag. It is empty if the image may have any settings. */
+function programOf(service: ComposeService): string {
+  const { build, image: named } = service.keys;
+  const image = (build === undefined ? named : mountsSocket(service) && imageWithFiles(build)?.base) || "";
   return image.slice(image.lastIndexOf("/") + 1).split(/[:@]/, 1)[0] as string;
 }
 
@@ -29,13 +32,12 @@ export function mountsSocket({ keys, options }: ComposeService): boolean {
   );
 }
 
-/** The proxies among these services. One that is built may have settings in its image, so it does not count. */
+/** The proxies among these services. */
 export function proxiesAmong(services: readonly ComposeService[]): Proxy[] {
   const running = (program: RegExp) => services.filter((one) => program.test(programOf(one)));
   const sockets = running(SOCKET_PROXY);
   const found = services.flatMap((service): Proxy[] => {
     const program = programOf(service);
-    if (service.keys.build !== undefined) return [];
     if (!mountsSocket(service) && sockets.length === 0 && program !== "nginx") return [];
     if (program === "traefik") return [{ kind: "traefik", service, companions: [] }];
     if (program === "nginx-proxy") return [{ kind: "nginx", service, companions: running(CERTIFICATES) }];
