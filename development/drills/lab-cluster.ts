@@ -43,6 +43,12 @@ echo $$ >"/sys/fs/cgroup$group/cgroup.procs" || exit 99`;
 const ENTER = `
 exec nsenter --target "$pid" "$@"`;
 
+/** Kills all processes that have the same root folder as that process. */
+const KILL_CONTAINER = `
+[ -e "/proc/$pid/root" ] && ! [ "/proc/$pid/root" -ef / ] || { echo "$pid is in no container" >&2; exit 1; }
+for other in /proc/[0-9]*; do [ "$other/root" -ef "/proc/$pid/root" ] && all+=("\${other#/proc/}"); done
+kill -KILL "\${all[@]}"`;
+
 const CONTAINER = ["--mount", "--net", "--root", "--wd", "--"];
 
 const ENTER_TRIES = 10;
@@ -249,6 +255,12 @@ export function inNetworkOf(
   ...command: string[]
 ): Promise<LabCommandResult> {
   return enter(machine, ENTER, task, "--net", "--", ...command);
+}
+
+/** Kills all processes in the container of a task, as `docker kill` does. */
+export async function killContainer({ machine, id }: PlacedTask): Promise<void> {
+  // the process that is found may be a health check, which ends
+  await within(30, `the kill of ${id}`, () => runScript(machine, FIND_TASK + KILL_CONTAINER, id));
 }
 
 /** Runs a script after {@link FIND_TASK}, and again if that chose a short-lived process that ended before the command began. */

@@ -8,6 +8,7 @@ import { textTable } from "../../tools/terminal/text-table";
 import { REACHED_HOSTS } from "./access/part";
 import { FIXED_ADDRESSES } from "./addresses/part";
 import { SENT_ALERTS } from "./alerts/part";
+import { REAL_APPLICATIONS } from "./applications/part";
 import { CHANGED_MACHINES } from "./changes/part";
 import { COMPOSE_FILES } from "./compose/part";
 import { APPLICATIONS } from "./images/part";
@@ -42,6 +43,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   containers: ORDINARY_CONTAINERS,
   volumes: KEPT_DATA,
   compose: COMPOSE_FILES,
+  applications: REAL_APPLICATIONS,
   addresses: FIXED_ADDRESSES,
   isolation: DECLARED_CONNECTIONS,
   routes: SERVED_ROUTES,
@@ -76,6 +78,8 @@ Parts, each in a lab of its own:
   containers runs nginx, PostgreSQL and Redis with files, limits, short names, published ports and a shared volume
   volumes    runs PostgreSQL on a disk through crashes, reboots, lost machines and restores, and checks that no row is lost
   compose    runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
+  applications
+             runs WordPress, Wagtail and four more from Compose files, and checks their data after kills, updates, a restore and a reboot
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links
   routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests

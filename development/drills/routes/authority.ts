@@ -22,12 +22,14 @@ const TRUST = 'printf %s "$1" >/usr/local/share/ca-certificates/pebble.crt && up
  * Starts pebble, the test server of Let's Encrypt, in the lab's network. It ends with the lab.
  *
  * @param masters the machines that must trust its API
+ * @param lifeSec life of its certificates, in seconds
  * @returns the root of the certificates that it issues, in PEM
  */
 export async function startAuthority(
   lab: Lab,
   masters: readonly LabMachine[],
   { directory, print }: { readonly directory: string; readonly print: (line: string) => void },
+  lifeSec = CERTIFICATE_SEC,
 ): Promise<string> {
   installPackages(isOnPath("pebble") ? [] : ["pebble"], print);
   const { cert, key } = makeCertificate([AUTHORITY], directory);
@@ -39,7 +41,7 @@ export async function startAuthority(
     listenAddress: `${WEB_ADDRESS}:${AUTHORITY_PORT}`,
     managementListenAddress: `${WEB_ADDRESS}:${MANAGEMENT_PORT}`,
     ...{ certificate: save("pebble.pem", cert), privateKey: save("pebble.key", key) },
-    ...{ httpPort: 80, tlsPort: 443, certificateValidityPeriod: CERTIFICATE_SEC },
+    ...{ httpPort: 80, tlsPort: 443, certificateValidityPeriod: lifeSec },
   };
   const config = save("pebble.json", JSON.stringify({ pebble }));
   lab.network.start(["pebble", "-config", config, "-dnsserver", `${RESOLVER}:53`], {

@@ -9,8 +9,10 @@ export interface RequestOptions {
   readonly connect: () => Promise<net.Socket>;
   /** The only authority that is trusted, in PEM. */
   readonly ca?: string;
-  /** With a body, it is a POST. */
   readonly body?: string;
+  /** @default - POST with a body, and GET without */
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
   /**
    * From `keptConnection`.
    *
@@ -25,6 +27,7 @@ export interface Reply {
   readonly status: number;
   readonly body: string;
   readonly location?: string;
+  readonly headers: http.IncomingHttpHeaders;
   /** Serial number of the server's certificate. */
   readonly serial?: string;
 }
@@ -47,17 +50,21 @@ export function keptConnection(url: string, { connect, ca }: RequestOptions, kee
  * @throws Error when no complete answer comes, or the certificate is not trusted
  */
 export function request(url: string, options: RequestOptions): Promise<Reply> {
-  const { hostname: host, pathname: path, username, password } = new URL(url);
+  const { hostname: host, pathname, search, username, password } = new URL(url);
+  const path = pathname + search;
   const { body, agent = keptConnection(url, options, false), timeoutMs = 20_000 } = options;
   const auth = username === "" ? undefined : `${username}:${password}`;
-  const method = body === undefined ? "GET" : "POST";
+  const { method = body === undefined ? "GET" : "POST", headers } = options;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);
     signal.addEventListener("abort", () => reject(new Error(`no answer within ${timeoutMs} ms`)));
-    const asked = http.request({ host, path, method, auth, agent, signal }, (response) => {
+    const asked = http.request({ host, path, method, headers, auth, agent, signal }, (response) => {
       const { statusCode: status = 0, headers, socket } = response;
       const serial = socket instanceof tls.TLSSocket ? socket.getPeerCertificate().serialNumber : undefined;
-      text(response).then((body) => resolve({ status, body, serial, location: headers.location }), reject);
+      text(response).then(
+        (body) => resolve({ status, body, headers, serial, location: headers.location }),
+        reject,
+      );
     });
     asked.on("error", reject).end(body);
   });

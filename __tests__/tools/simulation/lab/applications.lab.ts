@@ -1,0 +1,12 @@
+import * as path from "node:path";
+import { REAL_APPLICATIONS } from "../../../../development/drills/applications/part";
+
+test("applications of other authors keep what they store", async () => {
+  const { succeeded, outcomes } = await REAL_APPLICATIONS.play({
+    ...{ source: path.join(__dirname, "../../../.."), masters: 1, agents: 1 },
+    print: (line) => void process.stderr.write(`${line}\n`),
+  });
+
+  expect(outcomes.map(({ failure }) => failure ?? "passed")).toEqual(Array(7).fill("passed"));
+  expect(succeeded).toBe(true);
+}, 5_000_000);

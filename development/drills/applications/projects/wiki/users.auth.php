@@ -1,0 +1,2 @@
+# <?php exit() ?>
+# DokuWiki adds a line for each user who registers: as-shipped
