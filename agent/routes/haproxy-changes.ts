@@ -34,13 +34,12 @@ export function* changes(route: Route): Iterable<string> {
 
 function* redirects({ redirects: all = [] }: Route): Iterable<string> {
   if (all.length === 0) return;
-  const [url, ifMoved] = [`req.fhdr(${URL_HEADER})`, "if { var(txn.moved) -m found }"];
+  const url = `req.fhdr(${URL_HEADER})`;
   yield `  http-request set-header ${URL_HEADER} %[var(txn.scheme)]://%[req.hdr(host)]%[pathq]`;
+  yield `  http-request set-var(txn.url) ${url}`;
   for (const { pattern, location, permanent } of all) {
-    const test = quoted(`(?:${pattern})`);
-    yield `  http-request set-var(txn.moved) int(1) if { ${url} -m reg ${test} }`;
-    yield `  http-request replace-header ${URL_HEADER} ${test} ${literal(location.replace(/\$(?=[1-9])/g, "\\"))} ${ifMoved}`;
-    yield `  http-request redirect location %[${url}] code ${permanent ? 308 : 307} ${ifMoved}`;
+    yield `  http-request replace-header ${URL_HEADER} ${quoted(pattern)} ${literal(location.replace(/\$(?=[1-9])/g, "\\"))}`;
+    yield `  http-request redirect location %[${url}] code ${permanent ? 308 : 307} unless { ${url},strcmp(txn.url) eq 0 }`;
   }
   yield `  http-request del-header ${URL_HEADER}`;
 }

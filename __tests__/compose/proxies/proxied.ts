@@ -1,6 +1,10 @@
 import { type ComposeApplicationProps, DefaultsVersion, type TaskRoute } from "../../../lib";
-import { declare, inspect } from "../application";
-import type { Files } from "../projects";
+import { applicationPlan } from "../../../lib/compose/application-plan";
+import { findingLines, type Level } from "../../../lib/compose/reading/findings";
+import { testCluster, testStack } from "../../support/stacks";
+import { declare } from "../application";
+import { withKnownImages } from "../known-images";
+import { type Files, writeProject } from "../projects";
 
 type Props = Partial<ComposeApplicationProps>;
 
@@ -41,16 +45,27 @@ export function app(...labels: string[]): object {
   };
 }
 
+/** A plan adds nothing to it, so all share one. */
+const cluster = testCluster(testStack());
+
 /** The routes as the command `compose` prints them, the services that run, and the findings as texts. */
 export function outcome(yaml: string, files: Files = {}, props: Props = {}) {
-  const { services, findings } = inspect(yaml, files, props);
+  const folder = writeProject({ "compose.yaml": yaml, ...files });
+  const all = { cluster, applicationName: "blog", files: [folder], ...V10, ...props };
+  const plan = withKnownImages(() => applicationPlan(cluster, all));
+  const services = plan.services.map(({ service: { name }, routes }) => ({ name, routes }));
+  const text = (level: Level) =>
+    findingLines(
+      plan.findings().filter((one) => one.level === level),
+      folder,
+    ).join("\n");
   return {
     routes: services.flatMap(({ name, routes }) =>
       routes.map(({ url, effect }) => `${url}: ${name}, ${effect}`),
     ),
     running: services.map(({ name }) => name),
-    refused: findings.refused.join("\n"),
-    warning: findings.warning.join("\n"),
+    refused: text("refused"),
+    warning: text("warning"),
   };
 }
 

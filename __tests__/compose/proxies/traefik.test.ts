@@ -306,6 +306,18 @@ describe("the proxy", () => {
     expect(withEntry("CA:/ca.crt")).toMatchObject(refusal("client certificates"));
   });
 
+  it("does not take a router for the redirect as a second way in", () => {
+    const plain = [
+      "routers.up.rule=Host(`a.example.com`)",
+      "routers.up.middlewares=up",
+      "middlewares.up.redirectscheme.scheme=https",
+    ];
+    const proxy = traefik(["--entrypoints.websecure.http.tls=true"]);
+    expect(outcome(behind(proxy, ...plain, ...through(LOGIN))).routes).toEqual([`${SERVED}, with a login`]);
+    const outside = file({ web: app(`${RULE} && PathPrefix(\`/x\`)`, TLS, ...plain) });
+    expect(outcome(outside).routes).toEqual(["https://a.example.com/x: web, port 3000"]);
+  });
+
   it("may be outside the file", () => {
     const outside = (name: string) =>
       file(

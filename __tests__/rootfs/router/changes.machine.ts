@@ -44,6 +44,7 @@ const ROUTES: TaskRoute[] = [
   {
     host: "moves.lan",
     redirects: [
+      { pattern: "^https?://(?:www\\.)?(.+)", location: "http://$1" },
       {
         pattern: "^https?://([^/]+)/\\.well-known/(?:card|cal)dav$",
         location: "https://$1/dav",

@@ -77,7 +77,7 @@ export interface TaskRoute {
    */
   readonly redirectTo?: string;
   /**
-   * Redirects for some of its URLs, at most 20. The first one that matches applies.
+   * Redirects for some of its URLs, at most 20. The first one that gives another URL applies.
    *
    * @default - none
    */

@@ -33,6 +33,15 @@ interface Location {
   readonly taskPath?: string;
 }
 
+/** The settings of the proxy itself. */
+interface Nginx {
+  readonly around: Surroundings;
+  /** Its variables. */
+  readonly common: Settings;
+  readonly files: HostFiles;
+  hasCertificate(host: string): boolean;
+}
+
 /** The variable by which a service asks nginx-proxy for requests, if it has one. */
 export function virtualHostOf(service: ComposeService): Setting | undefined {
   const variables = variablesOf(service);
@@ -41,83 +50,75 @@ export function virtualHostOf(service: ComposeService): Setting | undefined {
 
 /** @throws Refusal if the proxy's own settings cannot be read */
 export function readNginxProxy(around: Surroundings): ReadProxy {
-  const { proxy, services, takesRoutes, attempt, report } = around;
-  const common = proxy ? variablesOf(proxy) : new Settings();
+  const { proxy, services, takesRoutes, attempt } = around;
   const locations = services
     .filter(takesRoutes)
     .flatMap((one) => attempt(one, () => locationsOf(one, around)) ?? []);
-  const isOpen = (key: string, port: number) =>
-    !proxy || publicPorts(proxy, Number(common.get(key)?.value ?? port)).length > 0;
-  const open = { http: isOpen("http_port", 80), https: isOpen("https_port", 443) };
-  const files = new HostFiles(around);
   const all = services.map(variablesOf);
   const ordered = new Set(
     all
       .flatMap((one) => [...one.list("letsencrypt_host"), ...one.list("acme_host")])
       .map((host) => host.toLowerCase()),
   );
-  const certificates = around.files
+  const mounted = around.files
     .names("/etc/nginx/certs")
     .flatMap((path) => /([^/]+)\.crt$/.exec(path)?.[1] ?? []);
-  const rules = groups(locations).flatMap((group) => {
-    const { service, variables, origin, host, path, port, taskPath } =
-      group.length > 1 ? listener(group, around) : (group[0] as Location);
-    const method = (variables.get("https_method") ?? common.get("https_method"))?.value;
-    const isCertified =
-      ordered.has(host) ||
-      variables.get("cert_name") !== undefined ||
-      certificates.some((name) => `.${host}`.endsWith(`.${name}`));
-    const hasTls = method === "nohttp" || (method !== "nohttps" && isCertified);
-    if (!(hasTls ? open.https : open.http)) {
-      report(
-        "warning",
-        service,
-        origin,
-        `gives no route, because the proxy does not publish its port for ${hasTls ? "HTTPS" : "HTTP"} on all addresses; to open it, use the property routes`,
-      );
-      return [];
-    }
-    if (hasTls && method === "noredirect")
-      report(
-        "warning",
-        service,
-        origin,
-        "HTTP is redirected to HTTPS in spite of HTTPS_METHOD; for HTTP alone, write nohttps",
-      );
-    const internal = group
-      .flatMap((one) => one.variables.get("network_access") ?? [])
-      .find(({ value }) => value !== "external");
-    const route = {
-      port,
-      taskPath,
-      ...(hasTls && strictTransport(variables.get("hsts") ?? common.get("hsts"))),
-    };
-    const rule = {
-      service,
-      origin: { ...origin },
-      hasTls,
-      priority: path.length,
-      answer: () => files.applyTo(route, host, path, internal),
-    };
-    const hosts = host === common.get("default_host")?.value.toLowerCase() ? [host, undefined] : [host];
-    return hosts.flatMap((name): ProxyRule[] => [
-      { ...rule, rank: hostRank(name), match: { host: name, path } },
-      // nginx chooses the host first, so its other paths do not go to a wildcard or to the default host.
-      {
-        origin,
-        hasTls,
-        rank: hostRank(name),
-        priority: 0,
-        match: { ...EVERYTHING, host: name },
-        isSpare: true,
-        answer: () => undefined,
-      },
-    ]);
-  });
+  const nginx: Nginx = {
+    around,
+    common: proxy ? variablesOf(proxy) : new Settings(),
+    files: new HostFiles(around),
+    hasCertificate: (host) => ordered.has(host) || mounted.some((name) => `.${host}`.endsWith(`.${name}`)),
+  };
   const [email] = ["letsencrypt_email", "default_email"].flatMap((key) =>
     all.flatMap((one) => one.get(key) ?? []),
   );
-  return { rules, email };
+  return { rules: groups(locations).flatMap((group) => rulesOf(group, nginx)), email };
+}
+
+/** @param group the locations of all services that have the same host and path */
+function rulesOf(group: readonly Location[], nginx: Nginx): ProxyRule[] {
+  const { around, common, files } = nginx;
+  const location = group.length > 1 ? listener(group, around) : (group[0] as Location);
+  const { service, variables, origin, host, path, port, taskPath } = location;
+  const protocol = protocolOf(location, nginx);
+  if (protocol === undefined) return [];
+  const hasTls = protocol === "https";
+  const internal = group
+    .flatMap((one) => one.variables.get("network_access") ?? [])
+    .find(({ value }) => value !== "external");
+  const route = {
+    port,
+    taskPath,
+    ...(hasTls && strictTransport(variables.get("hsts") ?? common.get("hsts"))),
+  };
+  const answer = () => files.applyTo(route, host, path, internal);
+  // Rules with the same origin count as one, but each location has an answer of its own.
+  const rule = { service, origin: { ...origin }, hasTls, priority: path.length, answer };
+  // nginx chooses the host first, so its other paths do not go to a wildcard or to the default host.
+  const rest = { origin, hasTls, priority: 0, isSpare: true, answer: () => undefined };
+  const hosts = host === common.get("default_host")?.value.toLowerCase() ? [host, undefined] : [host];
+  return hosts.flatMap((name) => [
+    { ...rule, rank: hostRank(name), match: { host: name, path } },
+    { ...rest, rank: hostRank(name), match: { ...EVERYTHING, host: name } },
+  ]);
+}
+
+/** The protocol by which everybody reaches a location, if there is one. */
+function protocolOf({ service, variables, origin, host }: Location, nginx: Nginx): string | undefined {
+  const [{ common }, { proxy, report }] = [nginx, nginx.around];
+  const warn = (text: string) => report("warning", service, origin, text);
+  const method = (variables.get("https_method") ?? common.get("https_method"))?.value;
+  const isCertified = nginx.hasCertificate(host) || variables.get("cert_name") !== undefined;
+  const hasTls = method === "nohttp" || (method !== "nohttps" && isCertified);
+  if (hasTls && method === "noredirect")
+    warn("HTTP is redirected to HTTPS in spite of HTTPS_METHOD; for HTTP alone, write nohttps");
+  const [protocol, port] = hasTls ? ["https", 443] : ["http", 80];
+  if (!proxy || publicPorts(proxy, Number(common.get(`${protocol}_port`)?.value ?? port)).length > 0)
+    return protocol;
+  warn(
+    `gives no route, because the proxy does not publish its port for ${protocol} on all addresses; to open it, use the property routes`,
+  );
+  return undefined;
 }
 
 function strictTransport(setting: Setting | undefined): { responseHeaders?: Record<string, string> } {

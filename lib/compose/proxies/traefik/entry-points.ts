@@ -43,10 +43,11 @@ export class EntryPoints {
   /**
    * The entrances of a router; none if only the host or its containers reach it.
    *
+   * @param isForHttp whether it only redirects to another router with TLS
    * @throws Refusal if a route would let in clients that the router does not
    */
-  public of(router: Settings): Entrance[] {
-    if (this.proxy === undefined) return this.guessed(router);
+  public of(router: Settings, isForHttp: boolean): Entrance[] {
+    if (this.proxy === undefined) return this.guessed(router, isForHttp);
     const open = this.named(router).filter(
       ({ isPublic, settings }) => isPublic && !settings.has("http.redirections"),
     );
@@ -94,11 +95,11 @@ export class EntryPoints {
     );
   }
 
-  private guessed(router: Settings): Entrance[] {
+  private guessed(router: Settings, isForHttp: boolean): Entrance[] {
     const names = router.list("entrypoints");
-    const isSecure = names.length === 0 || names.some((name) => SECURE_NAME.test(name));
+    const isSecure = (names.length === 0 && !isForHttp) || names.some((name) => SECURE_NAME.test(name));
     this.checkTls(router.get("tls.options"));
-    if (isSecure || names.some((name) => PLAIN_NAME.test(name)))
+    if (isSecure || names.length === 0 || names.some((name) => PLAIN_NAME.test(name)))
       return [{ hasTls: router.has("tls") || (isSecure && router.flag("tls") !== false), middlewares: [] }];
     throw new Refusal(
       router.get("entrypoints") as Setting,

@@ -4,7 +4,7 @@ import { OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
 import { type Configuration, configurationOf } from "./configuration";
 import { Definitions, type Source } from "./definitions";
 import { type Entrance, EntryPoints } from "./entry-points";
-import { answerAfter, isUpgrade, middlewareOf } from "./middlewares";
+import { answerAfter, isUpgrade, middlewareOf, type Step } from "./middlewares";
 import { Provider } from "./provider";
 import { matchesOf } from "./rule";
 
@@ -145,7 +145,7 @@ class Routers {
     if (rule === undefined)
       return none("warning", "gives no route without a rule; add one like Host(`app.example.com`)");
     settings.only(ROUTER_KEYS);
-    const entrances = this.entryPoints.of(settings);
+    const entrances = this.entryPoints.of(settings, this.isForHttp(settings, source));
     if (entrances.length === 0 && service !== undefined && !this.entryPoints.redirects(settings))
       return none(
         "warning",
@@ -156,6 +156,12 @@ class Routers {
     return entrances.flatMap((entrance) => this.rulesAt(entrance, router));
   }
 
+  private isForHttp(settings: Settings, source: Source): boolean {
+    const { steps, missing } = this.definitions.steps(settings.below("middlewares").all, source);
+    const upgrades = missing === undefined && steps.length > 0 && steps.every(isUpgrade);
+    return upgrades && source.settings.find(/^http\.routers\.[^.]+\.tls/) !== undefined;
+  }
+
   /** Whether a router that leads to the proxy itself is there for a redirect, and not for its dashboard. */
   private onlyRedirects(settings: Settings, source: Source): boolean {
     if (/^(?!noop@).*@internal$/.test(settings.get("service")?.value ?? "")) return false;
@@ -163,11 +169,10 @@ class Routers {
     return steps.some(({ kind }) => kind.startsWith("redirect"));
   }
 
-  private rulesAt(
+  private stepsAt(
     { hasTls, middlewares }: Entrance,
-    { settings, rule, source, backend }: Router,
-  ): ProxyRule[] {
-    const { service } = backend;
+    { settings, source, backend: { service } }: Router,
+  ): { steps: Step[]; missing?: Refusal } {
     const { steps, missing } = this.definitions.steps(
       [...middlewares, ...settings.below("middlewares").all],
       source,
@@ -182,6 +187,14 @@ class Routers {
         "it is not needed where a router with tls has the same requests: HTTP is redirected to HTTPS",
       );
     for (const step of steps) this.around.attempt(service, () => middlewareOf(step));
+    return { steps, missing };
+  }
+
+  private rulesAt(entrance: Entrance, router: Router): ProxyRule[] {
+    const [{ hasTls }, { settings, rule, backend }, { service }] = [entrance, router, router.backend];
+    const { steps, missing } = this.stepsAt(entrance, router);
+    // A router for the redirect is often on all entry points, with the same rule as the real one.
+    const yields = !settings.has("tls") && steps.length === 1 && steps[0]?.kind === "redirectscheme";
     const upgrades = !hasTls && steps.some(isUpgrade);
     if (upgrades) this.upgrades.push({ service, origin: rule });
     const answer: ProxyRule["answer"] = (requests) => {
@@ -206,9 +219,9 @@ class Routers {
       ...{ service, origin: rule, hasTls, answer },
       // A route serves both protocols, and redirects HTTP to HTTPS.
       rank: hasTls ? 1 : 0,
-      priority: Number(settings.get("priority")?.value) || rule.value.length,
+      priority: (Number(settings.get("priority")?.value) || rule.value.length) - (yields && hasTls ? 0.5 : 0),
       parts: steps.flatMap(({ kind, options }) => (kind === "stripprefix" ? options.list("prefixes") : [])),
-      isSpare: upgrades || missing !== undefined,
+      isSpare: upgrades || yields || missing !== undefined,
     };
     return matchesOf(rule).map((match) => ({ ...common, match }));
   }

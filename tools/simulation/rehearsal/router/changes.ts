@@ -28,9 +28,11 @@ function hashLike(hash: string, password: string): string | undefined {
 /** The status and the location with which a route redirects a request, if it does. */
 export function redirectOf(route: Route, host: string, url: string): readonly [number, string] | undefined {
   for (const { pattern, location, permanent } of route.redirects ?? []) {
-    const groups = new RegExp(pattern).exec(`http://${host}${url}`);
-    if (groups !== null)
-      return [permanent ? 308 : 307, location.replace(/\$([1-9])/g, (_, at) => groups[Number(at)] ?? "")];
+    // This router has only HTTP, which stands for both protocols.
+    const urls = [`https://${host}${url}`, `http://${host}${url}`];
+    const groups = urls.map((one) => new RegExp(pattern).exec(one)).find(Boolean);
+    const target = location.replace(/\$([1-9])/g, (_, at) => groups?.[Number(at)] ?? "");
+    if (groups && !urls.includes(target)) return [permanent ? 308 : 307, target];
   }
   return route.redirectTo === undefined ? undefined : [308, route.redirectTo + url];
 }
