@@ -56,6 +56,12 @@ export interface InspectedService {
   }[];
 }
 
+const HOSTS = {
+  masters: [{ host: "192.0.2.1" }],
+  agents: [{ host: "192.0.2.2" }],
+  ssh: { privateKeyFile: "/key" },
+};
+
 /**
  * Declares the application on a cluster that is never synthesized, so that it meets the same checks as in a project.
  *
@@ -67,18 +73,13 @@ export function inspectCompose(
   outdir: string,
 ): Inspection {
   const stack = new TerraformStack(new App({ outdir }), "compose");
-  const hosts = {
-    masters: [{ host: "192.0.2.1" }],
-    agents: [{ host: "192.0.2.2" }],
-    ssh: { privateKeyFile: "/key" },
-  };
   const props = {
     ...options,
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
       defaultsVersion: NEWEST_DEFAULTS,
       router: { cidrs: [] },
-      ...hosts,
+      ...HOSTS,
     }),
   };
   const scope = new Construct(stack, "Application");

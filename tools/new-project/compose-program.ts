@@ -1,5 +1,5 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
-import type { Inspection } from "./inspect-compose";
+import type { Inspection } from "../../lib/compose/inspection";
 
 /** A Compose file for a new project. */
 export interface ComposeSource {

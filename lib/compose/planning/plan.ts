@@ -105,16 +105,8 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
     const files = grantedFiles(service, secrets, read);
-    return {
-      service,
-      isJob,
-      ...routesOf(service),
-      properties,
-      secrets: secrets.values,
-      literals: secrets.literals,
-      mounts: mounts.of(service),
-      files,
-    };
+    const hidden = { secrets: secrets.values, literals: secrets.literals };
+    return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
   return withImageVolumes(planned, configurations, options.volume);
 }
