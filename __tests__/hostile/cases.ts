@@ -655,6 +655,20 @@ export const TEXTS: Places<string> = {
       new MesosTask(stack, "Task", { cluster, taskName: "web", image: "nginx", startAfterJobs: [name] });
     },
   },
+  "ContainerOptions.restartWith": {
+    like: ["first7"],
+    put: (stack, name) => {
+      const cluster = importedCluster(stack);
+      new MesosTask(stack, "First", { cluster, taskName: "first7", image: "nginx" });
+      new MesosTask(stack, "Task", {
+        cluster,
+        taskName: "web",
+        image: "nginx",
+        startAfterTasks: ["first7"],
+        restartWith: [name],
+      });
+    },
+  },
   "ContainerOptions.startAfterTasks": {
     like: ["first7"],
     put: (stack, name) => {
@@ -1060,6 +1074,39 @@ export const TEXTS: Places<string> = {
     like: ["https://sock.example.com/a"],
     put: (stack, redirectTo) => route(stack, { redirectTo }),
     named: "routes.redirectTo",
+  },
+  "TaskRoute.requestHeaders": {
+    like: ["a value"],
+    put: (stack, value) => route(stack, { requestHeaders: { "X-Name": value } }),
+    named: "routes.requestHeaders",
+    secret: true,
+  },
+  "TaskRoute.responseHeaders": {
+    like: ["a value"],
+    put: (stack, value) => route(stack, { responseHeaders: { "X-Name": value } }),
+    named: "routes.responseHeaders",
+    secret: true,
+  },
+  "TaskRoute.htpasswd": {
+    like: [],
+    put: (stack, htpasswd) => route(stack, { htpasswd }),
+    named: "routes.htpasswd",
+    secret: true,
+  },
+  "TaskRoute.taskPath": {
+    like: ["/there/is-one"],
+    put: (stack, taskPath) => route(stack, { taskPath }),
+    named: "routes.taskPath",
+  },
+  "RouteRedirect.pattern": {
+    like: ["/seven/(.*)"],
+    put: (stack, pattern) => route(stack, { redirects: [{ pattern, location: "/" }] }),
+    named: "routes.redirects.pattern",
+  },
+  "RouteRedirect.location": {
+    like: ["/seven/$1"],
+    put: (stack, location) => route(stack, { redirects: [{ pattern: "/old", location }] }),
+    named: "routes.redirects.location",
   },
   "TaskRoute.unavailablePage": {
     like: ["<p>Back soon</p>"],

@@ -3,12 +3,15 @@ import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
+import { HostCluster } from "../mesos/hosts/host-cluster";
+import { MesosCluster } from "../mesos/mesos-cluster";
 import { originalProject } from "../mesos/images/image-plan";
+import { otherKeyFiles } from "../mesos/ssh/host-logins";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
 import { DefaultsVersion, validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { validateProtection } from "../mesos/task-properties/protection-checks";
 import { Protection } from "../mesos/task-properties/protection-options";
-import { defaultProtection, TASK_RULES } from "../mesos/task-properties/task-rules";
+import { defaultFixedAddress, defaultProtection, TASK_RULES } from "../mesos/task-properties/task-rules";
 import {
   type PropertyKind,
   type PropertyKinds,
@@ -16,13 +19,17 @@ import {
   validateKind,
   validateKinds,
 } from "../private/property-kinds";
+import { isProjectFolder, readApplication } from "./application-files";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
+import { ImageCatalog } from "./image-lookup/image-catalog";
+import type { VolumeSource } from "./planning/image-volumes";
 import { isLeftOut } from "./planning/choice";
 import { type PlannedService, planServices } from "./planning/plan";
+import { reportMissingAddress } from "./planning/resources";
 import { type Finding, Findings } from "./reading/findings";
-import { filesIn, type ReadProject, readProject } from "./reading/project";
-import { entriesOf, find, membersOf, own } from "./reading/tree";
+import type { ReadProject } from "./reading/project";
+import { entriesOf, find, membersOf } from "./reading/tree";
 
 /** The plan for an application, made from its files and its properties. */
 export interface ApplicationPlan {
@@ -32,8 +39,12 @@ export interface ApplicationPlan {
   readonly services: readonly PlannedService[];
   /** Whether a service has data, or the file declares a volume, whose service may come back. */
   readonly keepsData: boolean;
+  /** Has the results of its lookups of images, which only a synth saves. */
+  readonly catalog: ImageCatalog;
   /** All findings so far, except those about skipped services and ignored keys. */
   findings(): Finding[];
+  /** Takes the values of `.env` and the shell out of a text that is no finding. */
+  hide(text: string): string;
 }
 
 const PROPS: PropertyKinds<ComposeApplicationProps> = {
@@ -89,6 +100,7 @@ const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
   plainVariables: "texts",
   restartWhenUnhealthy: "flag",
   allowConcurrentWriters: "flag",
+  keepImageVolumes: "flag",
   job: "flag",
   schedule: "text",
   timeZone: "text",
@@ -101,9 +113,6 @@ const OPTIONS: Required<PropertyKinds<ComposeServiceOptions>> = {
 
 /** With `-data`, it must be the name of a volume. */
 const NAME = /^[a-z](?:[a-z0-9-]{0,25}[a-z0-9])?$/;
-
-/** The keys with which a deploy reaches AWS and Terraform's services. Some files pass on variables of these names. */
-const DEPLOYERS_OWN = /^(?:AWS_|TF_)/;
 
 /**
  * Reads and plans an application. What is wrong with its files is among the findings.
@@ -126,12 +135,17 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
   const absolute = (file: string) => resolve(folder, file);
   validateFiles(scope, { files, envFiles }, absolute);
   const guesses = (props.defaultsVersion ?? props.cluster._launcher.defaultsVersion) < DefaultsVersion.V10;
+  // eslint-disable-next-line no-restricted-properties -- for the logins of Docker, and for proxies
+  const catalog = new ImageCatalog(scope, resolve(), process.env);
   const found = new Findings();
-  const read = readProject(
-    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, shell },
+  found.hidden.allow(applicationName);
+  const hide = (text: string) => found.hidden.hide(text);
+  const read = readApplication(
+    { files: files.map(absolute), envFiles: envFiles?.map(absolute), profiles, guesses },
     found,
   );
-  if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read);
+  if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
+  const { ssh } = props.cluster._launcher;
   const isProtected =
     (props.protection ?? defaultProtection({ cluster: props.cluster })) === Protection.ENFORCE;
   const services =
@@ -139,23 +153,36 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
       ? []
       : planServices(
           read,
-          { applicationName, services: options, project: folder, isProtected, guesses },
+          {
+            applicationName,
+            services: options,
+            project: folder,
+            keyFiles: [ssh.privateKeyFile, ...otherKeyFiles(ssh)],
+            isProtected,
+            guesses,
+            catalog,
+            volume: volumeSource(props),
+          },
           found,
         );
+  if (!defaultFixedAddress({ cluster: props.cluster }))
+    for (const { service, isJob } of services) if (!isJob) reportMissingAddress(service);
   return {
     applicationName,
     folder,
     services,
+    catalog,
     keepsData:
+      services.some(({ imageVolumes }) => imageVolumes) ||
       membersOf(find(read?.tree, "volumes")).size > 0 ||
       services.some(({ mounts }) => mounts.some(({ kind }) => kind === ComposeMount.VOLUME)),
+    hide,
     findings: () => found.all.filter((one) => !isLeftOut(one, options)),
   };
 }
 
-function shell(name: string): string | undefined {
-  // eslint-disable-next-line no-restricted-properties -- the variables of the shell are a part of every Compose file
-  return DEPLOYERS_OWN.test(name) ? undefined : own(process.env, name);
+function volumeSource({ volume, cluster }: ComposeApplicationProps): VolumeSource {
+  return volume ?? (cluster instanceof MesosCluster || cluster instanceof HostCluster ? "cluster" : "none");
 }
 
 function validateProps(scope: Construct, props: ComposeApplicationProps): void {
@@ -188,14 +215,14 @@ function validateProps(scope: Construct, props: ComposeApplicationProps): void {
     const got = Token.isUnresolved(wrong) ? "a token" : JSON.stringify(wrong);
     throw new ValidationError(
       scope,
-      `'${name}.mounts' must have ComposeMount.VOLUME, .FILES or .NONE, got ${got}`,
+      `'${name}.mounts' must have ComposeMount.VOLUME, .UPLOAD, .FILES or .NONE, got ${got}`,
     );
   }
 }
 
 function validateFiles(
   scope: Construct,
-  { files = [], envFiles = [] }: Pick<ComposeApplicationProps, "files" | "envFiles">,
+  { files = [], envFiles }: Pick<ComposeApplicationProps, "files" | "envFiles">,
   absolute: (file: string) => string,
 ): void {
   const refuse = (property: string, what: string, file: string) =>
@@ -205,9 +232,9 @@ function validateFiles(
     );
   const isFile = (file: string) => statsOf(absolute(file))?.isDirectory() === false;
   for (const file of files)
-    if (!isFile(file) && filesIn(absolute(file)).length === 0)
+    if (!isFile(file) && !isProjectFolder(absolute(file), envFiles?.map(absolute)))
       throw refuse("files", "files, or folders with a compose.yaml", file);
-  for (const file of envFiles) if (!isFile(file)) throw refuse("envFiles", "files", file);
+  for (const file of envFiles ?? []) if (!isFile(file)) throw refuse("envFiles", "files", file);
 }
 
 /** A misspelt name would leave a service without its additions. */
@@ -215,12 +242,13 @@ function validateNames(
   scope: Construct,
   options: Record<string, ComposeServiceOptions>,
   { tree, inactive }: ReadProject,
+  hide: (text: string) => string,
 ): void {
   const services = membersOf(find(tree, "services"));
   const refuse = (property: string, what: string, got: string, known: readonly unknown[]) =>
     new ValidationError(
       scope,
-      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${known.join(", ") || "none"}`,
+      `'${property}' must name ${what}, got ${JSON.stringify(got)}; there are ${hide(known.join(", ")) || "none"}`,
     );
   for (const [name, { mounts = {} }] of Object.entries(options)) {
     if (inactive.includes(name)) continue;

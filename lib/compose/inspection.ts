@@ -3,11 +3,14 @@ import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { NEWEST_DEFAULTS } from "../mesos/task-properties/defaults-version";
-import { applicationPlan } from "./application-plan";
+import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
 import { declareApplication, VOLUME_GIB } from "./declaration";
+import { knownMounts } from "./planning/image-volumes";
+import { NEEDS_CONSENT } from "./planning/kept-binds";
 import type { PlannedService } from "./planning/plan";
+import type { PlannedRoute } from "./proxies/planned-routes";
 import { findingLines, type Level, pathFrom } from "./reading/findings";
 import { webPortOf } from "./web-port";
 
@@ -15,7 +18,9 @@ import { webPortOf } from "./web-port";
 export interface Inspection {
   readonly applicationName: string;
   readonly services: readonly InspectedService[];
-  /** The port that looks like that of the web page. */
+  /** The proxy's mail address for certificates, unless it comes from a variable. */
+  readonly acmeEmail?: string;
+  /** The port that looks like that of the web page, if the file gives no routes. */
   readonly web?: { readonly service: string; readonly port: number };
   /** Size of its volume on AWS, if it has one. */
   readonly volumeGiB?: number;
@@ -36,11 +41,26 @@ export interface InspectedService {
   readonly memoryLimitMiB: number;
   /** Those that the file publishes. */
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];
+  /** Those from a proxy's settings, with the names of variables in place of their values. */
+  readonly routes: readonly Pick<PlannedRoute, "url" | "effect" | "needsCertificate">[];
   /** Names of its secret variables, and paths of its secret files. */
   readonly secrets: readonly string[];
-  /** Its folders in the volume. One is fragile if only the emptiness of its folder on this computer has made it one. */
-  readonly data: readonly { readonly path: string; readonly folder: string; readonly isFragile: boolean }[];
+  /** Its folders and files in the volume. */
+  readonly data: readonly {
+    readonly path: string;
+    readonly folder: string;
+    /** Always false. It stays for programs that read the output of `compose --json`. */
+    readonly isFragile: boolean;
+    /** The size of its upload, if that needs the user's consent. */
+    readonly unconfirmedMiB?: number;
+  }[];
 }
+
+const HOSTS = {
+  masters: [{ host: "192.0.2.1" }],
+  agents: [{ host: "192.0.2.2" }],
+  ssh: { privateKeyFile: "/key" },
+};
 
 /**
  * Declares the application on a cluster that is never synthesized, so that it meets the same checks as in a project.
@@ -53,30 +73,33 @@ export function inspectCompose(
   outdir: string,
 ): Inspection {
   const stack = new TerraformStack(new App({ outdir }), "compose");
-  const hosts = {
-    masters: [{ host: "192.0.2.1" }],
-    agents: [{ host: "192.0.2.2" }],
-    ssh: { privateKeyFile: "/key" },
-  };
   const props = {
     ...options,
     cluster: new HostCluster(stack, "Cluster", {
       clusterName: "compose",
       defaultsVersion: NEWEST_DEFAULTS,
-      ...hosts,
+      router: { cidrs: [] },
+      ...HOSTS,
     }),
   };
   const scope = new Construct(stack, "Application");
   const plan = applicationPlan(scope, props);
   const { volume } = declareApplication(scope, props, plan);
+  const findings = plan
+    .findings()
+    .map((one) => (one.text.includes(NEEDS_CONSENT) ? { ...one, level: "warning" as const } : one));
+  const isRefused = findings.some(({ level }) => level === "refused");
   const lines = (level: Level) =>
     findingLines(
-      plan.findings().filter((one) => one.level === level),
+      findings.filter((one) => one.level === level),
       plan.folder,
     );
   return {
     applicationName: plan.applicationName,
-    services: plan.services.map((planned) => inspected(planned, plan.folder)),
+    services: plan.services
+      .map((planned) => inspected(planned, plan.folder))
+      .map((service) => (isRefused ? withoutValues(service, plan) : service)),
+    acmeEmail: plan.services[0]?.acmeEmail,
     web: webPortOf(plan.services),
     volumeGiB: volume && VOLUME_GIB,
     findings: {
@@ -88,8 +111,18 @@ export function inspectCompose(
   };
 }
 
+/** The images and paths of a file that can run are in Terraform's configuration anyway. In a refused one, they may be misplaced secrets. */
+function withoutValues(service: InspectedService, plan: ApplicationPlan): InspectedService {
+  return {
+    ...service,
+    image: plan.hide(service.image),
+    secrets: service.secrets.map((name) => plan.hide(name)),
+    data: service.data.map((one) => ({ ...one, path: plan.hide(one.path), folder: plan.hide(one.folder) })),
+  };
+}
+
 function inspected(
-  { service, isJob, properties, secrets, mounts, files }: PlannedService,
+  { service, isJob, properties, secrets, mounts, imageVolumes, files, routes }: PlannedService,
   folder: string,
 ): InspectedService {
   const { name, taskName, keys } = service;
@@ -104,12 +137,18 @@ function inspected(
     ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
     image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
+    routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
     secrets: [
       ...secrets.keys(),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
-    data: mounts
+    data: [...mounts, ...knownMounts(imageVolumes)]
       .filter(({ kind }) => kind === ComposeMount.VOLUME)
-      .map(({ path, source, isFragile = false }) => ({ path, folder: source, isFragile })),
+      .map(({ path, source, unconfirmedMiB }) => ({
+        path,
+        folder: source,
+        isFragile: false,
+        unconfirmedMiB,
+      })),
   };
 }

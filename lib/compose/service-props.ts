@@ -1,3 +1,5 @@
+import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/task-definitions/definition-format";
+import { TRAITS } from "../mesos/task-definitions/volume-info";
 import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
 import { TaskFile } from "../mesos/task-properties/task-file";
 import type { TaskVolume } from "../mesos/task-properties/task-volume";
@@ -7,12 +9,14 @@ import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";
 import { replicasOf } from "./planning/resources";
 import { defined, type Properties } from "./planning/service";
+import { taskRoutes } from "./proxies/task-routes";
 import type { SecretFiles } from "./secret-files";
 
 /** Options that the plan has used, and that no task gets as they are. */
 const PLANNED: readonly (keyof ComposeServiceOptions)[] = [
   ...(["skip", "ignoreKeys", "job", "mounts", "plainVariables", "restartWhenUnhealthy"] as const),
-  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits"] as const),
+  ...(["allowConcurrentWriters", "command", "args", "links", "ulimits", "secretsVersion"] as const),
+  "keepImageVolumes",
 ];
 
 /**
@@ -26,40 +30,45 @@ export function serviceProps(
   volume: IVolume | undefined,
 ): Properties {
   const { service, properties, mounts } = planned;
-  const { taskName, options } = service;
+  const { options } = service;
   const secrets = [...planned.secrets].map(([name, value]) => [
     name,
-    secretFiles.add(taskName, name, Buffer.from(value)),
+    secretFiles.add(planned, name, Buffer.from(value)),
   ]);
   const files = [
     ...mounts
       .filter(({ kind }) => kind === ComposeMount.FILES)
       .map(({ path, source }) => [path, TaskFile.fromPath(source)]),
-    ...planned.files.map((file) => [file.path, taskFile(file, taskName, secretFiles)]),
+    ...planned.files.map((file) => [file.path, taskFile(file, planned, secretFiles)]),
   ];
+  const routes = taskRoutes(planned.routes, (name, value) => secretFiles.add(planned, name, value));
   const given = Object.entries(defined(options)).filter(
     ([name]) => !PLANNED.includes(name as keyof ComposeServiceOptions),
   );
   return defined({
     // A newer version must not restart the services of a file that has not changed.
     defaultsVersion: DefaultsVersion.V7,
-    secretsVersion: secretFiles.versionOf(taskName),
+    secretsVersion: secretFiles.versionOf(service),
     ...properties,
+    routes,
     ...Object.fromEntries(given),
-    environment: { ...properties.environment, ...options.environment },
+    environment: { ...properties.environment, ...options.environment, ...unkeptVolumes(planned) },
     secrets: { ...Object.fromEntries(secrets), ...options.secrets },
     files: { ...Object.fromEntries(files), ...options.files },
-    volumes: [...(volume === undefined ? [] : taskVolumes(planned, volume)), ...(options.volumes ?? [])],
+    volumes: [
+      ...(volume === undefined ? [] : [...taskVolumes(planned, volume), ...imageVolume(planned, volume)]),
+      ...(options.volumes ?? []),
+    ],
   });
 }
 
 function taskFile(
   { path, content, options }: PlannedFile,
-  taskName: string,
+  planned: PlannedService,
   secretFiles: SecretFiles,
 ): TaskFile {
   if ("secret" in content)
-    return TaskFile.fromSecret(secretFiles.add(taskName, path, content.secret), options);
+    return TaskFile.fromSecret(secretFiles.add(planned, path, content.secret), options);
   return "text" in content
     ? TaskFile.fromText(content.text, options)
     : TaskFile.fromPath(content.source, options);
@@ -72,11 +81,23 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
   } = service.options;
   return mounts
     .filter(({ kind }) => kind === ComposeMount.VOLUME)
-    .map(({ path, source, isReadOnly }) => ({
+    .map(({ path, source, isReadOnly, traits }) => ({
+      ...(traits && { [TRAITS]: traits }),
       volume,
       path,
       subPath: source,
       readOnly: isReadOnly,
       allowConcurrentWriters,
     }));
+}
+
+/** Replicas may run side by side, because the launcher gives each its own folder. */
+function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume): TaskVolume[] {
+  if (imageVolumes === undefined) return [];
+  const allowConcurrentWriters = (service.options.replicas ?? replicasOf(service)) > 1;
+  return [{ volume, path: IMAGE_VOLUMES_PATH, subPath: imageVolumes.folder, allowConcurrentWriters }];
+}
+
+function unkeptVolumes({ imageVolumes }: PlannedService): Record<string, string> {
+  return imageVolumes?.unkept.length ? { [UNKEPT_VARIABLE]: imageVolumes.unkept.join("\n") } : {};
 }

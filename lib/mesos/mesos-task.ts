@@ -23,6 +23,7 @@ import type { MesosTaskProps } from "./task-properties/mesos-task-props";
 import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
 import type { CompleteTask } from "./task-properties/task-rules";
 import { taskSpec } from "./task-properties/task-spec";
+import { useUploads } from "./volumes/uploads/upload-users";
 import { Launcher } from "./launcher";
 import { addProperties, PUBLISHED, REDEFINE } from "../private/added-members";
 
@@ -71,8 +72,10 @@ export class MesosTask extends Construct {
       dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
       provisioners: installation(this, spec, rendered),
     });
+    useUploads(spec, [resource], launcher);
     launcher.agentCheck.add(spec, info, resource);
     launcher.policies.add(this, spec, resource);
+    launcher.followed.add(info, resource);
     launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
     launcher.folderImages?.order(spec.image, resource, "services");
   }
@@ -97,6 +100,7 @@ export class MesosTask extends Construct {
     const resource = this.node.defaultChild as NullResource;
     const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
     resource.triggers = { ...resource.triggersInput, ...triggers };
+    Launcher.of(props.cluster).followed.add(rendered.info, resource);
     resource.provisioners = installation(this, spec, rendered);
   }
 }
@@ -118,7 +122,8 @@ interface Rendered {
 }
 
 function render(scope: Construct, spec: CompleteTask): Rendered {
-  const infos = replicaNames(spec).map((replica) => taskInfo(spec, replica));
+  const labelled = Launcher.of(spec.cluster).followed.withLabels(scope, spec);
+  const infos = replicaNames(spec).map((replica) => taskInfo(labelled, replica));
   const definitions = renderDefinitions(scope, infos);
   const upload = routeUpload(spec);
   return {

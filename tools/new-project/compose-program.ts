@@ -1,5 +1,5 @@
 /** Fits the `main.ts` of a new project to its Compose file. */
-import type { Inspection } from "./inspect-compose";
+import type { Inspection } from "../../lib/compose/inspection";
 
 /** A Compose file for a new project. */
 export interface ComposeSource {
@@ -50,29 +50,50 @@ export function composeProgram(template: string, source: ComposeSource): string 
   const { type, cpus, gib } = agentFor(source.inspection);
   const application = applicationLines(source, template.includes("MesosCluster")).join("\n");
   return template
+    .replace(/router: \{.*$/m, (line) => routerLine(source.inspection) ?? line)
+    .replace(
+      ", your private key and your own address",
+      isPublic(source.inspection) ? " and your private key" : "$&",
+    )
     .replace("t3.medium", type)
     .replace("2 CPUs and 4 GiB", `${cpus} CPUs and ${gib} GiB`)
     .replace(" ComposeApplication,", application.includes("ComposeMount.") ? "$& ComposeMount," : "$&")
     .replace(/^new ComposeApplication.*$/m, () => application);
 }
 
+/** A line for each route from a proxy's settings. */
+export function routeLines({ services }: Inspection): string[] {
+  return services.flatMap(({ name, routes }) =>
+    routes.map(({ url, effect }) => `${url}: ${name}, ${effect}`),
+  );
+}
+
+/** Whether the router of a new project is open to everyone, as the file's proxy was. Let's Encrypt needs that. */
+export function isPublic({ services }: Inspection): boolean {
+  return services.some(({ routes }) => routes.some(({ needsCertificate }) => needsCertificate));
+}
+
+function routerLine(inspection: Inspection): string | undefined {
+  if (!isPublic(inspection)) return undefined;
+  const { acmeEmail } = inspection;
+  const [email, hint] =
+    acmeEmail === undefined
+      ? ["", "; acmeEmail sets your address there"]
+      : [`, acmeEmail: ${JSON.stringify(acmeEmail)}`, ""];
+  return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, as Let's Encrypt must${hint}`;
+}
+
 function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean): string[] {
   const { applicationName, volumeGiB, services, web } = inspection;
   const volume = `cluster.addVolume("${applicationName}-data"${isOnAws ? `, { sizeGiB: ${volumeGiB} }` : ""})`;
   const additions = services.flatMap(({ name, data }) => {
-    // These are data only because their folders are empty now, and must stay data.
-    const mounts = data
-      .filter(({ isFragile }) => isFragile)
-      .map(({ path }) => `${JSON.stringify(path)}: ComposeMount.VOLUME`);
-    const properties = [
-      ...(web?.service === name ? [`routes: [{ port: ${web.port} }]`] : []),
-      ...(mounts.length > 0 ? [`mounts: { ${mounts.join(", ")} }`] : []),
-    ];
-    const hint =
-      web?.service === name
-        ? ' // for HTTPS, add host: "www.example.com" to the route, and open router.cidrs'
-        : "";
-    return properties.length === 0 ? [] : `    ${propertyName(name)}: { ${properties.join(", ")} },${hint}`;
+    const key = propertyName(name);
+    const route = web?.service === name ? `routes: [{ port: ${web.port} }]` : undefined;
+    const hint = '// for HTTPS, add host: "www.example.com" to the route, and open router.cidrs';
+    const consent = consentLines(data);
+    if (consent.length === 0) return route === undefined ? [] : `    ${key}: { ${route} }, ${hint}`;
+    const properties = [...(route === undefined ? [] : [`${route}, ${hint}`]), ...consent];
+    return [`    ${key}: {`, ...properties.map((line) => `      ${line}`), "    },"];
   });
   return [
     'new ComposeApplication(stack, "Application", {',
@@ -83,6 +104,20 @@ function applicationLines({ files, inspection }: ComposeSource, isOnAws: boolean
     ...(additions.length === 0 ? [] : ["  services: {", ...additions, "  },"]),
     "});",
   ];
+}
+
+/** Only the user can consent to a large upload, so the choice is a comment, and the synth refuses until it is made. */
+function consentLines(data: Inspection["services"][number]["data"]): string[] {
+  const lines = data.flatMap(({ path, unconfirmedMiB: mib }) =>
+    mib === undefined
+      ? []
+      : [
+          `  // To upload these ${mib} MiB, uncomment the next line. For an empty folder, write VOLUME instead of UPLOAD.`,
+          // These two characters would end the comment.
+          `  // ${JSON.stringify(path).replace(/[\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16)}`)}: ComposeMount.UPLOAD,`,
+        ],
+  );
+  return lines.length === 0 ? [] : ["mounts: {", ...lines, "},"];
 }
 
 /** A service's name as a property in TypeScript. */

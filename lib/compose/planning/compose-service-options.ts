@@ -18,6 +18,11 @@ export enum ComposeMount {
   FILES = "files",
   /** Nothing is mounted. */
   NONE = "none",
+  /**
+   * A folder or file in the application's volume, to which deploys upload the files on your computer. It gives your consent for more than
+   * 100 MiB, or for a path outside the application, like `~/photos`. It needs `DefaultsVersion.V10`.
+   */
+  UPLOAD = "upload",
 }
 
 /**
@@ -40,18 +45,18 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
   /**
    * Whether it runs to its end in a deploy, instead of all the time.
    *
-   * @default - true if it has a `schedule`, if another service waits for its end, or if it is named like `migrate` or `db-init`
+   * @default - true if it has a `schedule`, or if another service waits for its end; before `DefaultsVersion.V10`, also if it is named like `migrate` or `db-init`
    */
   readonly job?: boolean;
   /**
    * How its mounts are provided, by their paths in the container.
    *
-   * @default - decided by their names and by what is there; `cdktf-mesos compose` prints the result
+   * @default - kept in the volume if a task may write there, or before `V10` decided by their names; `cdktf-mesos compose` prints the result
    */
   readonly mounts?: Record<string, ComposeMount>;
   /**
-   * Names of variables that are no secrets, although they come from `.env` or look like passwords: those in `environment`, or those that
-   * the file uses, like `TAG` in `${TAG}`.
+   * Names of variables that are no secrets, so that Terraform's configuration and plans may have their values: those in `environment`, or
+   * those that the file uses, like `LEVEL` in `LOG: ${LEVEL}`. Since `DefaultsVersion.V10`, all other variables are secrets.
    *
    * @default - none
    */
@@ -68,6 +73,14 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    * @default - true if the file itself asks for several replicas
    */
   readonly allowConcurrentWriters?: boolean;
+  /**
+   * Whether each `VOLUME` of its image that the file does not mount is kept in the application's volume, with a folder for each replica.
+   * The service then runs on that volume's agent, and each replica stops before its update. `true` is refused with `START_FIRST` or
+   * `spread`. `false` deletes no data, and ends the warnings.
+   *
+   * @default - since `DefaultsVersion.V10`, true unless the image is known to have no such `VOLUME`; the synth warns if it cannot be kept
+   */
+  readonly keepImageVolumes?: boolean;
   /**
    * Image, instead of `image` and `build`.
    *
@@ -105,7 +118,8 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly secrets?: Record<string, TaskSecret>;
   /**
-   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets.
+   * Version of the secrets. If it is set, only a change of it restarts the task with new secrets. Since `DefaultsVersion.V10`, so does
+   * a new value that is written in the Compose file itself.
    *
    * @default - 20 bits of a slow hash of the secrets from the file, so that a new value updates the task
    */
@@ -159,9 +173,9 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    */
   readonly startTimeoutSec?: number;
   /**
-   * Host names and paths at which the cluster serves it.
+   * Host names and paths at which the cluster serves it. They replace all routes from its labels, including their logins.
    *
-   * @default - none
+   * @default - those from its labels for Traefik, or from its `VIRTUAL_HOST`
    */
   readonly routes?: TaskRoute[];
   /**

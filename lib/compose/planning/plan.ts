@@ -1,29 +1,40 @@
+import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
 import { sha256 } from "../../private/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
+import { Proxies, type ServiceRoutes } from "../proxies/proxies";
+import { mapServices } from "../reading/files";
 import type { Findings } from "../reading/findings";
 import type { Project } from "../reading/model";
 import type { ReadProject } from "../reading/project";
 import { find, membersOf, own, plain, type Tree } from "../reading/tree";
 import { chosen, reportFates } from "./choice";
 import { grantedFiles, type PlannedFile } from "./contents";
+import type { ImageCatalog } from "../image-lookup/image-catalog";
+import { imageConfigurations } from "./image-configurations";
+import { type PlannedImageVolumes, type VolumeSource, withImageVolumes } from "./image-volumes";
 import { ServiceImages } from "./images";
-import { type PlannedMount, reportLostData, ServiceMounts, tmpfsOf } from "./mounts";
+import { reportLocalUrls } from "./local-urls";
+import { loadSecOf } from "./load-time";
+import { type PlannedMount, ServiceMounts, tmpfsOf } from "./mounts";
 import { listeningPorts, namesOf, reportNetwork, separates } from "./network";
 import { restartsOf, ServiceOrder } from "./order";
 import { healthOf, processOf } from "./process";
 import { replicasOf, rightsOf, scalingOf, sizeOf } from "./resources";
-import { ServiceSecrets } from "./secrets";
+import { secretsOf } from "./secrets";
 import { ComposeService, defined, type Properties } from "./service";
 
 /** A service as a task or a job, apart from what needs a stack. */
-export interface PlannedService {
+export interface PlannedService extends ServiceRoutes {
   readonly service: ComposeService;
   readonly isJob: boolean;
   /** The properties that the file sets. */
   readonly properties: Properties;
   /** The values of its secret variables. */
   readonly secrets: ReadonlyMap<string, string>;
+  /** Those of its secret texts that are written in the Compose file itself. */
+  readonly literals: ReadonlySet<string>;
   readonly mounts: readonly PlannedMount[];
+  readonly imageVolumes?: PlannedImageVolumes;
   readonly files: readonly PlannedFile[];
 }
 
@@ -33,10 +44,14 @@ export interface PlanOptions {
   readonly services: Readonly<Record<string, ComposeServiceOptions>>;
   /** Folder of the cdktf project. */
   readonly project: string;
+  /** The keys with which a deploy logs in to machines. */
+  readonly keyFiles?: readonly string[];
   /** Whether connections between its networks are dropped. */
   readonly isProtected: boolean;
   /** Whether it has a version before `V10`, which guess from names. */
   readonly guesses: boolean;
+  readonly catalog: ImageCatalog;
+  readonly volume: VolumeSource;
 }
 
 /** Keys whose values Mesos or the deploy must read, so that they cannot be secrets. */
@@ -56,29 +71,30 @@ const PLAIN_KEYS = [
 export function planServices(read: ReadProject, options: PlanOptions, findings: Findings): PlannedService[] {
   const tree = chosen(read.tree, options.services);
   const project = plain(tree) as Project;
-  reportFates(tree, findings);
-  const services = servicesOf({ ...read, tree }, options, findings);
-  const running = services.map(({ name }) => name);
-  const skipped = [...membersOf(find(read.tree, "services")).keys()].filter(
-    (name) => !running.includes(name),
-  );
+  const { services, skipped, proxies } = divided(read, tree, options, findings);
   const order = new ServiceOrder(services, skipped, read.inactive);
+  const secretsFor = secretsOf(services);
   const images = new ServiceImages(services, options.project);
-  const mounts = new ServiceMounts(
-    services,
-    project,
-    read.folder,
-    (one) => images.builderOf(one)?.keys.build?.context,
-  );
+  const configurations = imageConfigurations(services, images, options.catalog);
+  const mounts = new ServiceMounts(services, project, read.folder, {
+    ...options,
+    buildOf: (one) => images.builderOf(one)?.keys.build,
+  });
+  // Any service may wait for a database, also without saying so.
+  const loadSec = Math.max(0, ...services.map((one) => loadSecOf(mounts.of(one))));
+  reportLocalUrls(services);
   if (!options.isProtected && separates(services)) warnOfNetworks(tree, findings);
-  return services.map((service) => {
-    const [secrets, isJob] = [new ServiceSecrets(service), order.isJob(service)];
+  const tasks = services.filter((one) => !order.isJob(one));
+  const routesOf = proxies.routes(tasks, configurations);
+  const planned = services.map((service) => {
+    const [secrets, isJob] = [secretsFor(service), order.isJob(service)];
     secrets.reportPlain(PLAIN_KEYS.map((key) => [key]));
     reportNetwork(service, project);
     const properties = defined({
       image: images.imageOf(service),
       environment: Object.fromEntries(secrets.environment),
       tmpfs: tmpfsOf(service),
+      ...(!isJob && loadSec > 0 && { startTimeoutSec: DEFAULT_START_TIMEOUT_SEC + loadSec }),
       ...processOf(service, secrets),
       ...sizeOf(service),
       ...rightsOf(service),
@@ -86,12 +102,36 @@ export function planServices(read: ReadProject, options: PlanOptions, findings: 
       ...order.waitsOf(service),
       ...restartsOf(service, isJob),
       ...(!isJob && { ports: listeningPorts(service), ...scalingOf(service) }),
-      ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"))),
+      ...(!isJob && healthOf(service, secrets, order.isAwaited(service, "service_healthy"), loadSec)),
     });
-    if (!isJob) reportLostData(service, mounts.of(service));
     const files = grantedFiles(service, secrets, read);
-    return { service, isJob, properties, secrets: secrets.values, mounts: mounts.of(service), files };
+    const hidden = { secrets: secrets.values, literals: secrets.literals };
+    return { service, isJob, properties, mounts: mounts.of(service), files, ...hidden, ...routesOf(service) };
   });
+  return withImageVolumes(planned, configurations, options.volume);
+}
+
+/** The services that run, and the names of those that the user leaves out, or whose place the routers take. */
+function divided(
+  read: ReadProject,
+  tree: Tree,
+  options: PlanOptions,
+  findings: Findings,
+): { services: ComposeService[]; skipped: string[]; proxies: Proxies } {
+  const all = membersOf(find(read.tree, "services"));
+  const wanted = servicesOf({ ...read, tree }, options, findings);
+  const unwanted = [...all]
+    .filter(([name]) => own(options.services, name)?.skip)
+    .map(([name, keys]) => new ComposeService(name, name, keys, { skip: true }, findings, options.guesses));
+  const proxies = new Proxies(wanted, unwanted, read, findings);
+  const replaced = [...proxies.replaced].map(({ name }) => name);
+  reportFates(
+    mapServices(tree, (keys, name) => (replaced.includes(name) ? undefined : keys)),
+    findings,
+  );
+  const services = wanted.filter((one) => !proxies.replaced.has(one));
+  const skipped = [...all.keys()].filter((name) => !services.some((one) => one.name === name));
+  return { services, skipped, proxies };
 }
 
 function warnOfNetworks(tree: Tree, findings: Findings): void {

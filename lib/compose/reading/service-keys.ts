@@ -1,7 +1,9 @@
 /** Every key of a service, with its shape and what becomes of it. Source: https://github.com/compose-spec/compose-spec */
 import { posix } from "node:path";
 import { carried, idle, missed, refused } from "./key-fates";
+import { labelFiles, labels } from "./label-shapes";
 import {
+  anything,
   bytes,
   duration,
   flag,
@@ -25,6 +27,8 @@ import {
 } from "./shapes";
 import { command, healthTest, hosts, parseMount, parsePorts, splitVariable } from "./short-forms";
 import { derived, find, membersOf, type Tree, withMember } from "./tree";
+
+const ROUTES = "[`routes`](compose-proxies.md), from those of Traefik; others have no effect";
 
 const texts = listOf(text);
 
@@ -120,7 +124,8 @@ const longMount = object({
   volume: carried(
     object({
       subpath: carried(text),
-      ...idle("nocopy labels", "an empty volume always gets the image's files"),
+      nocopy: carried(flag),
+      ...idle("labels", "a folder in the volume has no labels"),
     }),
   ),
   tmpfs: carried(object({ size: carried(bytes), mode: carried(mode) })),
@@ -167,7 +172,7 @@ const dependency = withDefaults(
   object({
     condition: carried(oneOf("service_started", "service_healthy", "service_completed_successfully")),
     required: carried(flag),
-    ...idle("restart", "a deploy updates only the services that have changed", flag),
+    restart: carried(flag, "`restartWith`"),
   }),
   { required: true },
 );
@@ -217,10 +222,10 @@ const deploy = object({
     }),
   ),
   ...idle("rollback_config", "an update changes one replica after another, and is undone if it fails"),
-  ...idle("restart_policy", "a task that ends always starts again"),
+  restart_policy: carried(anything, "overrides `restart`"),
   ...idle("placement", "use the properties agentGroup and spread"),
   endpoint_mode: carried(text, "`dnsrr` sets `fixedAddress` to false"),
-  ...idle("labels", "only Swarm reads it"),
+  labels: carried(labels, ROUTES),
 });
 
 const network = object({
@@ -277,7 +282,7 @@ export const SERVICE: Shape = object({
   ),
   links: carried(texts, "that order, and `aliases`"),
   healthcheck: carried(healthcheck, "[`healthCheck`](compose.md#order-health-and-jobs)"),
-  restart: carried(text, "the `tries` of a job; a task always starts again"),
+  restart: carried(text, "`mayComplete`, unless it is `always` or `unless-stopped`; the `tries` of a job"),
   networks: carried(
     orList(mappingOf(network), (name) => [name, {}]),
     "[`networks`](isolation.md), `aliases`",
@@ -306,10 +311,9 @@ export const SERVICE: Shape = object({
     })),
     "read as by Compose",
   ),
-  ...idle(
-    "labels label_file annotations",
-    "no proxy or other tool reads them; for a domain, use the property routes",
-  ),
+  labels: carried(labels, ROUTES),
+  label_file: carried(labelFiles, ROUTES),
+  ...idle("annotations", "no tool reads them"),
   ...idle("logging attach", "the output goes to the agent's journal, and to cdktf-mesos logs"),
   ...idle("tty stdin_open", "a task has no terminal, so a shell that waits for input ends at once", flag),
   ...idle("init", "Mesos collects ended processes", flag),

@@ -15,6 +15,7 @@ import { checkHostKeys } from "../ssh/host-keys";
 import { definitionTokens } from "../task-definitions/task-definition";
 import type { TaskInfo } from "../task-definitions/definition-format";
 import { awaitedBy } from "../task-properties/task-link";
+import { useUploads } from "../volumes/uploads/upload-users";
 import type { JobSpec } from "./job-spec";
 import { Launcher } from "../launcher";
 
@@ -63,8 +64,10 @@ export function installJob(
         ],
       })
     : installed;
+  useUploads(task, [installed, run], launcher);
   launcher.agentCheck.add(task, info, installed);
   launcher.policies.add(scope, task, installed);
+  launcher.followed.add(info, version);
   launcher.startOrder.add(name, installed, awaitedBy(task), run);
   if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
 }

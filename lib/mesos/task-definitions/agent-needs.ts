@@ -2,7 +2,7 @@
 import { Protection } from "../task-properties/protection-options";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { ADDRESS_LEVEL } from "./address-format";
-import { needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
+import { IMAGE_VOLUMES_PATH, needsWrapper, type TaskInfo, USER_VARIABLE } from "./definition-format";
 import { PROTECTION_LEVEL } from "./policy-format";
 import { volumeInfo } from "./volume-info";
 
@@ -23,11 +23,17 @@ const PREFIX = "CDKTF_MESOS_";
  */
 const VARIABLES: Readonly<Record<string, AgentNeed>> = {
   [USER_VARIABLE]: { property: "user", level: 0 },
+  CDKTF_MESOS_MAY_COMPLETE: { property: "mayComplete", level: 4 },
   CDKTF_MESOS_DROPPED_CAPABILITIES: { property: "capabilities", level: 1 },
 };
 
 /** Properties that need a renewed agent, although they set no such variable. */
 const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
+  {
+    property: "keepImageVolumes",
+    level: 4,
+    isUsed: (spec) => spec.volumes.some(({ path }) => path === IMAGE_VOLUMES_PATH),
+  },
   { property: "application", level: 1, isUsed: (spec) => spec.application !== undefined },
   { property: "memoryLimitMiB", level: 1, isUsed: (spec) => (spec.memoryLimitMiB ?? 0) > spec.memoryMiB },
   // `withMounts` adds the variables of these four to the task's own.
@@ -36,6 +42,11 @@ const OTHERS: readonly (AgentNeed & { isUsed(spec: TaskSpec): boolean })[] = [
   { property: "tmpfs", level: 1, isUsed: ({ tmpfs = [] }) => tmpfs.length > 0 },
   { property: "sharedMemoryMiB", level: 1, isUsed: (spec) => spec.sharedMemoryMiB !== undefined },
   { property: "volumes", level: 1, isUsed: (spec) => needsWrapper(spec.volumes.map(volumeInfo)) },
+  {
+    property: "volumes",
+    level: 4,
+    isUsed: (spec) => spec.volumes.map(volumeInfo).some((one) => one.fill ?? one.is_bind),
+  },
 ];
 
 /** The properties of a task that agents of earlier releases would ignore. */

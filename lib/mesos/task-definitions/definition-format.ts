@@ -86,8 +86,21 @@ export interface Image {
   readonly docker: { readonly name: string };
 }
 
+/** Not of Mesos: how a mount of a Compose file differs from other volumes. It always has a `sub_path`. */
+export interface MountTraits {
+  /**
+   * With `never`, it gets nothing from the image, and may be a single file. With `follow`, each new image replaces the files of the last
+   * one that no task has changed. By default, it is filled if it is empty.
+   */
+  readonly fill?: "never" | "follow";
+  /** Paths within it that do not follow the image. `.` stands for the files directly in it that are no programs. */
+  readonly except?: readonly string[];
+  /** Whether the agent gives the task's user access to it at each start. */
+  readonly is_bind?: true;
+}
+
 /** A folder of the agent, or an image, at a path in the container. */
-export interface Mount {
+export interface Mount extends MountTraits {
   readonly container_path: string;
   readonly mode: "RO" | "RW";
   readonly host_path?: string;
@@ -155,6 +168,12 @@ export const LABELS = {
   declared: "cdktf-mesos:declared",
 } as const;
 
+/** Begins the label for each name in `restartWith`. Its value is the version of that task or job. */
+export const FOLLOWS_PREFIX = "cdktf-mesos:follows:";
+
+/** Variable of a task with `mayComplete`. The launcher reads it, and so does the agent's `supervise-task`. */
+export const COMPLETE_VARIABLE = "CDKTF_MESOS_MAY_COMPLETE";
+
 /** Variable with the user of a task, by which agents start it as Docker does. The launcher adds it to definitions without a user. */
 export const USER_VARIABLE = "CDKTF_MESOS_USER";
 
@@ -179,6 +198,18 @@ export const FILE_PREFIX = "file ";
 
 /** Variable with the mounts that `volume-mounts.sh` makes on the agent. The launcher adds it; see `needsWrapper`. */
 export const VOLUMES_VARIABLE = "CDKTF_MESOS_VOLUMES";
+
+/**
+ * Path of a mount that the task never sees. In its place, `image-volumes.sh` on the agent mounts a folder within it for each `VOLUME` of
+ * the image that no other mount has.
+ */
+export const IMAGE_VOLUMES_PATH = "/.image-volumes";
+
+/** Variable with the paths that get no such folder, one on each line. */
+export const UNKEPT_VARIABLE = "CDKTF_MESOS_UNKEPT_VOLUMES";
+
+/** Variable with the lines of `VOLUMES_VARIABLE` whose mounts have `is_bind`. */
+export const BINDS_VARIABLE = "CDKTF_MESOS_BINDS";
 
 /** Beginning of the names of secret variables that stand for a word of the command, or of the health check. */
 export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";

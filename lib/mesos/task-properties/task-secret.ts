@@ -1,9 +1,9 @@
-import { Fn } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateSecret } from "../../private/secret-check";
 import { secretVariable } from "./secret-variable";
 import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
+import { VARIABLE_NAME } from "./text-checks";
 
 /** A secret value for an environment variable of a task. */
 export class TaskSecret {
@@ -62,11 +62,12 @@ export class TaskSecret {
   /**
    * The bytes of a file, which Terraform reads when it uploads them.
    *
-   * @param path from the stack's folder, in which Terraform runs
+   * @param path from the stack's folder, in which Terraform runs; only letters, digits and `_./-`
+   * @param literal its text, if that is written in a Compose file
    * @internal
    */
-  public static _fromFile(path: string): TaskSecret {
-    return new TaskSecret(Fn.filebase64(path), undefined, true);
+  public static _fromFile(path: string, literal?: string): TaskSecret {
+    return new TaskSecret(undefined, undefined, path, literal);
   }
 
   private constructor(
@@ -83,11 +84,17 @@ export class TaskSecret {
      */
     public readonly _stored?: StoredSecret,
     /**
-     * Whether `_value` is in base64 already.
+     * The file whose bytes Terraform uploads to the masters.
      *
      * @internal
      */
-    public readonly _isBase64?: boolean,
+    public readonly _file?: string,
+    /**
+     * Its text, if that is written in a Compose file. The synth looks for the host names of tasks in it.
+     *
+     * @internal
+     */
+    public readonly _literal?: string,
   ) {}
 }
 
@@ -102,8 +109,8 @@ export function validateSecrets(
   secrets: Record<string, TaskSecret>,
 ): void {
   for (const [name, secret] of Object.entries(secrets)) {
-    // Programs such as Elasticsearch have settings with dots in their names.
-    if (!/^[A-Za-z_][\w.-]*$/.test(name)) {
+    // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
+    if (!(secret._file ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
       throw new ValidationError(
         scope,
         `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,
@@ -117,8 +124,8 @@ export function validateSecrets(
 export function validateTaskSecret(
   scope: Construct,
   property: string,
-  { _value, _stored }: TaskSecret,
+  { _value, _stored, _file }: TaskSecret,
 ): void {
   if (_stored !== undefined) validateStoredSecret(scope, property, _stored);
-  else validateSecret(scope, property, _value ?? "");
+  else if (_file === undefined) validateSecret(scope, property, _value ?? "");
 }

@@ -20,6 +20,7 @@ const ROUTINE =
 const STEPS: readonly (readonly [RegExp, string])[] = [
   [/^waiting for \S+ at \S+(?: port \d+)?: (.*)$/, "waiting for SSH: $1"],
   [/^\S+: (uploading layer \d+, .*)$/, "$1"],
+  [/^.+: (uploading, \S+ \w+ of \S+ \w+)$/, "$1"],
   [/^leave-routes: the routers stop using .*$/, "waiting until it gets no more requests"],
   [/^wait-run: \S+ is TASK_STAGING$/, "pulling the image"],
   [/^wait-run: \S+ is TASK_(?:STARTING|RUNNING|FINISHED\b.*)$/, "running the job"],
@@ -31,7 +32,7 @@ const REPLICA_STATES: readonly (readonly [RegExp, string?])[] = [
   [/^is (?:not running|TASK_STARTING)$/, "starting"],
   [/^is TASK_STAGING$/, "pulling the image"],
   [/^is TASK_RUNNING and not healthy$/, "waiting for the health check"],
-  [/^(?:runs, but \S+ is still there|is TASK_KILLING)$/, "stopping the old version"],
+  [/^(?:(?:runs|has completed), but \S+ is still there|is TASK_KILLING)$/, "stopping the old version"],
   [/^is unknown, as no leading master answers$/, "waiting for a leading master"],
 ];
 
@@ -87,6 +88,8 @@ export class ScriptReader {
     const [, replica = "", state = ""] = /^wait-service: (\S+) (.*)$/.exec(line) ?? [];
     if (state.startsWith("has been TASK_RUNNING"))
       return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};
+    if (state.startsWith("has completed: "))
+      return { message, step: this.afterChange(replica, state, undefined) };
     const known = REPLICA_STATES.find(([pattern]) => pattern.test(state));
     return known === undefined ? { message } : { step: this.afterChange(replica, state, known[1]) };
   }

@@ -19,6 +19,8 @@ export interface Routes {
     readonly host?: string;
     readonly path?: string;
     readonly port?: number;
+    readonly pathMatch?: string;
+    readonly taskPath?: string;
     readonly redirectTo?: string;
     readonly cidrs?: readonly string[];
     readonly certificate?: string;
@@ -38,7 +40,10 @@ export interface Routes {
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
 
 /** Beginnings of our own labels and variables, as in `lib/mesos/task-definitions/definition-format.ts`. */
-const [LABEL, VARIABLE] = ["cdktf-mesos:", "CDKTF_MESOS_"];
+const [LABEL, FOLLOWS, VARIABLE] = ["cdktf-mesos:", "cdktf-mesos:follows:", "CDKTF_MESOS_"];
+
+/** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */
+export const SECRET_VALUES = "the value of a variable or a secret";
 
 /** The value of one of our labels. */
 export function labelOf(info: Partial<TaskInfo> | undefined, name: string): string | undefined {
@@ -76,6 +81,8 @@ export function routeSettings({ routes = [], ports = [] }: Routes): Settings {
       return [
         member(title),
         [`${title}: port`, "number", route.port],
+        [`${title}: pathMatch`, "name", route.pathMatch],
+        [`${title}: taskPath`, "name", route.taskPath],
         [`${title}: redirectTo`, "name", route.redirectTo],
         [`${title}: cidrs`, "name", route.cidrs?.join(" ")],
         [`${title}: certificate`, "name", route.certificate],
@@ -194,13 +201,22 @@ function healthCheck({ health_check: given }: Partial<TaskInfo>): Entry[] {
 
 function labelEntries(key: string, value: string): Entry[] {
   if (!key.startsWith(LABEL)) return [[`labels.${key}`, "text", value]];
+  if (key.startsWith(FOLLOWS)) return [[`${key.slice(FOLLOWS.length)} (restartWith)`, "hidden", value]];
   const words = value.split(" ");
   const rest = (from: number) => words.slice(from).join(" ") || undefined;
   switch (key.slice(LABEL.length)) {
     case "update":
       return [["updateStrategy", "name", value]];
-    case "secrets":
-      return [["secretsVersion", "hidden", value]];
+    case "secrets": {
+      // `lib/compose/secret-files.ts` appends a hash.
+      const [given, hash] = value.split("#values:");
+      return [
+        ["secretsVersion", "hidden", hash === undefined ? given : given || undefined],
+        [SECRET_VALUES, "hidden", hash],
+      ];
+    }
+    case "uploads":
+      return [["uploaded files", "hidden", value]];
     case "concurrent":
       return [member("allowConcurrentWriters")];
     case "names":

@@ -118,6 +118,9 @@ describe("no plan shows", () => {
     expect(await text(secret("1"), secret("2"), {}, master)).toBe(
       "restart web: changes secretsVersion; rolling",
     );
+    expect(await text(secret("#values:1"), secret("#values:2"), { variables: { a: ["hunter2", ""] } })).toBe(
+      "restart web: changes the value of a variable or a secret; rolling",
+    );
   });
 
   test.each<[Props, Props, string]>([
@@ -291,4 +294,17 @@ test("masters are asked only if tasks change, and never with forget", () => {
   expect(asked(WEB, WEB)).toBe(0);
   expect(asked(web({}, { forget: true }), undefined)).toBe(0);
   expect(asked(undefined, WEB, { ...first, after_unknown: { masters: [{ host: true }] } })).toBe(0);
+});
+
+test("a plan warns if a service gets another folder at a path where it has data", async () => {
+  const keeping = (subPath: string, cpus = 1) =>
+    web((_, cluster) => ({
+      cpus,
+      volumes: [{ volume: Volume.fromId(cluster, "data@agent-1"), path: "/db", subPath }],
+    }));
+
+  expect(summaryOf(await planned(keeping("old"), keeping("new"))).warnings).toEqual([
+    "web will no longer find its data at /db: that stays in data/old, and it gets data/new",
+  ]);
+  expect(summaryOf(await planned(keeping("old"), keeping("old", 0.5))).warnings).toEqual([]);
 });
