@@ -80,7 +80,7 @@ export class LabCluster {
 
   /** All machines of the cluster. */
   public get all(): LabMachine[] {
-    return [...this.masters, ...this.agents];
+    return [...new Set([...this.masters, ...this.agents])];
   }
 
   /** Records the tasks that serve now. They must serve again after each drill. */

@@ -19,6 +19,7 @@ export interface DeployedCluster {
   readonly user: string;
   /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
+  /** A machine with both roles is in both lists. */
   readonly agents: readonly string[];
   /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
   readonly nodeAddresses?: readonly string[];
@@ -116,5 +117,7 @@ export function clusterOf(
 function hostAmong(machines: readonly MachineOutput[], machine: MachineOutput): string {
   const { host, name } = machine;
   if (name === undefined) return host;
-  return machines.some((other) => other !== machine && [other.host, other.name].includes(host)) ? name : host;
+  return machines.some((other) => other.name !== name && [other.host, other.name].includes(host))
+    ? name
+    : host;
 }

@@ -52,7 +52,7 @@ export class OwnHosts {
 
   private boot({ name, settings }: OwnHost, place: HostAddress): void {
     const number = this.machines.size + 1;
-    const role = `${setting(settings, "NODE_ROLE")}-${number}`;
+    const role = `${setting(settings, "NODE_ROLE")?.replace(" ", "-")}-${number}`;
     const names = { name: `${name}-${role}`, dnsName: `${role}.home.arpa` };
     this.machines.set(name, bootPlainMachine(this.lab, { number, ...names, ...place }));
   }

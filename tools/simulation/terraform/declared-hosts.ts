@@ -116,14 +116,15 @@ function setupOf(values: Record<keyof ReturnType<typeof textsOf>, string>): Setu
   };
 }
 
-/** Each agent has the addresses of all its masters, in their order. */
-function masterAddressOf({ host, settings }: Setup, all: readonly Setup[]): string | undefined {
-  if (setting(settings, "NODE_ROLE") !== "master") return undefined;
-  const isItsAgent = ({ settings: other }: Setup) =>
-    setting(other, "NODE_ROLE") === "agent" &&
-    setting(other, "CLUSTER_NAME") === setting(settings, "CLUSTER_NAME");
-  const peers = setting(all.find(isItsAgent)?.settings ?? "", "WEAVE_PEERS")?.split(" ");
-  return peers?.[Number(setting(settings, "MASTER_ID")) - 1]?.toLowerCase() ?? host;
+/** Each host has the addresses of all masters but itself, in their order. */
+function masterAddressOf(setup: Setup, all: readonly Setup[]): string | undefined {
+  const numberOf = ({ settings }: Setup) => Number(setting(settings, "MASTER_ID") ?? Infinity);
+  const clusterOf = ({ settings }: Setup) => setting(settings, "CLUSTER_NAME");
+  if (numberOf(setup) === Infinity) return undefined;
+  const other = all.find((one) => one !== setup && clusterOf(one) === clusterOf(setup));
+  if (other === undefined) return setup.host;
+  const index = numberOf(setup) - (numberOf(other) < numberOf(setup) ? 2 : 1);
+  return setting(other.settings, "WEAVE_PEERS")?.split(" ")[index]?.toLowerCase() ?? setup.host;
 }
 
 function isSamePlace(one: DeclaredLogin, other: DeclaredLogin): boolean {
