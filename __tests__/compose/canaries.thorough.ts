@@ -83,10 +83,14 @@ const value = fc.tuple(word, fc.constantFrom(...' :=/.,-_@"\n\\$'), word).map((p
 const TEMPLATES = ["$A", "x${A:?}y", "./$A:/$A", "one=$A", "${B:?$A}"];
 const VALUES = fc.sample(value, { seed: 20261231, numRuns: TEMPLATES.length });
 
-it.each([
+it.each<[string, string, DefaultsVersion]>([
   ["$A", "canary", DefaultsVersion.V10],
   ["./$A:/$A", "canary", DefaultsVersion.V9],
-  ...TEMPLATES.map((text, index) => [text, VALUES[index] as string, DefaultsVersion.V10] as const),
+  ...TEMPLATES.map((text, index): [string, string, DefaultsVersion] => [
+    text,
+    VALUES[index] as string,
+    DefaultsVersion.V10,
+  ]),
 ])("no finding quotes .env, with %j at each key and the value %j", (text, secret, defaultsVersion) => {
   const lines = filesWith(text).flatMap((file) => {
     const { findings, ...rest } = inspect(stringify(file), { ".env": `A='${secret}'` }, { defaultsVersion });

@@ -14,15 +14,16 @@ import { dirname, join, relative } from "node:path";
 
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
-import { TerraformStack, TerraformVariable } from "cdktf";
+import { Fn, TerraformStack, TerraformVariable } from "cdktf";
 
-import { MesosTask, TaskFile, TaskSecret } from "../../lib";
+import { ComposeApplication, DefaultsVersion, MesosTask, TaskFile, TaskSecret } from "../../lib";
 import { AUTHORITY_KEY, NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { listenInside } from "../../tools/simulation/aws/account/machine-listener";
 import { namespaceMode } from "../../tools/simulation/aws/account/namespace";
 import { type Rehearsal, startRehearsal } from "../../tools/simulation/rehearsal";
 import type { Machine } from "../../tools/simulation/rehearsal/machine";
+import { writeProject } from "../compose/projects";
 import { curlConfig, LOGIN } from "../support/aws-api";
 import { SecretStore } from "../support/secret-store";
 import { testCluster } from "../support/stacks";
@@ -68,6 +69,38 @@ const formsOf = (secret: string) => [
 const STORED_CANARIES = [STORED, LOGIN.SecretAccessKey, LOGIN.Token].flatMap(formsOf);
 
 const CANARIES = [...Object.values(SECRETS).flatMap(formsOf), "Y2FuYXJ5LW9mLXRoZS1yZWdpc3RyeQ", ...PASSWORDS];
+
+/** Variables of a Compose file, none of which looks like a password. */
+const WRITTEN = {
+  LICENSE: "canary-of-compose",
+  LINES_OF_TEXT: 'é u\u0308 "%{a}" \\\n😀\n',
+  EMPTY: "",
+  "discovery.type": "single-node",
+  "Logging:Level[0]-a": "1",
+  PATH: "/app/bin:/usr/bin:/bin",
+  HOME: "/tmp",
+  LD_LIBRARY_PATH: "/app/lib",
+  ...Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`SETTING_${index}`, `value ${index}`])),
+};
+
+/** The deploy fails unless the job and the health check get their values. */
+function composeFile(): string {
+  const common = {
+    image: "weaveworksdemos/catalogue-db:0.3.0",
+    environment: WRITTEN,
+    mem_reservation: "32m",
+  };
+  const test = `test "$$LICENSE" = ${WRITTEN.LICENSE}`;
+  const web = {
+    entrypoint: ["/bin/sleep", "infinity"],
+    restart: "always",
+    healthcheck: { test, interval: "2s" },
+    depends_on: { first: { condition: "service_completed_successfully" } },
+  };
+  return JSON.stringify({
+    services: { first: { ...common, entrypoint: ["/bin/sh", "-c", test] }, web: { ...common, ...web } },
+  });
+}
 
 /** Where an agent keeps the files of a running task. */
 const IN_MEMORY = "demo-agent-1:/run/mesos/containers/ID/config 600 in 755";
@@ -165,6 +198,19 @@ describeTerraform("secrets travel once", () => {
       const command = ["/bin/sleep", "infinity"];
       new MesosTask(scope, taskName, { cluster, taskName, image, command, ...own, startTimeoutSec: 20 });
     }
+    new ComposeApplication(scope, "Blog", {
+      cluster,
+      files: [writeProject({ "compose.yaml": composeFile() })],
+      defaultsVersion: DefaultsVersion.V10,
+      services: {
+        first: { keepImageVolumes: false },
+        web: {
+          secrets: { PASSWORD: TaskSecret.fromTerraform(Fn.upper("mixed")) },
+          keepImageVolumes: false,
+          startTimeoutSec: 60,
+        },
+      },
+    });
   }
 
   /** Has AWS answer the master that is there now, as its curl finds it. */
@@ -299,6 +345,20 @@ describeTerraform("secrets travel once", () => {
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/quiet-1-GENERATION.json 600 in 700",
       "demo-master-1:/opt/cdktf-mesos/launcher/tasks/victim-1-GENERATION.json 600 in 700",
     ]);
+  });
+
+  it("passes on all variables of a Compose file, and keeps them in private files only", async () => {
+    const read =
+      'for one in $(pgrep -x sleep); do if grep -qz ^LICENSE= "/proc/$one/environ"; then cat "/proc/$one/environ"; fi; done';
+    expect((await bash(agent(), read)).split("\0")).toEqual(
+      expect.arrayContaining(Object.entries(WRITTEN).map((pair) => pair.join("="))),
+    );
+    const places = found("", formsOf(WRITTEN.LICENSE));
+    expect(places).toContain(
+      "demo-master-1:/opt/cdktf-mesos/launcher/tasks/blog-web-1-GENERATION.json 600 in 700",
+    );
+    expect(places.filter((place) => !/ 600 in 700$|\/stacks\/canary\/secrets\//.test(place))).toEqual([]);
+    expect(printed).not.toContain(WRITTEN.LICENSE);
   });
 
   it("holds what AWS keeps only in memory, and nowhere what masters log in there with", () => {

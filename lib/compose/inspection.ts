@@ -116,6 +116,7 @@ function withoutValues(service: InspectedService, plan: ApplicationPlan): Inspec
   return {
     ...service,
     image: plan.hide(service.image),
+    routes: service.routes.map((one) => ({ ...one, url: plan.hide(one.url), effect: plan.hide(one.effect) })),
     secrets: service.secrets.map((name) => plan.hide(name)),
     data: service.data.map((one) => ({ ...one, path: plan.hide(one.path), folder: plan.hide(one.folder) })),
   };
