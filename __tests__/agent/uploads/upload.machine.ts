@@ -156,7 +156,7 @@ describe("an upload", () => {
     expect(read(DATA)).toEqual({ a: "1", "d/gone": "1", edited: "task" });
     expect(ask("survey", { run: "first" }).stderr).toContain("another service or job has failed");
     expect(ask("check", { run: "next" }).stdout).toBe("outdated\n");
-    upload({});
+    expect(upload({})).not.toContain("uploading");
     ask("settle");
     ask("undo");
     expect(read(DATA)).toEqual({ a: "3", d: "now a file", added: "2", edited: "task" });

@@ -74,6 +74,6 @@ export function addSite(cluster: HostCluster): void {
     taskName: "site",
     command: ["sh", "/site/start"],
     startAfterJobs: ["prepare"],
-    startTimeoutSec: 60,
+    startTimeoutSec: 30,
   });
 }

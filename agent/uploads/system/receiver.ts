@@ -79,6 +79,9 @@ class Receiver {
     this.refuseIfUndone();
     const files = filesOf(merge(request, store.uploaded(), this.tree));
     store.tidy(files);
+    const { undoneTo } = store.progress();
+    for (const entry of undoneTo === undefined ? [] : files)
+      if (!fs.existsSync(store.staged(entry))) this.stageAgain(entry, `${undoneTo}/${entry.path}`);
     const parts = files.map(({ path, content }) => {
       const staged = store.staged({ path, content });
       return { path, content, offset: fs.existsSync(staged) ? fs.statSync(staged).size : 0 };
@@ -128,7 +131,7 @@ class Receiver {
     if (earlier.length === 0) return;
     store.withVolume(() => {
       const uploaded = store.uploaded();
-      const wanted = new Map(uploaded);
+      const [wanted, undoneTo] = [new Map(uploaded), store.keptFolder()];
       for (const { path, entry, kept } of earlier) {
         if (entry === undefined) wanted.delete(path);
         else if (this.stageAgain(entry, kept)) wanted.set(path, entry);
@@ -141,7 +144,7 @@ class Receiver {
       );
       store.commit(
         merged,
-        { version: "", progress: { settled, undoneIn: request.run }, kept: store.keptFolder() },
+        { version: "", progress: { settled, undoneIn: request.run, undoneTo }, kept: undoneTo },
         tree,
       );
       const but =
@@ -184,7 +187,10 @@ class Receiver {
 
   private stageAgain(entry: UploadEntry, kept: string): boolean {
     if (sizeOf(entry.content) === undefined || this.keepIfIntact(entry)) return true;
-    if (fs.existsSync(kept) && fs.lstatSync(kept).isFile()) fs.linkSync(kept, this.store.staged(entry));
+    // A kept link may lie above the path.
+    const real = `${fs.realpathSync(this.request.folder)}${kept.slice(this.request.folder.length)}`;
+    if (fs.existsSync(real) && fs.realpathSync(real) === real && fs.statSync(real).isFile())
+      fs.linkSync(kept, this.store.staged(entry));
     return this.keepIfIntact(entry);
   }
 

@@ -33,6 +33,8 @@ interface Progress {
   readonly earlier?: readonly Earlier[];
   /** The deploy that has undone the upload. */
   readonly undoneIn?: string;
+  /** The folder into which that has moved the new files, so that they need not travel again. */
+  readonly undoneTo?: string;
 }
 
 /** Changes that are written down before they begin, so that the next request can finish them after a crash. */

@@ -39,6 +39,7 @@ export function installJob(
     triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },
     lifecycle: KEEP_GENERATION,
   });
+  const texts = { secrets: secretsText(task.secrets), archive: task.archive, json: definition };
   const installed = new NullResource(scope, "Resource", {
     triggers: {
       version: version.id,
@@ -46,13 +47,10 @@ export function installJob(
       ...launcherTriggers(launcher),
     },
     dependsOn: [...launcher.addJob(scope, task, runOnDeploy), ...needsOf(scope, launcher, task), ...needs],
-    provisioners: installOnLaunchers(
-      scope,
-      launcher,
-      name,
-      { secrets: secretsText(task.secrets), archive: task.archive, json: definition },
-      ["deploy-job", `install ${name} \${self.triggers.generation}`],
-    ),
+    provisioners: installOnLaunchers(scope, launcher, name, texts, [
+      "deploy-job",
+      `install ${name} \${self.triggers.generation}`,
+    ]),
   });
   const run = runOnDeploy
     ? new NullResource(scope, "Run", {

@@ -10,6 +10,7 @@ import {
 import { Construct } from "constructs";
 import { scriptDirectory } from "../../machine/script-directory";
 import { onNode, uploadDirectory, UPLOADS } from "../ssh/connection";
+import { sshEnvironment } from "../ssh/host-keys";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../ssh/ssh-access";
 
@@ -82,6 +83,11 @@ export class VolumeHost extends Construct {
   /** Its machine. */
   public get machine(): MesosHost {
     return this.props.machine;
+  }
+
+  /** Environment in which our local scripts log in to it. */
+  public get environment(): Record<string, string> {
+    return { ...sshEnvironment(this.ssh, [this.machine]), LAUNCHER_ROOT: VolumeHost.ROOT };
   }
 
   /** The login to its machine. */

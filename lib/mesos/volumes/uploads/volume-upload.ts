@@ -17,11 +17,11 @@ import { ValidationError } from "../../../errors";
 import { bundledLibrary } from "../../../machine/programs";
 import { sha256 } from "../../../private/hash";
 import { terraformLiteral } from "../../../private/terraform-literal";
-import { machineList, sshEnvironment } from "../../ssh/host-keys";
+import { machineList } from "../../ssh/host-keys";
 import { sharingScript } from "../../ssh/local-scripts";
 import { instanceIdOf } from "../../ssh/mesos-host";
 import type { IVolume } from "../volume";
-import { VolumeHost } from "../volume-host";
+import type { VolumeHost } from "../volume-host";
 import { cachedDigests } from "./digest-cache";
 import { listSource } from "./source-files";
 import { uploadEntries, versionOf } from "./upload-entries";
@@ -156,15 +156,10 @@ export class VolumeUpload extends Construct {
   }
 
   private run(verb: string): LocalExecProvisioner {
-    const { ssh, machine } = this.agent;
     return {
       type: "local-exec",
       command: `${sharingScript(this, "upload-files")} ${verb} ${this.path}`,
-      environment: {
-        ...sshEnvironment(ssh, [machine]),
-        ...this.environment,
-        LAUNCHER_ROOT: VolumeHost.ROOT,
-      },
+      environment: { ...this.agent.environment, ...this.environment },
     };
   }
 
