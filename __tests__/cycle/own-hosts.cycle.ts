@@ -5,6 +5,7 @@ import { describeTerraform } from "../support/terraform";
 import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
 import { boxImage } from "./containers/box-image";
+import { describeBinds } from "./containers/describe-binds";
 import { describeContainers } from "./containers/describe-containers";
 import { describeUploads } from "./containers/describe-uploads";
 import { describePlans } from "./describe-plans";
@@ -135,6 +136,7 @@ describeTerraform("a rehearsal of the template for hosts of your own", () => {
 
   describePlans(() => kept, edit);
   describeContainers(() => kept, edit);
+  describeBinds(() => kept, edit);
   describeUploads(() => kept, edit);
 
   it("destroys everything, and leaves nothing", async () => {
