@@ -4,6 +4,7 @@ import type { Construct } from "constructs";
 import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
 import { HostCluster } from "../mesos/hosts/host-cluster";
+import { Launcher } from "../mesos/launcher";
 import { MesosCluster } from "../mesos/mesos-cluster";
 import { originalProject } from "../mesos/images/image-plan";
 import { otherKeyFiles } from "../mesos/ssh/host-logins";
@@ -145,7 +146,7 @@ export function applicationPlan(scope: Construct, props: ComposeApplicationProps
     found,
   );
   if (read !== undefined && !found.hasRefusals) validateNames(scope, options, read, hide);
-  const { ssh } = props.cluster._launcher;
+  const { ssh } = Launcher.of(props.cluster);
   const isProtected =
     (props.protection ?? defaultProtection({ cluster: props.cluster })) === Protection.ENFORCE;
   const services =
