@@ -18,7 +18,8 @@ describe("an agent that leaves its cluster", () => {
   it("unregisters, and does not come back before the next boot", async () => {
     expect(await sandbox.node("leave-cluster")).toMatchObject({
       code: 0,
-      stderr: "leave-cluster: leaving the cluster; the tasks of this machine start on other agents\n",
+      stderr:
+        "leave-cluster: leaving the cluster; the tasks of this machine start on other agents, or when it is back\n",
     });
     expect(sandbox.read("killed")).toBe("-USR1 4711\n");
     expect(sandbox.read("run/cdktf-mesos-left")).toBe("");

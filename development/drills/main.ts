@@ -22,6 +22,7 @@ import { keepHosts, OWN_HOSTS } from "./hosts/part";
 import { DECLARED_CONNECTIONS } from "./isolation/part";
 import { COUNTED_RUNS } from "./jobs/part";
 import { REAL_KERNEL } from "./kernel/part";
+import { ONE_SERVER } from "./one-server/part";
 import { chosen, type Part, type RunOptions } from "./part";
 import { REFUSED_MACHINES } from "./refusals/part";
 import { SERVED_ROUTES } from "./routes/part";
@@ -44,6 +45,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   volumes: KEPT_DATA,
   compose: COMPOSE_FILES,
   applications: REAL_APPLICATIONS,
+  "one-server": ONE_SERVER,
   addresses: FIXED_ADDRESSES,
   isolation: DECLARED_CONNECTIONS,
   routes: SERVED_ROUTES,
@@ -80,6 +82,7 @@ Parts, each in a lab of its own:
   compose    runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
   applications
              runs WordPress, Wagtail and four more from Compose files, and checks their data after kills, updates, a restore and a reboot
+  one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links
   routes     updates, drains and renews under load through a balancer, with real HAProxy and certificates, and counts failed requests

@@ -1,3 +1,4 @@
+import { EXECUTE_ADDRESS } from "../../lib/mesos/node/ports";
 import { isLive } from "../model/mesos-json";
 import { withFiles } from "../model/task-files";
 import { withProtection } from "../protection/policies";
@@ -69,7 +70,7 @@ export class Execution {
     // Nothing connects to it. By default, it would wait for a random time before it connects to the master.
     const environment = {
       ...tlsSettings(host),
-      LIBPROCESS_IP: "127.0.0.1",
+      LIBPROCESS_IP: EXECUTE_ADDRESS,
       MESOS_CONNECTION_DELAY_MAX: "1ms",
       // It lives until the image is pulled. By default, glibc would keep the memory of all its copies of the files that long.
       ...(definition !== declared && { MALLOC_MMAP_THRESHOLD_: "131072" }),

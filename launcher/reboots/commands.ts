@@ -2,7 +2,7 @@
 import { dirname } from "path";
 import type { FirstMaster } from "./first-master";
 import { takeStep } from "./order";
-import { readLine, readTurn } from "./records";
+import { outageOf, readLine, readTurn } from "./records";
 import { isOverdue } from "./turn-rules";
 
 /** The exit code of `hold` while a machine is being rebooted. */
@@ -28,7 +28,7 @@ export function status(host: FirstMaster): Result {
   const turn = readTurn(host);
   if (turn === undefined) return { line: readLine(host, host.paths.waits) };
   if (turn.step === "draining" || !isOverdue(turn))
-    return { line: `${turn.address} is being rebooted for updates` };
+    return { line: `${turn.address} is being rebooted for updates${outageOf(host, turn)}` };
   const time = new Date((host.clock.now() - turn.ageSec) * 1000).toISOString().slice(0, 16).replace("T", " ");
   return {
     line: `${turn.address} has not come back from its reboot for updates at ${time} UTC, so no other machine reboots; start or replace it`,

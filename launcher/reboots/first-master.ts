@@ -13,7 +13,7 @@ export interface FirstMaster extends Pick<Host, "clock" | "files" | "processes" 
 export interface RebootPaths extends Pick<Host["paths"], "run" | "facts" | "routerSettings" | "units"> {
   /** A deploy writes `AGENTS MASTERS HOURS [TIME_ZONE]` here, or removes the file to turn reboots off. */
   readonly plan: string;
-  /** `STEP ADDRESS BOOT NAME` of the machine that has its turn. The time of the file is when that step began. */
+  /** `STEP ADDRESS BOOT NAME [both]` of the machine that has its turn. The time of the file is when that step began. */
   readonly turn: string;
   /** A folder with a file for each address, which has the time and the outcome of its last turn. */
   readonly tried: string;

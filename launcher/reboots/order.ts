@@ -4,7 +4,18 @@ import type { FirstMaster } from "./first-master";
 import { closedFor } from "./hours";
 import { commonObstacle, taskObstacles } from "./obstacles";
 import { checkCluster, runForAgent, timeOfDay } from "./programs";
-import { ageOf, type Plan, readLine, readMasters, readPlan, readTurn, writeLine, writeTurn } from "./records";
+import {
+  ageOf,
+  isAgent,
+  outageOf,
+  type Plan,
+  readLine,
+  readMasters,
+  readPlan,
+  readTurn,
+  writeLine,
+  writeTurn,
+} from "./records";
 import { askLeader, askMachines } from "./survey";
 import {
   activeAgents,
@@ -66,11 +77,18 @@ async function choose(
   const reasons: string[] = [];
   for (const machine of due) {
     const reason = common ?? obstacleAt(machine.address);
-    if (reason === undefined) return beginTurn(host, plan, machine);
+    if (reason === undefined) return beginTurn(host, plan, await withRoles(host, machine));
     reasons.push(reason);
   }
   postpone(host, waiting, ...reasons);
   return GO_ON;
+}
+
+/** Asks the leader again, as the machine's agent may have registered only just before all were counted. */
+async function withRoles(host: FirstMaster, machine: Boot): Promise<Boot> {
+  const hasBothRoles =
+    !isAgent(host, machine) && activeAgents(await askLeader(host)).includes(machine.address);
+  return hasBothRoles ? { ...machine, hasBothRoles } : machine;
 }
 
 /** Records the last of the reasons for `status`. */
@@ -85,9 +103,9 @@ function postpone(host: FirstMaster, waiting: readonly Boot[], ...reasons: strin
 /** The drain takes minutes, so everything is checked again after it. `renew` relies on that: it holds reboots, and then looks for a turn. */
 async function beginTurn(host: FirstMaster, plan: Plan, machine: Boot): Promise<Outcome> {
   const { address } = machine;
-  host.log(`${address} has its turn`);
+  host.log(`${address} has its turn${outageOf(host, machine)}`);
   writeTurn(host, "draining", machine);
-  if (!(await runForAgent(host, "relieve-agent", address)))
+  if (!(await runForAgent(host, "relieve-agent", machine)))
     return cancel(host, machine, "its tasks could not be moved");
   const reason =
     (await commonObstacle(host, plan)) ?? taskObstacles(await askLeader(host), readMasters(host))(address);
@@ -114,15 +132,15 @@ async function followTurn(host: FirstMaster, plan: Plan | undefined, turn: Turn)
 }
 
 async function examine(host: FirstMaster, plan: Plan | undefined, turn: Turn): Promise<Findings> {
-  const isMaster = readMasters(host).includes(turn.address);
+  const runsTasks = isAgent(host, turn);
   const boot = (await askMachines(host, [turn.address]))[0]?.boot;
   const hasRebooted = boot !== undefined && boot !== turn.boot;
   const router = readLine(host, `${host.paths.routerSettings}/settings.json`);
   return {
     boot,
-    isBack: hasRebooted && (isMaster || activeAgents(await askLeader(host)).includes(turn.address)),
+    isBack: hasRebooted && (!runsTasks || activeAgents(await askLeader(host)).includes(turn.address)),
     hasLeft: await hasLeft(host, plan, turn),
-    isBehindBalancer: !isMaster && router.includes('"networkBalancer":true'),
+    isBehindBalancer: runsTasks && router.includes('"networkBalancer":true'),
     areRebootsOn: plan !== undefined,
   };
 }
@@ -138,7 +156,7 @@ async function hasLeft(host: FirstMaster, plan: Plan | undefined, turn: Turn): P
 async function cancel(host: FirstMaster, machine: Boot, reason: string): Promise<Outcome> {
   writeLine(host, triedFile(host, machine), reason);
   host.log(`${machine.address} does not reboot: ${reason}`);
-  const isInUse = await runForAgent(host, "reuse-agent", machine.address);
+  const isInUse = await runForAgent(host, "reuse-agent", machine);
   if (isInUse || isOverdue({ ageSec: ageOf(host, host.paths.turn) })) host.files.remove(host.paths.turn);
   return GO_ON;
 }

@@ -2,7 +2,8 @@
 import type { ReplicaStatus } from "../commands/reports/status";
 import { parseJson } from "../model/definition";
 import type { FirstMaster } from "./first-master";
-import { readMasters } from "./records";
+import { isAgent } from "./records";
+import type { Boot } from "./turn-rules";
 
 /** The folder of the launcher's commands; undefined if the cluster has no tasks. Launchers of all releases leave it in this unit. */
 function launcherCommands({ files, paths }: FirstMaster): string | undefined {
@@ -15,14 +16,14 @@ function launcherCommands({ files, paths }: FirstMaster): string | undefined {
 export async function runForAgent(
   host: FirstMaster,
   command: "relieve-agent" | "reuse-agent",
-  address: string,
+  machine: Boot,
 ): Promise<boolean> {
   const folder = launcherCommands(host);
-  if (folder === undefined || readMasters(host).includes(address)) return true;
+  if (folder === undefined || !isAgent(host, machine)) return true;
   return new Promise((done) => {
     host.processes.start(
       `${folder}/${command}`,
-      [address],
+      [machine.address],
       {},
       { line: host.log, ended: (code) => done(code === 0) },
     );

@@ -34,16 +34,40 @@ export function readMasters(host: FirstMaster): string[] {
   return setting(host, host.paths.settings, "MASTERS").split(" ");
 }
 
+export function isAgent(host: FirstMaster, { address, hasBothRoles }: Boot): boolean {
+  return hasBothRoles ?? !readMasters(host).includes(address);
+}
+
+/** The end of a sentence about the reboot of a machine; empty if its tasks have other agents to go to. */
+export function outageOf(host: FirstMaster, machine: Boot): string {
+  const plan = readPlan(host);
+  const isOnly = machine.hasBothRoles && plan?.agents === 1 && !plan.isElastic;
+  return isOnly ? "; all services are down until it is back" : "";
+}
+
 /** Undefined if no machine has its turn. */
 export function readTurn(host: FirstMaster): Turn | undefined {
   // In this order, because another process may end the turn between the two.
   const ageSec = ageOf(host, host.paths.turn);
-  const [step, address, boot = "", name = ""] = readLine(host, host.paths.turn).split(" ");
-  return address === undefined ? undefined : { step: step as Turn["step"], address, boot, name, ageSec };
+  const [step, address, boot = "", name = "", roles] = readLine(host, host.paths.turn).split(" ");
+  return address === undefined
+    ? undefined
+    : {
+        step: step as Turn["step"],
+        address,
+        boot,
+        name,
+        ageSec,
+        ...(roles === "both" && { hasBothRoles: true }),
+      };
 }
 
-export function writeTurn(host: FirstMaster, step: Turn["step"], { address, boot, name }: Boot): void {
-  writeLine(host, host.paths.turn, `${step} ${address} ${boot} ${name}`);
+export function writeTurn(
+  host: FirstMaster,
+  step: Turn["step"],
+  { address, boot, name, hasBothRoles }: Boot,
+): void {
+  writeLine(host, host.paths.turn, `${step} ${address} ${boot} ${name}${hasBothRoles ? " both" : ""}`);
 }
 
 /** The seconds since a file was changed; infinite if there is none. */

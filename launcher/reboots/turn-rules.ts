@@ -19,6 +19,8 @@ export interface Boot {
   readonly boot: string;
   /** Its host name. */
   readonly name: string;
+  /** Set for a master that is an agent too. Its turn records that, as Mesos forgets an agent that reboots. */
+  readonly hasBothRoles?: true;
 }
 
 export interface Turn extends Boot {
@@ -67,10 +69,12 @@ export function isOverdue({ ageSec }: Pick<Turn, "ageSec">): boolean {
   return ageSec >= BACK_SEC;
 }
 
-/** The addresses of all machines in the order of their turns: agents first, and the leading master last. */
+/** The addresses of all machines in the order of their turns: agents that are no masters first, and the leading master last. */
 export function orderOfTurns(state: MasterState, masters: readonly string[]): string[] {
   const leader = hostOf(endpointOf(state.leader));
-  const agents = activeAgents(state).sort(new Intl.Collator("en", { numeric: true }).compare);
+  const agents = activeAgents(state)
+    .filter((agent) => !masters.includes(agent))
+    .sort(new Intl.Collator("en", { numeric: true }).compare);
   return [...agents, ...masters.filter((master) => master !== leader), leader];
 }
 

@@ -29,16 +29,25 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
   const hosts = [...names.keys()];
   const found =
     hosts.find((host) => cluster.ownLogins?.get(host)?.name === node) ??
-    hosts.find((host) => [host, names.get(host)].includes(node));
+    hosts.find((host) => [host, names.get(host)].includes(node)) ??
+    numbered("agent", cluster.agents).find(([, name]) => name === node)?.[0];
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
   const answers = await onEach(cluster, hosts, PRIVATE_ADDRESS);
   return answers.find(({ stdout }) => stdout.trim() === node)?.host;
 }
 
-/** Names of the nodes by their hosts: masters, then agents. */
+/** Names of the nodes by their hosts: masters, then agents. One with both roles has its name as a master; `findHost` knows both. */
 export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<string, string> {
-  return new Map([...numbered("master", masters), ...numbered("agent", agents)]);
+  return new Map([
+    ...numbered("master", masters),
+    ...numbered("agent", agents).filter(([host]) => !masters.includes(host)),
+  ]);
+}
+
+/** Each host once: the agents that are no masters, then the masters. */
+export function agentsFirst({ masters, agents }: DeployedCluster): string[] {
+  return [...agents.filter((host) => !masters.includes(host)), ...masters];
 }
 
 function numbered(role: string, hosts: readonly string[]): (readonly [string, string])[] {

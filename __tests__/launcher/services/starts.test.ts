@@ -40,7 +40,7 @@ describe("a start", () => {
       "--secret=file:///etc/cdktf-mesos/secrets/launcher-secret",
     ]);
     expect(host.executes[0]?.environment).toMatchObject({
-      LIBPROCESS_IP: "127.0.0.1",
+      LIBPROCESS_IP: "127.50.50.1",
       LIBPROCESS_SSL_ENABLED: "true",
     });
     expect(host.files.list("/run/cdktf-mesos/starts")).toEqual([]);

@@ -17,7 +17,7 @@ import { WORDPRESS } from "./sites/wordpress";
 /** Applications of other authors, from Compose files as their users write them. They must keep what they store. */
 export const REAL_APPLICATIONS: Part = { drills: EVENTS, play };
 
-const APPLICATIONS = [WORDPRESS, WAGTAIL, DOKUWIKI, RADICALE, TIDDLYWIKI, PYPISERVER];
+export const APPLICATIONS = [WORDPRESS, WAGTAIL, DOKUWIKI, RADICALE, TIDDLYWIKI, PYPISERVER];
 
 async function play(options: RunOptions): Promise<Run> {
   const { print } = options;

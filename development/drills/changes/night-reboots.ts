@@ -4,12 +4,12 @@ import { within } from "../../../tools/simulation/lab/within";
 import { bash, mustSucceed } from "../lab-cluster";
 import type { ChangingShop } from "./changing-shop";
 
-const FLAG = "/run/reboot-required";
-const PLAN = "/etc/cdktf-mesos/reboots";
-const TURN = "/var/lib/cdktf-mesos/reboots/turn";
+export const FLAG = "/run/reboot-required";
+export const PLAN = "/etc/cdktf-mesos/reboots";
+export const TURN = "/var/lib/cdktf-mesos/reboots/turn";
 
 /** How long one machine may take from the end of the turn before until its own reboot, in seconds. */
-const TURN_SEC = 400;
+export const TURN_SEC = 400;
 
 /** Three steps of the first master, in milliseconds. */
 const STEPS_MS = 45_000;
@@ -45,13 +45,14 @@ export async function rebootAtNight(shop: ChangingShop): Promise<void> {
   await mustSucceed(first, "test", "!", "-e", PLAN);
 }
 
-function hoursAroundNow(): string {
+/** A value of `rebootHours` that lasts for two more hours. */
+export function hoursAroundNow(): string {
   const time = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16);
   return `${time(-1)}-${time(2)} UTC`;
 }
 
 /** Makes files older, to skip the minutes that the first master waits after their change. */
-async function backdate(master: LabMachine, minutes: number, patterns: string): Promise<void> {
+export async function backdate(master: LabMachine, minutes: number, patterns: string): Promise<void> {
   await bash(master, `touch --no-create --date='${minutes} minutes ago' ${patterns}`);
 }
 

@@ -20,7 +20,13 @@ export function addHostCluster(
   addresses: HostAddresses,
   props: Pick<
     HostClusterProps,
-    "clusterName" | "router" | "agentResources" | "defaultsVersion" | "fixedAddresses" | "protection"
+    | "clusterName"
+    | "router"
+    | "agentResources"
+    | "defaultsVersion"
+    | "fixedAddresses"
+    | "protection"
+    | "rebootHours"
   >,
 ): HostCluster {
   const stack = new TerraformStack(app, "mesos");

@@ -16,7 +16,9 @@ export const CERTIFICATE_SEC = 360;
 
 const MANAGEMENT_PORT = 15000;
 
-const TRUST = 'printf %s "$1" >/usr/local/share/ca-certificates/pebble.crt && update-ca-certificates';
+/** The certificate of its API on a machine, and a script that installs its argument there. */
+export const TRUSTED = "/usr/local/share/ca-certificates/pebble.crt";
+export const TRUST = `printf %s "$1" >${TRUSTED} && update-ca-certificates`;
 
 /**
  * Starts pebble, the test server of Let's Encrypt, in the lab's network. It ends with the lab.

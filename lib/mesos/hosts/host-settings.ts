@@ -10,7 +10,7 @@ import { weavePeers } from "./host-peers";
 import type { HostPlan } from "./host-plan";
 
 /** Facts about a cluster of hosts that go into the settings of each. */
-interface ClusterFacts extends Pick<HostPlan, "masters" | "weave" | "taskRange"> {
+interface ClusterFacts extends Pick<HostPlan, "masters" | "agents" | "weave" | "taskRange"> {
   readonly clusterName: string;
   readonly agentResources?: MachineSize;
   /** All files of the host. */
@@ -36,6 +36,8 @@ export function hostSettings(given: NodeRoles, host: PlannedHost, cluster: Clust
       WEAVE_PEERS: PEERS,
       HOST_ADDRESS: host.nodeAddress,
       HOST_PORTS: portsInUse(roles.map((role) => `${role}s` as const)),
+      ...(!roles.includes("master") &&
+        cluster.agents.some((one) => masters.includes(one)) && { MASTERS_RUN_TASKS: "true" }),
       ...(roles.includes("master") && { MASTER_ID: String(masters.indexOf(host) + 1) }),
       ...(roles.includes("agent") && { MESOS_RESOURCES: mesosResources(cluster.agentResources) }),
     },

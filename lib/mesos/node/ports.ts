@@ -24,6 +24,9 @@ export const FEED_PORT = 5052;
 /** Port where ZooKeeper serves its clients. */
 export const ZOOKEEPER_PORT = 2181;
 
+/** Loopback address where `mesos-execute` listens, at a random port. Nothing else uses it, so `master-ports.nft` can close all of it. */
+export const EXECUTE_ADDRESS = "127.50.50.1";
+
 /** Default port of SSH servers. */
 export const SSH_PORT = 22;
 
@@ -161,6 +164,11 @@ function weaveRules(to: Role): PortRule[] {
     { id: "WeaveEncryptedData", protocol: "50", why: "Weave encrypts its fast data path with ESP", ...weave },
   ];
 }
+
+/** The TCP ports that only masters have. Where masters run tasks, `master-ports.nft` closes them to all tasks. */
+export const MASTER_PORTS: readonly number[] = PORT_RULES.flatMap(({ id, to, ports }) =>
+  to === "masters" && ports !== undefined && !id.startsWith("Weave") ? ports[0] : [],
+).sort((one, other) => one - other);
 
 /** The rules whose ports programs may not open or publish. That of the feed is free on agents, where released programs may use it. */
 export const RESERVED_RULES = PORT_RULES.filter(({ id }) => id !== "Feed");

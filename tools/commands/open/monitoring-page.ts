@@ -32,9 +32,10 @@ export async function openMonitoring(cluster: DeployedCluster, port: number): Pr
 
 /** A query string that gives the page the names of the machines, which Mesos and Prometheus do not know. */
 function namesQuery(cluster: DeployedCluster): string {
-  const names = [...nodeNames(cluster).values()];
+  const byHost = nodeNames(cluster);
+  const names = [...cluster.masters, ...cluster.agents].map((host) => byHost.get(host));
   const pairs = cluster.nodeAddresses?.map((address, index) => `${address}=${names[index]}`);
-  return pairs?.length === names.length ? `?${pairs.join("&")}` : "";
+  return pairs?.length === names.length ? `?${[...new Set(pairs)].join("&")}` : "";
 }
 
 /** @throws Error with the fix, if no Prometheus answers */

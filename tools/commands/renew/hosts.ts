@@ -1,6 +1,6 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { withPlan } from "../../cluster-client/machines/machine-stack";
-import { nodeNames } from "../../cluster-client/nodes";
+import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach } from "../../cluster-client/ssh/run";
 import type { StackFolder } from "../../cluster-client/stack-folder";
 import { blocksOf, listOf, resourcesOf, type Template } from "../../stacks/template";
@@ -23,8 +23,8 @@ type Settings = Readonly<Record<string, string | undefined>>;
 /** Prints the settings of a node, and one more if a renewal has not ended. */
 const ASK = `cat /etc/cdktf-mesos/node.env && if [ -e /var/lib/cdktf-mesos/host/renewal ]; then echo 'UNFINISHED="true"'; fi`;
 
-/** Settings that the links of running tasks, or all other hosts, rely on. */
-const FIXED = ["WEAVE_MTU", "WEAVE_ENCRYPTED"];
+/** Settings that its files, the links of running tasks, or all other hosts, rely on. */
+const FIXED = ["NODE_ROLE", "WEAVE_MTU", "WEAVE_ENCRYPTED"];
 
 /**
  * Finds the hosts of your own that differ from their declaration. Agents come first: they show whether the new files work.
@@ -35,7 +35,7 @@ export async function outdatedHosts(template: Template, cluster: DeployedCluster
   const setups = hostSetups(template);
   if (setups.length === 0) return [];
   const names = nodeNames(cluster);
-  const answers = await onEach(cluster, [...cluster.agents, ...cluster.masters], ASK);
+  const answers = await onEach(cluster, agentsFirst(cluster), ASK);
   return answers.flatMap(({ host, status, stdout, stderr }) => {
     if (status !== 0) throw new Error(`the settings of ${host} cannot be read: ${stderr}`);
     const live = settingsIn(stdout);

@@ -18,7 +18,7 @@ import { plural } from "../../terminal/plural";
 import { print } from "../../terminal/print";
 import { awaitBalancer } from "./await-balancer";
 import { type OutdatedHost, outdatedHosts, renewHost } from "./hosts";
-import { reboot, waitingMachines, type WaitingMachine } from "./reboots";
+import { outageOf, reboot, waitingMachines, type WaitingMachine } from "./reboots";
 import { AFTERMATH_SEC, MACHINE_SEC, sendsAlerts, silenceRenewal } from "./silence-alerts";
 import { isWithin, readTimeWindow, type TimeWindow } from "./time-window";
 
@@ -74,7 +74,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
   for (const { name, reason } of found) print(`${name}: ${reason}`);
   const hosts = found.filter(({ canChange }) => canChange);
   const waiting = await waitingMachines(deployed);
-  for (const { name } of waiting) print(`${name}: needs a reboot for updates`);
+  for (const one of waiting) print(`${one.name}: needs a reboot for updates${outageOf(deployed, one)}`);
   for (const line of stack.groups.flatMap(refreshAdvice)) print(line);
   if (todo.length + found.length + waiting.length + stack.groups.length === 0) print("nothing to do");
   if (options.dryRun === true || todo.length + hosts.length + waiting.length === 0) return;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
+import { agentsFirst, nodeNames, PRIVATE_ADDRESS } from "../../cluster-client/nodes";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
@@ -30,17 +30,20 @@ const REBOOT =
  */
 export async function waitingMachines(cluster: DeployedCluster): Promise<WaitingMachine[]> {
   const names = nodeNames(cluster);
-  const answers = await onEach(
-    cluster,
-    [...cluster.agents, ...cluster.masters],
-    "test ! -e /run/reboot-required",
-  );
+  const answers = await onEach(cluster, agentsFirst(cluster), "test ! -e /run/reboot-required");
   // test exits with 0 or 1
   const silent = answers.find(({ status }) => status > 1);
   if (silent !== undefined) throw new Error(`${silent.host} cannot be reached: ${silent.stderr}`);
   return answers
     .filter(({ status }) => status !== 0)
     .map(({ host }) => ({ host, name: names.get(host) ?? host }));
+}
+
+/** The end of a sentence about the reboot of the only master, if that runs tasks; otherwise empty. */
+export function outageOf({ masters, agents }: DeployedCluster, { host }: WaitingMachine): string {
+  if (masters.join() !== host || !agents.includes(host)) return "";
+  const services = agents.length === 1 ? "all services" : "services that cannot move to another agent";
+  return `; ${services} will be down until it is back`;
 }
 
 /**

@@ -33,7 +33,7 @@ export async function machineRemarks(cluster: DeployedCluster): Promise<string[]
   const names = nodeNames(cluster);
   const runs = await onEach(
     cluster,
-    [...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)],
+    [...new Set([...cluster.masters, ...cluster.agents.slice(0, ASKED_AGENTS)])],
     ASK_DAMAGE + ASK_BEHIND + ASK,
   );
   return runs.flatMap((run) => {

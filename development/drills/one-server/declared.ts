@@ -1,0 +1,14 @@
+import type { HostClusterProps } from "../../../lib";
+import type { HostAddresses } from "../hosts/host-stack";
+
+/** `context.labOneServer` in the cdktf.json of the lab's copy of the project. */
+export interface Declared extends HostAddresses, Pick<HostClusterProps, "rebootHours"> {
+  /** It has the Compose project `blog`, and the folder `busybox` of an image. */
+  readonly folder: string;
+}
+
+/** The route of the service `hello`, which has two replicas and no data. */
+export const HELLO_URL = "http://hello.example.com/";
+
+/** Tasks that only wait, with the most access that a task can have. */
+export const PROBES = ["open", "trusted", "on-host"] as const;
