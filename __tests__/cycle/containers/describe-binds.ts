@@ -34,7 +34,7 @@ export function describeBinds(
     it("lets two users write to folders and single files", async () => {
       await edit(
         "app.synth();",
-        'new (require("cdktf-mesos").ComposeApplication)(stack, "Binds", { cluster, files: ["binds"] });\napp.synth();',
+        'new (require("cdktf-mesos").ComposeApplication)(stack, "Binds", { cluster, files: [__dirname + "/binds"] });\napp.synth();',
       );
 
       const run = await deploy(
