@@ -8,7 +8,8 @@ import { declare, inspect, web } from "./application";
 const V10 = { defaultsVersion: DefaultsVersion.V10 };
 const BY_NAME = readFileSync(join(__dirname, "cases/jobs-by-name/compose.yaml"), "utf8");
 
-const said = (yaml: string, props = { defaultsVersion: DefaultsVersion.V9 }) => JSON.stringify(inspect(yaml, {}, props));
+const said = (yaml: string, props = { defaultsVersion: DefaultsVersion.V9 }) =>
+  JSON.stringify(inspect(yaml, {}, props));
 
 describe("restart", () => {
   test.each([
@@ -29,6 +30,10 @@ describe("restart", () => {
     const { spec } = declare(BY_NAME, {}, V10);
 
     expect([spec("collectstatic").mayComplete, spec("migration-worker").mayComplete]).toEqual([true, true]);
+  });
+
+  it("warns that an open input keeps nothing running", () => {
+    expect(said(web("stdin_open: true"), V10)).toContain("waits for input exits, and stays ended");
   });
 
   it("warns of both guesses before V10", () => {

@@ -1,4 +1,4 @@
-import { ComposeApplication, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
+import { DefaultsVersion, ComposeApplication, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
 import { allResources } from "../support/template";
 import { declare, inspect, web } from "./application";
@@ -198,8 +198,14 @@ describe("the order", () => {
     ["initial", "", false],
     ["setup", "ports: [80]", false],
     ["migrate", "restart: always", false],
-  ])("takes %s with %j for a job: %s", (name, keys, isJob) => {
-    expect(inspect(`services:\n  ${name}:\n    image: app\n    ${keys}`).services).toMatchObject([{ isJob }]);
+  ])("takes %s with %j for a job before V10: %s", (name, keys, isJob) => {
+    expect(
+      inspect(
+        `services:\n  ${name}:\n    image: app\n    ${keys}`,
+        {},
+        { defaultsVersion: DefaultsVersion.V9 },
+      ).services,
+    ).toMatchObject([{ isJob }]);
   });
 });
 

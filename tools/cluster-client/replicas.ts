@@ -28,6 +28,8 @@ export interface ReplicaStatus {
   readonly volumes?: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
   /** Only present if it has exited with 0 and does not start again: the framework of that run. */
   readonly completed?: string;
+  /** Only present if it has completed, and was also stopped. */
+  readonly stopped?: boolean;
   /** The services and jobs in its `restartWith`. Absent if it has none. */
   readonly restarts_with?: readonly string[];
   /** Whether it has routes. Absent if it has none. */
@@ -72,7 +74,7 @@ export function hasCompleted({ completed }: ReplicaStatus): boolean {
 
 /** Whether a replica was stopped on purpose. */
 export function isStopped(replica: ReplicaStatus): boolean {
-  return replica.unit === "inactive" && !hasCompleted(replica);
+  return hasCompleted(replica) ? replica.stopped === true : replica.unit === "inactive";
 }
 
 /** Masters of an earlier release report neither `well` nor whether a task has a health check. */

@@ -41,6 +41,8 @@ export interface ReplicaStatus extends Partial<Absence> {
   readonly left_by?: string;
   /** Only present if it has completed: the framework of that run. */
   readonly completed?: string;
+  /** Only present if it has completed and was also stopped by hand, which `unit` cannot show. */
+  readonly stopped?: true;
   /** The services and jobs in its `restartWith`, if there are any. */
   readonly restarts_with?: readonly string[];
   readonly routed?: true;
@@ -160,6 +162,7 @@ function knownHere(
     damaged: service.damaged.length > 0 ? service.damaged : undefined,
     left_by: leftBy(host, service.name),
     completed: isComplete ? task.completion?.framework : undefined,
+    stopped: (isComplete && service.isPaused) || undefined,
     restarts_with: followed.length > 0 ? followed : undefined,
     routed: task.isRouted,
     volumes: listedMounts(definition),

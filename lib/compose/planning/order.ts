@@ -1,7 +1,7 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
 import type { TaskLink } from "../../mesos/task-properties/task-link";
 import { isJobByName, reportEndlessRestarts } from "../guesses/jobs-by-name";
-import { own, type Path } from "../reading/tree";
+import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, networksOf } from "./network";
 import type { ComposeService, Properties } from "./service";
 
@@ -166,6 +166,13 @@ function taskRestarts(service: ComposeService, { condition, retries, path }: Res
       "decided",
       path,
       "it stays ended once it exits with 0, but starts again after every failure; to limit its tries, set the property job",
+    );
+  const input = find(service.tree, "stdin_open");
+  if (input !== undefined && [true, "true"].includes(plain(input) as string))
+    service.report(
+      "warning",
+      ["stdin_open"],
+      "a task has no input, so a shell or a program that waits for input exits, and stays ended; give it a command that needs none",
     );
   return { mayComplete: true };
 }
