@@ -32,7 +32,7 @@ export class ExistingHosts {
     const cluster = addresses.join(" ");
     const settings = { cluster, masters: addresses, quorum: Math.floor(masters.length / 2) + 1 };
     const isAlone = masters.length === 1;
-    const asMaster: NodeSettings = { ...settings, role: "master", resources: DEFAULT_RESOURCES };
+    const asMaster: NodeSettings = { ...settings, roles: ["master"], resources: DEFAULT_RESOURCES };
     await Promise.all(
       masters.map(async ({ name, address, mesosAddress }) => {
         await this.launch(name, mesosAddress, isAlone ? undefined : asMaster);
@@ -42,7 +42,9 @@ export class ExistingHosts {
     if (isAlone) return;
     const agents = Array.from({ length: AGENTS }, () => ++this.agents);
     await Promise.all(
-      agents.map((n) => this.launch(`agent${n}`, `${AGENT_ADDRESSES}${n}`, { ...asMaster, role: "agent" })),
+      agents.map((n) =>
+        this.launch(`agent${n}`, `${AGENT_ADDRESSES}${n}`, { ...asMaster, roles: ["agent"] }),
+      ),
     );
   }
 

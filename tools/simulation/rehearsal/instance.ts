@@ -14,7 +14,8 @@ import { mesosAgent } from "./mesos/mesos-agent";
 import { mesosExecute } from "./mesos/mesos-execute";
 import { type NodeSettings, nodeSettings } from "./mesos/node-settings";
 import { standInForHost, standInForNode } from "./node-stand-ins";
-import { Router, ROUTER_PORT } from "./router/router";
+import { addNode } from "./router/add-node";
+import { ROUTER_PORT } from "./router/router";
 import { type Forwarding, SshServer } from "./ssh-server";
 import { StandIns } from "./stand-in/stand-ins";
 import { Journal } from "./systemd/journal";
@@ -86,7 +87,7 @@ export class Instance implements CloudMachine {
     const ports = [
       ...API_PORTS,
       ...(within === undefined ? [] : NETWORK_PORTS),
-      ...(node?.role === "master" ? [ROUTER_PORT] : []),
+      ...(node?.roles.includes("agent") === false ? [ROUTER_PORT] : []),
       ...feedPorts(node, address),
     ];
     const machine = await Machine.boot({ directory: folder, name: id, mode, address, ports, within });
@@ -108,16 +109,16 @@ export class Instance implements CloudMachine {
     const settings = node ?? fromUserData;
     if (!isOwnHost) writeUserDataFiles(machine.root, files);
     if (fromUserData !== undefined) standInForNode(machine);
-    if (settings?.role !== "master") prepareAgentProgram(machine);
+    if (settings?.roles.includes("agent") !== false) prepareAgentProgram(machine);
     const membership = clusters.join(machine, settings, !isOwnHost);
-    if (settings?.role === "agent") await membership.cluster.network?.connect(machine);
+    if (settings?.roles.includes("agent")) await membership.cluster.network?.connect(machine);
     forwardFeed(machine, membership.cluster);
-    const router = addNode(machine, membership.cluster, fromUserData?.role);
+    const router = await addNode(machine, membership.cluster, fromUserData?.roles);
     const standIns = StandIns.install(machine, {
       systemctl: systemctl(supervisor),
       journalctl: journalctl(supervisor.journal, machine.name),
       "mesos-execute": mesosExecute(machine, membership.cluster),
-      ...(fromUserData?.role === "agent" && { "mesos-agent": mesosAgent(machine, membership) }),
+      ...(fromUserData?.roles.includes("agent") && { "mesos-agent": mesosAgent(machine, membership) }),
       ...(isOwnHost && { "simulated-mesos": standInForHost(machine, membership) }),
       ...(router && { "simulated-router": router.program }),
     });
@@ -187,21 +188,4 @@ export class Instance implements CloudMachine {
     // its successor may have the address already
     if (nodes.get(this.machine.address)?.machine === this.machine) nodes.delete(this.machine.address);
   }
-}
-
-/** Adds a machine to the nodes of its cluster. An agent gets a router, which is returned, and a master can ask all routers. */
-function addNode(
-  machine: Machine,
-  { nodes, network }: Cluster,
-  role?: NodeSettings["role"],
-): Router | undefined {
-  const router =
-    role === "agent" ? new Router(machine, (...target) => network?.dial(machine.name, ...target)) : undefined;
-  nodes.set(machine.address, { machine, router });
-  machine.listener(ROUTER_PORT)?.on("connection", (socket) => {
-    const asked = nodes.get(socket.localAddress ?? "")?.router;
-    if (asked === undefined) socket.on("error", () => undefined).resetAndDestroy();
-    else asked.accept(socket);
-  });
-  return router;
 }

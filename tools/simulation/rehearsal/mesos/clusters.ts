@@ -62,7 +62,7 @@ export class Clusters {
   }
 
   /**
-   * Makes a machine master or agent of its cluster.
+   * Makes a machine master of its cluster, agent, or both.
    *
    * @param settings undefined for a machine that is no node: it is a cluster of its own, master and agent at once
    * @param starts whether the Mesos of a node starts now
@@ -73,7 +73,7 @@ export class Clusters {
     const cluster = this.clusterOf(key, settings);
     const members = this.members.get(key) ?? new Set();
     this.members.set(key, members.add(machine.name));
-    const part = settings.role === "agent" ? asAgent(cluster, machine, settings) : asMaster(cluster, machine);
+    const part = partOf(cluster, machine, settings);
     if (starts) part.start();
     const leave = () => {
       part.leave();
@@ -142,6 +142,20 @@ function keyOf({ cluster, masters }: NodeSettings): string {
 
 /** A machine's master or agent in its cluster. */
 type Part = Omit<Membership, "cluster">;
+
+function partOf(cluster: Cluster, machine: Machine, settings: NodeSettings): Part {
+  const [master, agent] = [asMaster(cluster, machine), asAgent(cluster, machine, settings)];
+  if (settings.roles.length === 1) return settings.roles.includes("agent") ? agent : master;
+  return {
+    // Only the agent's unit names resources, and its restart leaves the master alone.
+    start(resources) {
+      if (resources === undefined) master.start();
+      agent.start(resources);
+    },
+    stop: () => [master, agent].forEach((one) => one.stop()),
+    leave: () => [master, agent].forEach((one) => one.leave()),
+  };
+}
 
 function asAgent(cluster: Cluster, machine: Machine, first: Pick<NodeSettings, "resources">): Part {
   let total = first.resources;

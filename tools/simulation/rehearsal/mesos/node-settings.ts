@@ -1,10 +1,10 @@
 import type { UserDataFile } from "../../../stacks/user-data";
 import { parseResources, Resources } from "../../mesos/resources";
 
-/** Role and cluster of a node, from its user-data. */
+/** Roles and cluster of a node, from its user-data. */
 export interface NodeSettings {
   readonly cluster: string;
-  readonly role: "master" | "agent";
+  readonly roles: readonly ("master" | "agent")[];
   /** Addresses of all masters. */
   readonly masters: readonly string[];
   readonly quorum: number;
@@ -29,10 +29,11 @@ export function nodeSettings(files: readonly UserDataFile[]): NodeSettings | und
   const { CLUSTER_NAME, NODE_ROLE, MASTERS, MESOS_QUORUM, MESOS_RESOURCES, WEAVE_RANGE } = Object.fromEntries(
     [...lines].map(([, key = "", value = ""]) => [key, value]),
   ) as Partial<Record<string, string>>;
-  if (NODE_ROLE !== "master" && NODE_ROLE !== "agent") return undefined;
+  const roles = (["master", "agent"] as const).filter((role) => NODE_ROLE?.split(" ").includes(role));
+  if (roles.length === 0) return undefined;
   return {
     cluster: CLUSTER_NAME ?? "",
-    role: NODE_ROLE,
+    roles,
     masters: (MASTERS ?? "").split(" ").filter((address) => address !== ""),
     quorum: Number(MESOS_QUORUM ?? 1),
     resources: parseResources(MESOS_RESOURCES ?? ""),

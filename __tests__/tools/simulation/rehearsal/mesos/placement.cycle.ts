@@ -27,7 +27,7 @@ describe("nodeSettings", () => {
   it("are what the library wrote into the user-data", () => {
     expect(nodeSettings(userDataFiles(userData(AGENT)))).toEqual({
       cluster: "demo",
-      role: "agent",
+      roles: ["agent"],
       masters: ["10.0.0.4", "10.0.1.4", "10.0.2.4"],
       quorum: 2,
       resources: {
