@@ -1233,6 +1233,14 @@ export const NUMBERS: Places<number> = {
   },
   "VolumeBackupProps.tries": { like: [7], put: (stack, tries) => backup(stack, { tries }) },
   "VolumeProps.agent": { like: [2], put: (stack, agent) => volume(stack, { agent }) },
+  "VolumeProps.master": {
+    like: [2],
+    put: (stack, master) =>
+      void testCluster(stack, { mastersRunTasks: true, masterCount: 3 }).addVolume("data", {
+        sizeGiB: 1,
+        master,
+      }),
+  },
   "VolumeProps.sizeGiB": { like: [77], put: (stack, sizeGiB) => volume(stack, { sizeGiB }) },
   "AgentGroupProps.agentCount": {
     like: [2],

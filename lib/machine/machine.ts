@@ -9,6 +9,8 @@ import { isEbsOptimized } from "./instance-type";
 export interface MachineAttachment {
   /** Id of the interface that outlives the machine. */
   readonly networkInterfaceId?: string;
+  /** Id of the subnet of that interface. */
+  readonly interfaceSubnetId?: string;
   /** Id of the subnet of the machine's own interface. */
   readonly subnetId?: string;
   readonly securityGroupIds?: string[];

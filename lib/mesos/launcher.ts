@@ -291,6 +291,11 @@ export class Launcher extends Construct implements ClusterLauncher {
     return this.agents.members?.length ?? this.agents.count;
   }
 
+  /** Whether masters are known to be agents too. */
+  public get mastersRunTasks(): boolean {
+    return this.agents.masters !== undefined;
+  }
+
   /** Whether the agents have IAM roles, which can get rights. */
   public get hasAgentRoles(): boolean {
     return (this.props.agentRoleArns?.() ?? []).length > 0;

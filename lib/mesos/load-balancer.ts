@@ -138,9 +138,11 @@ export class LoadBalancer extends Construct {
       // A changed port replaces the group, and the old one is in use until the listener has moved.
       lifecycle: { createBeforeDestroy: true },
     });
+    // More masters must not give the other agents new numbers.
+    const masters = cluster._launcher.agents.masters?.count ?? 0;
     cluster[EACH_AGENT](
-      ({ instanceId }, number) =>
-        new AwsTargetGroupAttachment(this, `Agent${number}`, {
+      ({ instanceId }, number, key) =>
+        new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
           targetGroupArn: arn,
           targetId: instanceId as string,
           port,
@@ -203,7 +205,7 @@ function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void 
       `'cluster' must be in a network with public subnets in two zones or more, got ${zones}; give its network another zone`,
     );
   }
-  validateOpenPort(scope, props.port, SSH_PORT);
+  validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
   if (cluster[ROUTERS].options !== undefined && props.port === ROUTER_HTTPS) {
     throw new ValidationError(
       scope,

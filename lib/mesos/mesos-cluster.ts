@@ -71,13 +71,13 @@ export class MesosCluster extends Construct implements IMesosCluster {
   public readonly _launcher: Launcher;
   /** The network the machines are in. */
   public readonly network: INetwork;
-  /** The agents. */
+  /** The agents. With `mastersRunTasks`, the list begins with the masters. */
   public readonly agents: MesosHost[];
   /** Private addresses of the masters, known at synth. */
   public readonly masterAddresses: string[];
   /** Private addresses of the agents. */
   public readonly agentAddresses: string[];
-  /** CPUs and memory each agent offers to tasks, except those of groups. */
+  /** CPUs and memory each agent offers to tasks, except masters and those of groups. */
   public readonly agentResources: MachineSize;
   /** User that logs in to the machines. */
   public readonly sshUser: string;
@@ -129,7 +129,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
     keepWeaveRange(this, plan.weave.ipRange);
     const checks = createChecks(this, props, plan, this.#firewall);
     this[NODES] = new Nodes(this, { plan, options: props, securityGroupIds: groupIds, dependsOn: checks });
-    this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
+    if (count > 0) this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
     const { masters, agents, agentAddresses } = this[NODES];
 
     this.clusterName = props.clusterName;
@@ -244,7 +244,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
   /**
    * Opens a TCP port of every agent to the given networks.
    *
-   * Masters accept only SSH from outside: reach the Mesos web UI through SSH.
+   * Masters that run no tasks accept only SSH from outside: reach the Mesos web UI through SSH.
    *
    * @param id part of the rule's construct id, a noun
    * @param port the port; not one that the machines use among themselves, nor that of SSH
@@ -254,7 +254,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, "id", id);
-    validateOpenPort(this, port, this.#firewall.sshPort);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
@@ -272,7 +272,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    */
   public allowGroupToAgents(id: string, port: number, securityGroupId: string, why: string): void {
     validateRuleId(this, "id", id);
-    validateOpenPort(this, port, this.#firewall.sshPort);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
     validateIdentifier(this, "securityGroupId", securityGroupId);
     validateDescription(this, "why", why);
     this.#firewall.allowFromGroup("agents", id, port, securityGroupId, why);
@@ -347,7 +347,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
 
   #createLauncher(
     options: MesosClusterProps,
-    { ssh, masterType, agentCount, agentResources, rebootHours }: ClusterPlan,
+    { ssh, masterType, masterResources, agentCount, agentResources, rebootHours }: ClusterPlan,
   ): Launcher {
     const outbound = allowOutbound(this, options);
     return new Launcher(this, "Launcher", {
@@ -372,6 +372,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
         ports: AGENT_PORTS,
         members: this[NODES].members,
         groups: this.#groups,
+        masters: masterResources && { count: this.masters.length, resources: masterResources },
       },
       masterType,
       masterRoleArn: this.masterRoleArn,
@@ -383,10 +384,10 @@ export class MesosCluster extends Construct implements IMesosCluster {
 export interface MesosCluster {
   /** Version of the defaults for tasks on this cluster. */
   readonly defaultsVersion: DefaultsVersion | undefined;
-  /** Number of agents, with those of groups. */
+  /** Number of agents, with those of groups, and with masters that run tasks. */
   readonly agentCount: number | undefined;
   /**
-   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others.
+   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others. With `mastersRunTasks`, the masters' role is among them.
    *
    * The roles may pull the images of tasks from Amazon ECR.
    */

@@ -24,7 +24,7 @@ export const PROPERTY_NAMES = {
   MachineSize: "cpus memoryMiB",
   MailOptions: "to sender server port user password requireTls",
   MesosClusterAttributes: "clusterName masters:MesosHost* masterUrl ssh:SshAccess agentCount agentResources:MachineSize masterType masterRoleArn agentRoleArns directory repair defaultsVersion protection fixedAddresses forget",
-  MesosClusterProps: "clusterName network keyName ssh:SshAccess adminCidrs bastionSecurityGroupId outbound:OutboundRule* masterCount masterType agentCount agentType agentResources:MachineSize weave image publicAddresses volumeKeyArn taskLogDays allowSameName directory repair defaultsVersion protection fixedAddresses forget artifacts:NodeArtifacts artifactMirror registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
+  MesosClusterProps: "clusterName network keyName ssh:SshAccess adminCidrs bastionSecurityGroupId outbound:OutboundRule* masterCount masterType mastersRunTasks masterResources agentCount agentType agentResources:MachineSize weave image publicAddresses volumeKeyArn taskLogDays allowSameName directory repair defaultsVersion protection fixedAddresses forget artifacts:NodeArtifacts artifactMirror registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
   MesosHost: "host name instanceId port user privateKeyFile",
   MesosJobProps: "jobName schedule timeZone runOnDeploy timeLimitSec tries startTimeoutSec cluster image shellCommand command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* labels links:TaskLink* killGraceSec defaultsVersion agentGroup startAfterJobs startAfterTasks restartWith workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities application aliases localHostName extraHosts protection networks clusterAccess",
   MesosTaskProps: "taskName ports hostPorts routes:TaskRoute* publishedPorts:PublishedPort* drainSec healthCheck mayComplete replicas fixedAddress spread updateStrategy startTimeoutSec cluster image shellCommand command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* labels links:TaskLink* killGraceSec defaultsVersion agentGroup startAfterJobs startAfterTasks restartWith workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities application aliases localHostName extraHosts protection networks clusterAccess",
@@ -60,6 +60,6 @@ export const PROPERTY_NAMES = {
   TaskVolume: "volume path readOnly subPath allowConcurrentWriters",
   VolumeBackupProps: "volume schedule timeZone keep repository password environment secrets secretsVersion links:TaskLink* jobName timeLimitSec tries cpus memoryMiB",
   VolumeOptions: "deleteOnRemoval useKeptData startEmpty",
-  VolumeProps: "sizeGiB agent agentGroup deviceName deleteOnRemoval useKeptData startEmpty",
+  VolumeProps: "sizeGiB agent master agentGroup deviceName deleteOnRemoval useKeptData startEmpty",
   WeaveNetworkProps: "ipRange mtu encrypted",
 };

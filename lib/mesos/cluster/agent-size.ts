@@ -49,16 +49,44 @@ export function taskResourcesOf(scope: Construct, agentType: string): MachineSiz
 }
 
 /**
+ * CPUs and memory that masters of a type offer, if they run tasks.
+ *
+ * @throws ValidationError when its size is not known, or too small
+ */
+export function masterResourcesOf(scope: Construct, masterType: string): MachineSize {
+  const size = instanceSize(masterType);
+  if (size === undefined) {
+    throw new ValidationError(
+      scope,
+      `'masterResources' must be given for the instance type ${JSON.stringify(masterType)}, whose size is not known; ` +
+        "say how many cpus and MiB tasks may use, or choose a type like m7i.large",
+    );
+  }
+  if (size.memoryMiB < 2048) {
+    throw new ValidationError(
+      scope,
+      `'masterType' must have at least 2 GiB of memory to run tasks, got ${JSON.stringify(masterType)} with ${size.memoryMiB} MiB; ` +
+        "use t3.small or a larger type",
+    );
+  }
+  return taskResources(size);
+}
+
+/**
  * Checks the CPUs and memory that each agent offers to tasks.
  *
  * @throws ValidationError naming the property and the value
  */
-export function validateAgentResources(scope: Construct, resources: MachineSize | undefined): void {
+export function validateAgentResources(
+  scope: Construct,
+  resources: MachineSize | undefined,
+  name = "agentResources",
+): void {
   for (const property of ["cpus", "memoryMiB"] as const) {
     const value = resources?.[property];
-    if (value !== undefined) validateKnownNumber(scope, `agentResources.${property}`, value);
+    if (value !== undefined) validateKnownNumber(scope, `${name}.${property}`, value);
     if (value !== undefined && !(Number.isFinite(value) && value > 0)) {
-      throw new ValidationError(scope, `'agentResources.${property}' must be a number above 0, got ${value}`);
+      throw new ValidationError(scope, `'${name}.${property}' must be a number above 0, got ${value}`);
     }
   }
 }

@@ -35,6 +35,8 @@ const KINDS = {
     registryAuthVersion: "text",
     masterCount: "number",
     masterType: "text",
+    mastersRunTasks: "flag",
+    masterResources: "object",
     agentCount: "number",
     agentType: "text",
     startTimeoutSec: "number",
@@ -46,6 +48,11 @@ const KINDS = {
 /** Whether the machines have public addresses. */
 export function publicAddresses({ publicAddresses, network }: MesosClusterProps): boolean {
   return publicAddresses ?? network.privateSubnetIds.length === 0;
+}
+
+/** Number of the agents that are neither masters nor in a group. */
+export function agentCountOf({ agentCount, mastersRunTasks }: MesosClusterProps): number {
+  return agentCount ?? (mastersRunTasks ? 0 : DEFAULTS.agentCount);
 }
 
 /**
@@ -68,7 +75,7 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
   }
   validateKeyName(scope, props.keyName);
   validateMasterCount(scope, props.masterCount ?? DEFAULTS.masterCount, props.network);
-  validateWholeNumber(scope, "agentCount", props.agentCount ?? DEFAULTS.agentCount, [1, 1000]);
+  validateRoles(scope, props);
   validateInstanceType(scope, "masterType", props.masterType ?? DEFAULTS.masterType);
   validateInstanceType(scope, "agentType", props.agentType ?? DEFAULTS.agentType);
   validateAgentResources(scope, props.agentResources);
@@ -84,6 +91,23 @@ export function validateProps(scope: Construct, props: MesosClusterProps): void 
   validateSecret(scope, "clusterSecret", props.clusterSecret);
   validateSecret(scope, "registryAuth", props.registryAuth);
   validatePlainText(scope, "registryAuthVersion", props.registryAuthVersion ?? "");
+}
+
+function validateRoles(scope: Construct, props: MesosClusterProps): void {
+  const { mastersRunTasks, masterResources } = props;
+  if (!mastersRunTasks && props.agentCount === 0) {
+    throw new ValidationError(
+      scope,
+      "'agentCount' must be a whole number from 1 to 1000, got 0; for a cluster without other agents, set 'mastersRunTasks'",
+    );
+  }
+  validateWholeNumber(scope, "agentCount", agentCountOf(props), [mastersRunTasks ? 0 : 1, 1000]);
+  validateAgentResources(scope, masterResources, "masterResources");
+  if (mastersRunTasks || masterResources === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'masterResources' must be left out unless masters run tasks, got ${JSON.stringify(masterResources)}; set 'mastersRunTasks'`,
+  );
 }
 
 /**

@@ -8,8 +8,8 @@ import type { INetwork } from "../../network/i-network";
 import { WeaveNetwork } from "../../weave/weave-network";
 import { artifactsFile } from "../node/node-artifacts";
 import { type ResolvedSshAccess, resolveSshAccess } from "../ssh/ssh-access";
-import { taskResourcesOf } from "./agent-size";
-import { DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
+import { masterResourcesOf, taskResourcesOf } from "./agent-size";
+import { agentCountOf, DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
 import type { MesosClusterProps } from "./cluster-props";
 import { givenPlaces, type MasterPlace, masterPlaces } from "./master-addresses";
 import { validateOutbound } from "./outbound-checks";
@@ -19,6 +19,8 @@ import { WARN_OF_ADMINISTRATORS } from "../../private/added-members";
 /** The props of a cluster with defaults applied, and the values computed from them. */
 export interface ClusterPlan {
   readonly masterType: string;
+  /** CPUs and memory each master offers; undefined unless masters run tasks. */
+  readonly masterResources?: MachineSize;
   readonly agentType: string;
   readonly agentCount: number;
   readonly agentResources: MachineSize;
@@ -52,8 +54,9 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
   validateOutbound(scope, props.outbound ?? [], weave.ipRange);
   return {
     masterType,
+    masterResources: masterOffer(scope, props, masterType),
     agentType,
-    agentCount: props.agentCount ?? DEFAULTS.agentCount,
+    agentCount: agentCountOf(props),
     agentResources: props.agentResources ?? taskResourcesOf(scope, agentType),
     publicAddresses: publicAddresses(props),
     image,
@@ -64,6 +67,10 @@ export function planCluster(scope: Construct, props: MesosClusterProps): Cluster
     startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
     rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
   };
+}
+
+function masterOffer(scope: Construct, props: MesosClusterProps, type: string): MachineSize | undefined {
+  return props.mastersRunTasks ? (props.masterResources ?? masterResourcesOf(scope, type)) : undefined;
 }
 
 function placeMasters(

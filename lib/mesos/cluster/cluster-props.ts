@@ -53,9 +53,25 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    */
   readonly masterType?: string;
   /**
-   * Number of agents, from 1 to 1000. It may change at any time.
+   * Whether each master is an agent too, so that one machine can be the whole cluster. With one machine, all services are down while it
+   * reboots or is replaced.
    *
-   * @default 3
+   * A live machine keeps its roles, so a deploy refuses a change. For a single master, `cdktf-mesos renew --accept` carries it out.
+   *
+   * @default false
+   */
+  readonly mastersRunTasks?: boolean;
+  /**
+   * CPUs and memory each master offers to tasks, with `mastersRunTasks`. Required if the library does not know the size of `masterType`.
+   * A change applies to new machines only.
+   *
+   * @default - from `masterType`: all its CPUs, and the memory that the system and the cluster's own processes leave
+   */
+  readonly masterResources?: MachineSize;
+  /**
+   * Number of agents, from 1 to 1000. It may change at any time. With `mastersRunTasks`, it counts the other agents, and may be 0.
+   *
+   * @default - 3, or 0 with `mastersRunTasks`
    */
   readonly agentCount?: number;
   /**

@@ -196,11 +196,12 @@ export function ingressFromCidrs(
 /**
  * Refuses a port that must not be opened: one that the machines use among themselves, or that of their SSH servers.
  *
+ * @param onMasters whether masters are among the agents
  * @throws ValidationError naming the port, its purpose, and how to reach it instead
  */
-export function validateOpenPort(scope: Construct, port: number, sshPort: number): void {
+export function validateOpenPort(scope: Construct, port: number, sshPort: number, onMasters = false): void {
   validateWholeNumber(scope, "port", port, [1, 65535]);
-  const used = usedFor(port);
+  const used = usedFor(port, "tcp", onMasters);
   if (used !== undefined) {
     throw new ValidationError(
       scope,

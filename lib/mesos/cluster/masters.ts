@@ -13,6 +13,7 @@ import { tags } from "../../private/tags";
 import { agentSubnets, type NodeGroupProps } from "./node-group";
 import { NodeInstanceProfile } from "./instance-profile";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
+import { keepMachineRoles } from "../live-cluster-rules/kept-machine-roles";
 import { type MasterPlace } from "./master-addresses";
 import type { MesosHost } from "../ssh/mesos-host";
 
@@ -22,6 +23,12 @@ export interface MastersProps extends NodeGroupProps {
   readonly subnetCidrs: string[];
   readonly places: MasterPlace[];
   readonly userData: (index: number) => CloudConfig;
+  /**
+   * The agents' security group, which masters that run tasks are in too.
+   *
+   * @default - they run no tasks
+   */
+  readonly agentGroupId?: string;
 }
 
 /**
@@ -84,7 +91,7 @@ export class Masters extends Construct {
     const networkInterface = new AwsNetworkInterface(scope, "Interface", {
       subnetId,
       privateIps: [place.address],
-      securityGroups: [props.securityGroupId],
+      securityGroups: [props.securityGroupId, props.agentGroupId ?? []].flat(),
       description: `${props.owner} ${part}`,
       tags: tags(props.owner, part),
     });
@@ -102,21 +109,28 @@ export class Masters extends Construct {
       ...props,
       part,
       instanceProfile: this.instanceProfile,
-      attachment: { networkInterfaceId: networkInterface.id },
+      attachment: { networkInterfaceId: networkInterface.id, interfaceSubnetId: subnetId },
       userDataBase64: userData,
       userDataEndings: contentEndings(userData),
       dependsOn: [...props.dependsOn, ...(address === undefined ? [] : [address])],
     });
+    this.guard(machine, index);
+    this.reach.push(machine.instance);
+    this.machines.push(machine);
+    return { host: address?.publicIp ?? place.address, instanceId: machine.instance.id };
+  }
+
+  /** Refuses the changes that a live master cannot follow. */
+  private guard(machine: Machine, index: number): void {
+    const { props } = this;
     if (props.typeRefusal !== undefined) {
       machine.keepType(index === 0 ? props.typeRefusal(machine.address) : undefined);
     }
     const masterCount = props.places.length;
+    keepMachineRoles(this.node.scope as Construct, machine, props.agentGroupId !== undefined, masterCount);
     if (masterCount > 1) {
       const member = { clusterName: props.owner, master: index + 1, masterCount };
       machine.instance.provisioners = [leaveMajority(this, member)];
     }
-    this.reach.push(machine.instance);
-    this.machines.push(machine);
-    return { host: address?.publicIp ?? place.address, instanceId: machine.instance.id };
   }
 }

@@ -7,6 +7,7 @@ import { mesosResources } from "../placement/agent-offers";
 import type { AgentMember } from "../placement/agent-pool";
 import { agentTypeRefusal, refusalOfMasters } from "../live-cluster-rules/type-refusal";
 import { nodeUserData, type NodeSettings } from "../node/node-user-data";
+import type { NodeRoles } from "../node/node-roles";
 import type { Role } from "../node/ports";
 import type { MesosHost } from "../ssh/mesos-host";
 import type { CloudAgent } from "../volumes/cloud-volume-plan";
@@ -46,13 +47,13 @@ export type ScalingKindProps = Pick<
   readonly offer: () => string;
 };
 
-/** Sizes of the root volumes, in GiB. */
+/** Sizes of the root volumes, in GiB. A master that runs tasks has that of an agent, as images take most of it. */
 const [MASTER_VOLUME_GIB, AGENT_VOLUME_GIB] = [20, 50];
 
 /** The masters and agents of a cluster on AWS. Each kind is a construct of its own in the cluster. */
 export class Nodes {
   public readonly masters: Masters;
-  /** The agents as Terraform reaches them, also those that are added later. */
+  /** The agents as Terraform reaches them, also those that are added later. Masters that run tasks come first. */
   public readonly agents: MesosHost[] = [];
   /** The agents as masters know them. */
   public readonly members: AgentMember[] = [];
@@ -78,9 +79,9 @@ export class Nodes {
   ) {
     const { taskLogDays: days, clusterName: owner } = props.options;
     const shared = this.sharedProps();
+    this.taskLogs = days === undefined ? undefined : new TaskLogs(cluster, "TaskLogs", { owner, days });
     this.masters = this.createMasters(shared);
     this.machines = [...this.masters.machines];
-    this.taskLogs = days === undefined ? undefined : new TaskLogs(cluster, "TaskLogs", { owner, days });
     const profile = this.createAgentProfile();
     this.agentRoleArns = [profile.roleArn];
     this.agentProps = {
@@ -90,6 +91,7 @@ export class Nodes {
       securityGroupId: props.securityGroupIds.agents,
       volumeGiB: AGENT_VOLUME_GIB,
     };
+    if (props.plan.masterResources !== undefined) this.listMastersAsAgents();
   }
 
   /**
@@ -179,19 +181,43 @@ export class Nodes {
 
   private createMasters(shared: ReturnType<Nodes["sharedProps"]>): Masters {
     const { plan, options, securityGroupIds } = this.props;
-    const { masterType: type, places, subnetCidrs, artifacts } = plan;
+    const { masterType: type, masterResources, places, subnetCidrs, artifacts } = plan;
     const { path } = this.cluster.node;
-    const settings = nodeSettings(options.clusterName, plan);
+    const runTasks = masterResources !== undefined;
+    const roles: NodeRoles = runTasks ? ["master", "agent"] : "master";
+    const settings = runTasks
+      ? this.agentSettings(mesosResources(masterResources))
+      : nodeSettings(options.clusterName, plan);
     return new Masters(this.cluster, "Masters", {
       ...shared,
       securityGroupId: securityGroupIds.masters,
+      agentGroupId: runTasks ? securityGroupIds.agents : undefined,
       instanceType: type,
-      typeRefusal: refusalOfMasters({ path, type }, places.length, options.masterType === undefined),
-      volumeGiB: MASTER_VOLUME_GIB,
+      typeRefusal: refusalOfMasters(
+        { path, type },
+        places.length,
+        options.masterType === undefined,
+        runTasks,
+      ),
+      volumeGiB: runTasks ? AGENT_VOLUME_GIB : MASTER_VOLUME_GIB,
       subnetCidrs,
       places,
-      userData: (index) => nodeUserData("master", { ...settings, MASTER_ID: String(index + 1) }, artifacts),
+      userData: (index) => nodeUserData(roles, { ...settings, MASTER_ID: String(index + 1) }, artifacts),
     });
+  }
+
+  /** Their keys differ from those of all other agents, so that neither kind changes with the number of the other. */
+  private listMastersAsAgents(): void {
+    const { hosts, machines, roleArn } = this.masters;
+    for (const [index, { address }] of this.props.plan.places.entries()) {
+      const [host, machine] = [hosts[index] as MesosHost, machines[index] as Machine];
+      this.agents.push(host);
+      this.members.push({ key: `Master${index + 1}`, instanceId: machine.instance.id, address });
+      this.cloudAgents.push({ machine, host, isMaster: true });
+      this.agentAddresses.push(address);
+    }
+    this.agentRoleArns.push(roleArn);
+    this.taskLogs?.allow(this.masters, roleArn);
   }
 
   private createAgentProfile(): NodeInstanceProfile {

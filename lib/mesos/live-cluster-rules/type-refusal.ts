@@ -47,8 +47,16 @@ export function defaultTypeRefusal({ path, type }: Omit<TypedGroup, "address">):
   );
 }
 
+function offerRefusal({ path, type }: Omit<TypedGroup, "address">): string {
+  return (
+    `${path}: 'masterType' is "${type}", but the live master has the type "${DEPLOYED}", and would keep offering tasks the CPUs and ` +
+    `memory of that type. ${keep("masterType")} To change it, replace the master. It keeps its volumes and its address, and all ` +
+    "services are down meanwhile:\n  npx cdktf-mesos renew --accept"
+  );
+}
+
 /**
- * Errors for plans that would change the type of the masters. A single master may get another type, if the user has set it.
+ * Errors for plans that would change the type of the masters. A single master that runs no tasks may get another type, if the user has set it.
  *
  * @param isDefault whether the declared type is only the default
  * @returns what makes the error, by the Terraform address of the first master; nothing if the type may change
@@ -57,8 +65,10 @@ export function refusalOfMasters(
   group: Omit<TypedGroup, "address">,
   masters: number,
   isDefault: boolean,
+  runTasks = false,
 ): ((address: string) => string) | undefined {
   if (masters > 1) return (address) => masterTypeRefusal({ ...group, address });
+  if (runTasks) return () => offerRefusal(group);
   return isDefault ? () => defaultTypeRefusal(group) : undefined;
 }
 

@@ -173,9 +173,13 @@ export const MASTER_PORTS: readonly number[] = PORT_RULES.flatMap(({ id, to, por
 /** The rules whose ports programs may not open or publish. That of the feed is free on agents, where released programs may use it. */
 export const RESERVED_RULES = PORT_RULES.filter(({ id }) => id !== "Feed");
 
-/** Purpose for which the machines of a cluster use a port themselves; `undefined` if they do not use it. */
-export function usedFor(port: number, protocol = "tcp"): string | undefined {
-  const between = RESERVED_RULES.find(
+/**
+ * Purpose for which the machines of a cluster use a port themselves; `undefined` if they do not use it.
+ *
+ * @param onMasters whether masters are among the agents
+ */
+export function usedFor(port: number, protocol = "tcp", onMasters = false): string | undefined {
+  const between = (onMasters ? PORT_RULES : RESERVED_RULES).find(
     ({ protocol: its, ports: [first, last] = [0, 0] }) => its === protocol && first <= port && port <= last,
   );
   return (between ?? LOCAL_PORTS.find((local) => local.protocol === protocol && local.port === port))?.why;

@@ -31,6 +31,12 @@ export interface AgentPool extends AgentKind {
    */
   readonly groups?: readonly AgentKind[];
   /**
+   * The masters that are agents too. `count` leaves them out.
+   *
+   * @default - none
+   */
+  readonly masters?: AgentKind;
+  /**
    * The agents' machines.
    *
    * @default - unknown: the tasks of an agent are not moved before it is removed
@@ -40,7 +46,7 @@ export interface AgentPool extends AgentKind {
 
 /** The machine of an agent. */
 export interface AgentMember {
-  /** Number of the agent, with the name of its group before it: `1`, `Big-1`. */
+  /** Number of the agent, with the name of its group before it: `1`, `Big-1`. A master on AWS has `Master1`. */
   readonly key: string;
   readonly instanceId: string;
   /** The address under which masters know it. */
@@ -50,9 +56,11 @@ export interface AgentMember {
 /** A range of ports. */
 export type PortRange = readonly [first: number, last: number];
 
-/** The agents without a group, and those of each group. */
+/** The masters that run tasks, the other agents without a group, and those of each group. */
 export function kindsOf(agents: AgentPool): readonly AgentKind[] {
-  return [agents, ...(agents.groups ?? [])];
+  const { masters, groups = [] } = agents;
+  if (masters === undefined) return [agents, ...groups];
+  return [masters, ...(agents.count === 0 ? [] : [agents]), ...groups];
 }
 
 /** The number of agents in words, with their group if they are all in one: `3 agents of the group "Big"`. */

@@ -32,7 +32,7 @@ export function capacityProblems(
       ...sumsTooLarge(kinds, demands),
       ...portsTooMany(kinds, demands),
       ...groups,
-      ...crowded(kinds, demands),
+      ...crowded(agents, demands),
     ].map((problem) => `${clusterPath}: ${problem}`),
   ];
 }

@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
 import type { IVolume } from "../volumes/volume";
-import { type AgentKind } from "./agent-pool";
+import { type AgentPool, kindsOf } from "./agent-pool";
 import { type Demand, DIMENSIONS, thousandths } from "./demand";
 
 /** The properties of a task that tie it to the agent of its volumes. */
@@ -38,16 +38,20 @@ export function validateVolumeAgent(
   }
 }
 
-/** Error messages for tasks with volumes on one agent that even the largest agent could not run together. */
-export function crowded(kinds: readonly AgentKind[], demands: readonly Demand[]): string[] {
+/** Error messages for tasks with volumes on one agent that it could not run together. An agent that is no master counts as the largest. */
+export function crowded(agents: AgentPool, demands: readonly Demand[]): string[] {
   return [...new Set(demands.flatMap(({ agent }) => agent ?? []))].flatMap((agent) =>
     DIMENSIONS.flatMap(({ property, unit }) => {
-      const there = Math.max(...kinds.map(({ resources }) => resources?.[property] ?? Infinity));
+      const largest = Math.max(...kindsOf(agents).map(({ resources }) => resources?.[property] ?? Infinity));
+      const master = /^master-\d$/.test(agent) ? agents.masters?.resources : undefined;
+      const there = master?.[property] ?? largest;
       const own = demands.filter((demand) => demand.agent === agent);
       const sizes = own.flatMap((one) => Array<number>(one.copies).fill(thousandths(one[property])));
       const updates = own.filter(({ startsFirst }) => startsFirst).map((one) => thousandths(one[property]));
       const needed = sizes.reduce((sum, size) => sum + size, Math.max(0, ...updates));
-      if (sizes.length + updates.length === 1 || needed <= thousandths(there)) return [];
+      // `tooLarge` reports that
+      const fitsNowhere = sizes.length + updates.length === 1 && needed > thousandths(largest);
+      if (fitsNowhere || needed <= thousandths(there)) return [];
       return [
         `the tasks with volumes on ${agent} must fit on it, got ${needed / 1000} ${unit} of tasks for ${there} ${unit}; ` +
           "use fewer or smaller tasks, or put some of the volumes on another agent",

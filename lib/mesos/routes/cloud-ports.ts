@@ -22,6 +22,8 @@ export function openPublishedPorts(cluster: Construct, routers: Routers, firewal
   Aspects.of(cluster).add({
     visit: (node) => {
       if (node !== cluster || routers.published.all.length === 0 || routers.hasNetworkBalancer) return;
+      // Masters keep their addresses.
+      if (routers.isOnMasters) return;
       Annotations.of(cluster).addWarning(
         "without a NetworkLoadBalancer, clients reach 'publishedPorts' only at the addresses of the agents, which change when they " +
           "are replaced or stopped",

@@ -43,7 +43,8 @@ export function openRouters(cluster: Construct, routers: Routers, firewall: Fire
   }
   Aspects.of(cluster).add({
     visit: (node) => {
-      if (node !== cluster || routers.balancer !== undefined) return;
+      // Masters keep their addresses.
+      if (node !== cluster || routers.balancer !== undefined || routers.isOnMasters) return;
       Annotations.of(cluster).addWarning(
         "'router' has no load balancer, so your host names must point to the agents, whose addresses change when they are " +
           "replaced or stopped; for a name that stays, add a NetworkLoadBalancer",

@@ -1,5 +1,6 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../../errors";
+import { FEED_PORT } from "../node/ports";
 import { type Forwarding, forwardings } from "../task-properties/published-port";
 import { machinePortError } from "../task-properties/published-port-checks";
 import type { TaskSpec } from "../task-properties/task-rules";
@@ -25,8 +26,14 @@ export class PublishedPorts {
   private readonly hostPorts = new Map<number, string>();
   private readonly visitors: ((port: ClusterPort) => void)[] = [];
 
-  /** @param sshPorts gives the ports at which a deploy logs in to the agents */
-  constructor(private readonly sshPorts: () => readonly number[]) {}
+  /**
+   * @param sshPorts gives the ports at which a deploy logs in to the agents
+   * @param onMasters gives whether masters are among the agents
+   */
+  constructor(
+    private readonly sshPorts: () => readonly number[],
+    private readonly onMasters: () => boolean = () => false,
+  ) {}
 
   /** Calls a function with each port, also with those of tasks that are declared later. */
   public each(visit: (port: ClusterPort) => void): void {
@@ -77,6 +84,8 @@ export class PublishedPorts {
     }
     if (protocol !== "tcp") return;
     if (this.sshPorts().includes(port)) throw machinePortError(scope, port, "SSH");
+    if (port === FEED_PORT && this.onMasters())
+      throw machinePortError(scope, port, "the feed of masters that run tasks");
     const holder = this.hostPorts.get(port);
     if (holder !== undefined) throw machinePortError(scope, port, `'hostPorts' of the task "${holder}"`);
   }

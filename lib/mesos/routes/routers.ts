@@ -86,8 +86,9 @@ export class Routers extends Construct {
   /** Whether tasks of the same stack have routes or published ports. */
   public hasRoutes = false;
   /** The published ports of all tasks. */
-  public readonly published = new PublishedPorts(() =>
-    [...this.agents].map((machine) => machine.port ?? this.props.ssh.port),
+  public readonly published = new PublishedPorts(
+    () => [...this.agents].map((machine) => machine.port ?? this.props.ssh.port),
+    () => this.isOnMasters,
   );
   private front?: { readonly path: string; readonly balancer: RouterBalancer };
   private readonly machines = new Map<string, MesosHost>();
@@ -112,6 +113,11 @@ export class Routers extends Construct {
     return this.props.hasPlainImage === true && this.options !== undefined
       ? dnsProviderProblem(this.options)
       : undefined;
+  }
+
+  /** Whether masters have routers too, because they run tasks. */
+  public get isOnMasters(): boolean {
+    return this.props.masters.some((master) => this.agents.has(master));
   }
 
   /** The load balancer in front of them, if there is one. */

@@ -11,6 +11,8 @@ import type { VolumeProps } from "./volume";
 /** An agent on AWS that Terraform knows, so it can hold volumes. */
 export interface CloudAgent {
   readonly group?: string;
+  /** Whether it is a master that runs tasks. */
+  readonly isMaster?: boolean;
   readonly machine: Machine;
   readonly host: MesosHost;
 }
@@ -47,12 +49,18 @@ export function planCloudVolume(
   agents: readonly CloudAgent[],
   others: ReadonlyMap<string, CloudVolumePlan>,
 ): CloudVolumePlan {
-  const optional = { sizeGiB: "number", agent: "number", agentGroup: "text", deviceName: "text" } as const;
+  const optional = {
+    sizeGiB: "number",
+    agent: "number",
+    master: "number",
+    agentGroup: "text",
+    deviceName: "text",
+  } as const;
   validateKinds(scope, props, { required: {}, optional });
   const refuse = (property: string, rule: string) =>
     new ValidationError(scope, `'${property}' of the volume "${name}" must ${rule}`);
   if ("host" in props) throw refuse("host", "be left out on AWS, got one; choose the agent with 'agent'");
-  const agent = agentOf(scope, props, agents, refuse);
+  const agent = masterOf(scope, props, agents, refuse) ?? agentOf(scope, props, agents, refuse);
   const { sizeGiB, deviceName = deviceNameOf(name) } = props;
   if (sizeGiB === undefined) {
     validateFolder(props, agent, refuse);
@@ -69,6 +77,28 @@ export function planCloudVolume(
 
 type Refuse = (property: string, rule: string) => ValidationError;
 
+/** The master that holds a volume, if one does. The default does not depend on other agents, so adding some moves no volume. */
+function masterOf(
+  scope: Construct,
+  { master, agent, agentGroup }: VolumeProps,
+  agents: readonly CloudAgent[],
+  refuse: Refuse,
+): CloudAgent | undefined {
+  const masters = agents.filter(({ isMaster }) => isMaster);
+  const namesAgent = agent !== undefined || agentGroup !== undefined;
+  if (master === undefined) return namesAgent ? undefined : masters[0];
+  validateWholeNumber(scope, "master", master, [1, 5]);
+  if (namesAgent) throw refuse("master", `be left out with 'agent' or 'agentGroup', got ${master}`);
+  if (masters.length === 0)
+    throw refuse(
+      "master",
+      `be left out without 'mastersRunTasks', got ${master}; choose an agent with 'agent'`,
+    );
+  if (master > masters.length)
+    throw refuse("master", `be at most ${masters.length}, the number of masters, got ${master}`);
+  return masters[master - 1];
+}
+
 function agentOf(
   scope: Construct,
   { agent = 1, agentGroup }: VolumeProps,
@@ -76,7 +106,13 @@ function agentOf(
   refuse: Refuse,
 ): CloudAgent {
   validateWholeNumber(scope, "agent", agent, [1, 1000]);
-  const members = agents.filter(({ group }) => group === agentGroup);
+  const members = agents.filter(({ group, isMaster }) => group === agentGroup && !isMaster);
+  if (members.length === 0 && agentGroup === undefined) {
+    throw refuse(
+      "agent",
+      `be left out while 'agentCount' is 0, got ${agent}; raise that, or choose a master with 'master'`,
+    );
+  }
   if (members.length === 0) {
     throw refuse(
       "agentGroup",

@@ -164,7 +164,8 @@ export class Disk extends Construct {
 
   /** Expression for the zone of the agent's next machine. */
   private declaredZone(): string {
-    const id = this.readInPlan("SubnetId", this.props.machine.declared.attachment.subnetId as string);
+    const { subnetId, interfaceSubnetId } = this.props.machine.declared.attachment;
+    const id = this.readInPlan("SubnetId", (subnetId ?? interfaceSubnetId) as string);
     return `data.aws_subnet.${new DataAwsSubnet(this, "Subnet", { id }).friendlyUniqueId}.availability_zone`;
   }
 

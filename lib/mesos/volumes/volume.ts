@@ -57,9 +57,17 @@ export interface VolumeProps extends VolumeOptions {
   /**
    * Number of the agent that holds the volume, from 1. It cannot change on a live cluster.
    *
-   * @default 1
+   * Masters that run tasks do not count here: 1 is always the machine `agent-1`.
+   *
+   * @default - 1, unless a master holds the volume
    */
   readonly agent?: number;
+  /**
+   * Number of the master that holds the volume, from 1, in a cluster with `mastersRunTasks`.
+   *
+   * @default - 1 in such a cluster, unless `agent` or `agentGroup` is set
+   */
+  readonly master?: number;
   /**
    * Group of that agent, from `addAgentGroup`. It cannot change on a live cluster.
    *
