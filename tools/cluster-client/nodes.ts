@@ -29,19 +29,21 @@ export async function findHost(cluster: DeployedCluster, node: string): Promise<
   const hosts = [...names.keys()];
   const found =
     hosts.find((host) => cluster.ownLogins?.get(host)?.name === node) ??
-    hosts.find((host) => [host, names.get(host)].includes(node)) ??
-    numbered("agent", cluster.agents).find(([, name]) => name === node)?.[0];
+    hosts.find((host) => [host, names.get(host)].includes(node));
   if (found !== undefined) return found;
   // Mesos and status know machines by their private addresses
   const answers = await onEach(cluster, hosts, PRIVATE_ADDRESS);
   return answers.find(({ stdout }) => stdout.trim() === node)?.host;
 }
 
-/** Names of the nodes by their hosts: masters, then agents. One with both roles has its name as a master; `findHost` knows both. */
+/** Names of the nodes by their hosts: masters, then agents. One with both roles counts only as a master. */
 export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<string, string> {
   return new Map([
     ...numbered("master", masters),
-    ...numbered("agent", agents).filter(([host]) => !masters.includes(host)),
+    ...numbered(
+      "agent",
+      agents.filter((host) => !masters.includes(host)),
+    ),
   ]);
 }
 

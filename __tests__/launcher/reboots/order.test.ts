@@ -26,6 +26,8 @@ const hasTurn = () => host.files.exists(TURN);
 const turnOff = () => host.files.remove(host.paths.plan);
 const fail = (command: string) => () => host.failing.add(command);
 
+const agentAt = (hostname: string) => ({ ...agentJson(1), id: hostname, hostname });
+
 /** Puts a task on the first agent. */
 function runs(name: string, task: TaskOptions, framework: Partial<FrameworkJson> = {}): void {
   host.frameworks.push(frameworkJson(name, taskJson(name, { slave_id: "A-7", ...task }), framework));
@@ -62,10 +64,46 @@ describe("a day", () => {
     expect(status()).toBe("");
   });
 
+  it("drains and reboots masters that are agents too, each once", async () => {
+    host.agents = [agentJson(7), ...MASTERS.map(agentAt)];
+
+    const order = [AGENT, SECOND, THIRD, FIRST];
+    expect((await playDay()).orders.map((line) => line.split(" ")[1])).toEqual(order);
+    expect(host.launched).toEqual(order.map((agent) => `relieve-agent ${agent}`));
+    expect(host.logged.join()).not.toContain("down");
+  });
+
   it("without updates takes a step a minute within the hours, and one an hour outside", async () => {
     host.report([]);
 
     expect(await playDay()).toEqual({ orders: [], steps: 3 * 60 + 21 });
+  });
+});
+
+describe("the only machine", () => {
+  beforeEach(() => {
+    host.put(host.paths.settings, `MASTERS="${FIRST}"`);
+    host.plan("1 1 02:00-05:00 UTC");
+    host.agents = [agentAt(FIRST)];
+  });
+
+  it("reports the outage, and is back only with its agent", async () => {
+    expect(await step()).toBe(`reboot ${FIRST} b1`);
+    host.agents = [];
+    host.report([], "b2");
+    await step();
+    expect(status()).toBe(`${FIRST} is being rebooted for updates; all services are down until it is back`);
+
+    host.agents = [agentAt(FIRST)];
+    await step();
+    expect(hasTurn()).toBe(false);
+  });
+
+  it("serves its routes again if it does not reboot", async () => {
+    await step();
+    await step(300);
+
+    expect(host.launched).toEqual([`relieve-agent ${FIRST}`, `reuse-agent ${FIRST}`]);
   });
 });
 

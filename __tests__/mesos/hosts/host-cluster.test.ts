@@ -79,6 +79,7 @@ describe("HostCluster", () => {
       .map(({ node }) => node.path.replace("home/Mesos/", ""));
 
     expect(ids).toEqual([
+      "192.168.1.11/Node",
       "Master1/Node",
       "Master1/Firewall",
       "Join/Master1",
@@ -95,6 +96,17 @@ describe("HostCluster", () => {
       "2181",
       "6783",
       "443",
+    ]);
+  });
+
+  it("has the other agents close the masters' ports only if a master runs tasks", () => {
+    const settingWith = (...hosts: string[]) =>
+      settings(TerraformStack.of(hostCluster({ agents: hosts.map((host) => ({ host })) })))["192.168.1.12"]
+        ?.MASTERS_RUN_TASKS;
+
+    expect([settingWith("192.168.1.12"), settingWith("192.168.1.11", "192.168.1.12")]).toEqual([
+      undefined,
+      "true",
     ]);
   });
 

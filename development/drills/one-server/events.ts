@@ -11,7 +11,7 @@ export interface ServerEvent extends Listed {
 
 /** They share one cluster, so those that need a single host come first. */
 export const EVENTS: readonly ServerEvent[] = [
-  { name: "server-commands", title: "status, ssh and logs show the host once", play: useCommands },
+  { name: "server-commands", title: "status, ssh and logs find the host", play: useCommands },
   {
     name: "server-closed",
     title: "no task reaches the master's ports or sees its files",
@@ -33,8 +33,7 @@ export const EVENTS: readonly ServerEvent[] = [
 
 async function useCommands(stack: ServerStack): Promise<void> {
   requireText("the status", await stack.run(["status"]), /blog-wordpress/);
-  for (const name of ["master-1", "agent-1"])
-    requireText(`the name of ${name}`, await stack.run(["ssh", name, "--", "hostname"]), /server-1/);
+  requireText("the host's name", await stack.run(["ssh", "master-1", "--", "hostname"]), /server-1/);
   requireText("the log", await stack.run(["logs", "blog-db"]), /ready for connections/);
 }
 

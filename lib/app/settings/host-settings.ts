@@ -26,12 +26,19 @@ export function settingsWithHosts(settings: Settings, hosts: HostSettings | unde
   return {
     ...settings,
     onOwnHosts: true,
-    volumeHost: hosts.volumeHost ?? hosts.agents.map(nameOf)[0],
+    volumeHost: hosts.volumeHost ?? firstAgentName(hosts),
     ownMasters: { masters: hosts.masters, bastion: hosts.bastion },
     masterCount: hosts.masters.length,
     agentCount: hosts.agents.length,
     given: [...(settings.given ?? []), "masterCount", "agentCount"],
   };
+}
+
+/** A host with both roles may have its name only in `masters`. */
+function firstAgentName({ masters, agents: [agent] }: HostSettings): string | undefined {
+  return (
+    agent && nameOf(masters.find(({ host, port }) => host === agent.host && port === agent.port) ?? agent)
+  );
 }
 
 /** The properties of `SshAccess` for a bastion, if there is one. */

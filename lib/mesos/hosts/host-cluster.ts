@@ -9,6 +9,7 @@ import { validateCidrs } from "../../network/cidr-checks";
 import { validateDescription, validateOpenPort, validateRuleId } from "../cluster/firewall";
 import { Join } from "../cluster/join";
 import { leaveMajority } from "../live-cluster-rules/keep-majority";
+import { holdAgentPlace } from "../live-cluster-rules/kept-roles";
 import { Launcher } from "../launcher";
 import { zooKeeperUrl } from "../cluster/master-addresses";
 import { MasterCount } from "../live-cluster-rules/master-count";
@@ -28,8 +29,8 @@ import type { HostVolumeProps, IVolume } from "../volumes/volume";
 import type { PlannedHost } from "./cluster-host";
 import { nftablesRules, portsToOpen, weaveOnlyRules } from "./host-firewall";
 import { HostPeers } from "./host-peers";
-import { type HostPlan, planHosts } from "./host-plan";
-import { removeAgents, removeMaster } from "./host-removal";
+import { agentId, type HostPlan, planHosts } from "./host-plan";
+import { type HostRemovalProps, removeAgents, removeMaster } from "./host-removal";
 import { hostSettings } from "./host-settings";
 import { HostSetup } from "./host-setup";
 import { hostTraffic } from "./host-traffic";
@@ -249,13 +250,29 @@ export class HostCluster extends Construct implements IMesosCluster {
     const others = agents.filter((host) => !masters.includes(host));
     const agentRemoval = removeAgents(this, "AgentRemoval", others, removalProps);
     return [
-      ...masters.flatMap((host, index) => {
-        const member = { clusterName: this.clusterName, master: index + 1, masterCount: masters.length };
-        const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
-        return setUp(host, removeMaster(this, `${host.id}Removal`, host, before, removalProps));
-      }),
+      ...masters.flatMap((host) => setUp(host, this.#createMasterRemoval(host, agentRemoval, removalProps))),
       ...others.flatMap((host) => setUp(host, agentRemoval)),
     ];
+  }
+
+  #createMasterRemoval(
+    host: PlannedHost,
+    agentRemoval: TerraformData,
+    props: HostRemovalProps,
+  ): TerraformData {
+    const { masters, agents } = this.#plan;
+    const member = {
+      clusterName: this.clusterName,
+      master: masters.indexOf(host) + 1,
+      masterCount: masters.length,
+    };
+    const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
+    const place = agents.indexOf(host);
+    const held = place < 0 ? [] : [holdAgentPlace(this, agentId(host.name, place), host, agentRemoval)];
+    return removeMaster(this, `${host.id}Removal`, host, before, {
+      ...props,
+      dependsOn: [...props.dependsOn, ...held],
+    });
   }
 
   #createSharedFiles({

@@ -100,7 +100,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     planned(host, `Master${index + 1}`, addressAt(nodes, cidrSize(nodes) - MASTER_PLACES + index)),
   );
   const agents = props.agents.map((host, index) => {
-    const id = isKnown(nameOf(host)) ? nameOf(host) : `Agent${index + 1}`;
+    const id = agentId(nameOf(host), index);
     return (
       masters[masterOf[index] as number] ?? planned(host, id, addressAt(nodes, placeOf(id, cidrSize(nodes))))
     );
@@ -117,6 +117,11 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
     nodeRange: formatCidr(nodes),
     ssh: { ...ssh, hosts: all.map(({ machine }) => machine) },
   };
+}
+
+/** Construct id of a host that is only an agent, by its name and its place in `agents`. */
+export function agentId(name: string, index: number): string {
+  return isKnown(name) ? name : `Agent${index + 1}`;
 }
 
 /**

@@ -21,7 +21,7 @@ import { ROOT } from "./host-removal";
 export interface HostSetupProps {
   readonly clusterName: string;
   readonly host: PlannedHost;
-  /** With them, a plan stops if a live master would get other roles. */
+  /** With them, a plan stops if a live host would get other roles. */
   readonly roles?: readonly NodeRole[];
   /** Whether it is the only host. Its owner's firewall is checked again when that changes. */
   readonly isAlone?: boolean;
@@ -61,7 +61,8 @@ export class HostSetup extends Construct {
       dependsOn: [removal],
       provisioners: onNode(this, ssh, host.machine, this.adoption()),
     });
-    if (props.roles?.includes("master")) keepRoles(scope, node, host.name, props.roles.includes("agent"));
+    const role = props.roles?.includes("master") ? "agent" : "master";
+    if (props.roles) keepRoles(scope, node, { name: host.name, role, has: props.roles.includes(role) });
     this.adopted = node;
     const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
     this.firewall = this.createFirewall(found);

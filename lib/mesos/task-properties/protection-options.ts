@@ -17,7 +17,10 @@ export enum ClusterAccess {
   ROUTES = 0,
   /** The metrics of Mesos and Weave, at port 6781 of its own agent. */
   METRICS = 1,
-  /** All ports of masters and agents, with Mesos, ZooKeeper and the images at `/assets`. Give this only to a task that you trust with the cluster. */
+  /**
+   * All ports of masters and agents, with Mesos, ZooKeeper and the images at `/assets`. Give this only to a task that you trust with the
+   * cluster. If masters are agents too, the ports of the Mesos master, ZooKeeper and the launcher stay closed.
+   */
   MACHINES = 2,
 }
 

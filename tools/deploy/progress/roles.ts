@@ -64,6 +64,8 @@ const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string])[] = [
 export class Roles {
   private readonly paths: ReadonlyMap<string, string>;
   private readonly scripts = new Map<string, Role>();
+  /** Resources that only record that an agent is a master too. */
+  private readonly records = new Set<string>();
   private readonly clusters: readonly { prefix: string; name: string; hasHosts: boolean }[];
 
   constructor(template: Template) {
@@ -75,6 +77,7 @@ export class Roles {
       return { prefix, name, hasHosts: paths.has(`${prefix}AgentRemoval`) };
     });
     for (const { address, args } of allResourcesOf(template)) {
+      if ((args.triggers as Block | undefined)?.master === "true") this.records.add(address);
       const role = scriptRole(args);
       if (role === undefined) continue;
       // a summary lists no jobs and images
@@ -108,7 +111,8 @@ export class Roles {
     if (path === undefined)
       return block.startsWith("aws_instance.") && before ? removedMachine(before) : undefined;
     const cluster = this.clusters.find(({ prefix }) => path.startsWith(prefix));
-    if (this.scripts.has(block) || cluster === undefined) return this.scripts.get(block);
+    if (this.scripts.has(block) || this.records.has(block) || cluster === undefined)
+      return this.scripts.get(block);
     const role = partRole(
       `${path.slice(cluster.prefix.length)}${address.slice(block.length)}`,
       cluster.hasHosts,

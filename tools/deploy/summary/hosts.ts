@@ -65,13 +65,25 @@ function idOf(values: Values | null | undefined): string | undefined {
 }
 
 /**
- * Names like `agent-1` by the ids of hosts. The resource that waits for a cluster has a trigger `agent_1` with the id.
+ * Names like `agent-1` by the ids of hosts. The resource that waits for a cluster has a trigger `agent_1` with the id. Agents that
+ * are masters too do not count.
  *
  * @param side 0 for the names before the deploy, 1 for those after it
  */
 function namesOf(changes: readonly Change[], side: 0 | 1): Map<string | undefined, string> {
-  const triggers = changes
+  const names = changes
     .filter(({ address }) => /Join_Ready_[0-9A-F]{8}$/.test(address))
-    .flatMap((ready) => Object.entries(triggersOf(ready)[side]));
-  return new Map(triggers.map(([key, id]) => [id, key.replace("_", "-")]));
+    .flatMap((ready) => {
+      const triggers = Object.entries(triggersOf(ready)[side]);
+      const masters = triggers.filter(([key]) => key.startsWith("master_")).map(([, id]) => id);
+      const agents = triggers.flatMap(([key, id]) =>
+        /^agent_\d+$/.test(key) ? { id, number: Number(key.slice("agent_".length)) } : [],
+      );
+      const both = agents.filter(({ id }) => masters.includes(id));
+      return agents.map(
+        ({ id, number }) =>
+          [id, `agent-${number - both.filter((one) => one.number < number).length}`] as const,
+      );
+    });
+  return new Map(names);
 }

@@ -37,6 +37,17 @@ describe("the hosts that a stack declares", () => {
     });
   });
 
+  it("are listed once with both roles, at their addresses for each other", async () => {
+    const all = [1, 2, 3].map((last) => ({ host: `192.0.2.${last}`, address: `10.8.0.${last}` }));
+
+    const { hosts } = await declaredHosts(
+      stackWith(() => ({ masters: all, agents: all })),
+      literals,
+    );
+
+    expect(hosts.map(({ masterAddress }) => masterAddress)).toEqual(all.map(({ address }) => address));
+  });
+
   it("are unknown if their address has no value yet", async () => {
     const stack = stackWith((scope) => ({
       agents: [{ host: new TerraformVariable(scope, "agent", {}).stringValue }],
