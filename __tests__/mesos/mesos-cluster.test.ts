@@ -197,6 +197,18 @@ describe("MesosCluster", () => {
       expect(instancesNamed(stack, "master")).toEqual([
         {
           ...common,
+          lifecycle: {
+            ignore_changes: [...common.lifecycle.ignore_changes, 'tags["cdktf-mesos:runs-tasks"]'],
+            postcondition: [
+              ...common.lifecycle.postcondition,
+              {
+                condition: '${can(self.tags["cdktf-mesos:runs-tasks"]) == false}',
+                error_message: expect.stringContaining(
+                  "'mastersRunTasks' is false, but demo-master-1 runs tasks",
+                ),
+              },
+            ],
+          },
           instance_type: "t3.small",
           iam_instance_profile: "${aws_iam_instance_profile.Cluster_Masters_InstanceProfile_3CCFC328.name}",
           primary_network_interface: { network_interface_id: expect.any(String) },

@@ -194,7 +194,10 @@ export class MesosStack extends TerraformStack {
       cluster.allowToAgents("Shop", SHOP_PORT, cidrs, "the shop from shop_cidrs");
       if (hasShopRoutes(settings, cluster._launcher.defaultsVersion))
         cluster.allowToAgents("ShopHttps", SHOP_HTTPS_PORT, cidrs, "routes over HTTPS from shop_cidrs");
-      return cluster.agents.map(({ host }) => `http://${host}`);
+      // Only masters keep their addresses.
+      return (settings.mastersRunTasks ? cluster.masters : cluster.agents).map(
+        ({ host }) => `http://${host}`,
+      );
     }
     const { url } = new LoadBalancer(this, "LoadBalancer", {
       cluster,

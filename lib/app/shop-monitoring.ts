@@ -10,7 +10,7 @@ import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import type { TerraformData } from "../private/terraform-data";
 import { hasShopRoutes } from "./live-cluster-rules/cluster-defaults";
 import { type AlertSettings, PAGE_PASSWORD } from "./settings/monitoring-settings";
-import { hasMonitoring, type Settings } from "./settings/settings";
+import { hasMonitoring, type Settings, volumeMachine } from "./settings/settings";
 import type { Variables } from "./variables/variables";
 
 /** Gives the cluster in the stack `mesos` what the monitoring in the stack `sock-shop` needs. */
@@ -43,7 +43,7 @@ export function monitoringOptions(
     );
   }
   return {
-    volume: Volume.fromId(cluster, `${HISTORY_VOLUME}@${settings.volumeHost ?? "agent-1"}`),
+    volume: Volume.fromId(cluster, `${HISTORY_VOLUME}@${volumeMachine(settings)}`),
     historyGiB: settings.monitoringGiB,
     secretsVersion: settings.monitoringSecretsVersion,
     alerts: alerts && alertOptions(alerts, variables),

@@ -3,6 +3,7 @@ import { Aspects, TerraformStack } from "cdktf";
 import type { Construct } from "constructs";
 import { SecurityGuard } from "../guard/security-guard";
 import { instanceSize, type MachineSize, taskResources } from "../machine/instance-type";
+import { masterResourcesOf } from "../mesos/cluster/agent-size";
 import { Volume } from "../mesos/imported-volume";
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosCluster } from "../mesos/mesos-cluster";
@@ -27,7 +28,7 @@ import { groupedAgents } from "./settings/group-settings";
 import { bastionAccess } from "./settings/host-settings";
 import type { NetworkSettings } from "./settings/network-settings";
 import { protectionOf, warnOfOldDefaults } from "./settings/protection";
-import { completeSettings, type Settings } from "./settings/settings";
+import { completeSettings, type Settings, volumeMachine } from "./settings/settings";
 import { monitoringOptions, requireMonitoring } from "./shop-monitoring";
 import { addOutput } from "./stack-outputs";
 import { absentClusterOutput, CLUSTER_OUTPUT, readClusterOutput } from "./state/cluster-output";
@@ -60,8 +61,8 @@ export class SockShopStack extends TerraformStack {
       masters: withLogins(facts.masters, settings),
       ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
-      agentCount: settings.agentCount + groupedAgents(groups),
-      agentResources: sizeOfAll(settings, groups),
+      agentCount: countOfAll(settings, groups),
+      agentResources: sizeOfAll(this, settings, groups),
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
       ...{ repair: variables.repair, forget: settings.forgetCluster },
       protection: protectionOf(settings),
@@ -106,14 +107,20 @@ function routesOf({ _launcher: launcher }: IMesosCluster, { shopRoutes }: Settin
 /** The volumes that the stack `mesos` adds for the shop, by the names of their services. */
 function volumesOf(cluster: IMesosCluster, settings: Settings): Record<string, IVolume> {
   const names = hasShopVolumes(settings, cluster) ? SHOP_VOLUMES : [];
-  const agent = settings.volumeHost ?? "agent-1";
+  const agent = volumeMachine(settings);
   return Object.fromEntries(names.map((name) => [name, Volume.fromId(cluster, `${name}@${agent}`)]));
 }
 
-/** CPUs and memory that each agent offers; undefined if that is unknown, or differs between groups. */
-function sizeOfAll(settings: Settings, groups: GroupSettings): MachineSize | undefined {
+function countOfAll({ agentCount, masterCount, mastersRunTasks }: Settings, groups: GroupSettings): number {
+  return (mastersRunTasks ? masterCount : 0) + agentCount + groupedAgents(groups);
+}
+
+/** CPUs and memory that each agent offers; undefined if that is unknown, or may differ between them. */
+function sizeOfAll(scope: Construct, settings: Settings, groups: GroupSettings): MachineSize | undefined {
   if (settings.onOwnHosts) return agentResources(settings);
   if (Object.keys(groups).length > 0) return undefined;
+  if (settings.mastersRunTasks)
+    return settings.agentCount > 0 ? undefined : masterResourcesOf(scope, settings.masterType);
   const size = instanceSize(settings.agentType);
   return agentResources(settings) ?? (size === undefined ? undefined : taskResources(size));
 }

@@ -8,11 +8,18 @@ export interface KnownRoute {
   readonly hasCertificate: boolean;
 }
 
-/** URLs at which a cluster answers: `SOCK_SHOP_URL` if it is set, or else those of its load balancers, or of its agents. */
-export function frontsOf({ urls, agents }: ClusterOutput): readonly string[] {
+/**
+ * URLs at which a cluster answers: `SOCK_SHOP_URL` if it is set, or else those of its load balancers, or of its agents. On AWS only
+ * masters keep their addresses, so those that are agents too stand for all.
+ */
+export function frontsOf({ urls, masters, agents }: ClusterOutput): readonly string[] {
   const { [SHOP_URL_VARIABLE]: url } = process.env;
   if (url) return [url];
-  return urls.length > 0 ? urls : [...new Set(agents.map(({ host }) => `http://${host}`))];
+  const instances = masters.map(({ instance_id: id = "" }) => id).filter((id) => /^i-[0-9a-f]{17}$/.test(id));
+  const fixed = agents.filter(({ instance_id: id = "" }) => instances.includes(id));
+  return urls.length > 0
+    ? urls
+    : [...new Set((fixed.length > 0 ? fixed : agents).map(({ host }) => `http://${host}`))];
 }
 
 /**

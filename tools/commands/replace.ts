@@ -6,6 +6,7 @@ import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated
 import { replaceMachines } from "../cluster-client/machines/replace-machines";
 import { StackFolder } from "../cluster-client/stack-folder";
 import { finishCarrying } from "../cluster-client/volumes/carry-folders";
+import { foldersOnAws } from "../cluster-client/volumes/deployed-volumes";
 import { CLUSTER_HELP } from "../command-line/help";
 import { readStack, stackFolder } from "../stacks/stack-files";
 import { resourcesOf, type Template } from "../stacks/template";
@@ -15,8 +16,10 @@ import { CLUSTER_TAG, tagOf } from "../terraform/plan";
 
 const HELP = `
 Folder volumes are copied through ~/.cdktf-mesos/volumes/. Their services run
-afterwards, even if you had stopped them. If your tasks are in the stack of the
-machines, do not replace a master together with an agent that has such a folder.
+afterwards, even if you had stopped them.
+
+A master keeps its address. While the only master is replaced, all services are
+down. If that fails or you interrupt it, run the command again.
 
 For machines without folder volumes, terraform apply -replace=aws_instance.NAME
 works too; deploy all stacks afterwards. To check such a plan first, use the
@@ -49,9 +52,15 @@ async function replace(
   const stack = await MachineStack.plan(folder, cluster);
   const masters = machines.filter(isMaster);
   if (!accept && (masters.length > 1 || masters.some(({ address }) => stack.onlyMasters.includes(address)))) {
+    const hasFolders = foldersOnAws(cluster).some(({ machine }) =>
+      machines.some(({ name }) => name === machine),
+    );
+    const folders = hasFolders
+      ? "folder volumes are copied, but start empty if their machine does not answer; "
+      : "";
     throw new Error(
       `without ${masters.map(({ name }) => name).join(" and ")} all services stop, and databases without volumes lose their data; ` +
-        "to go on, add --accept",
+        `${folders}to go on, add --accept`,
     );
   }
   print(`replacing ${machines.map(({ name }) => name).join(" and ")}`);

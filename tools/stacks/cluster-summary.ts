@@ -36,6 +36,8 @@ export interface ClusterSummary {
   /** Whether its machines are made elsewhere. */
   readonly isImported: boolean;
   readonly masters: number;
+  /** Set if all masters are agents too. `agents` then leaves them out. */
+  readonly mastersRunTasks?: boolean;
   /** Agents without a group, then each group. */
   readonly agents: readonly AgentKind[];
   readonly tasks?: readonly Task[];

@@ -28,7 +28,12 @@ export function checksBeforeRemovals(plan: Plan): string[] {
  * @returns none if the plan has no such check
  */
 export function targetsBesideAgentCheck(plan: Plan, template: Template): string[] {
-  const held = new Set(pendingChecks(plan));
+  return targetsBeside(pendingChecks(plan), plan, template);
+}
+
+/** The resources that a plan keeps or creates, apart from some and all that wait for those; none if nothing is left out. */
+export function targetsBeside(addresses: readonly string[], plan: Plan, template: Template): string[] {
+  const held = new Set(addresses);
   if (held.size === 0) return [];
   const texts = allResourcesOf(template).map(({ address, args }) => [address, JSON.stringify(args)] as const);
   // The loop also visits what it adds.

@@ -67,6 +67,11 @@ export type Values = Readonly<Record<string, unknown>>;
 /** Tag of every resource of a cluster, with the cluster's name. */
 export const CLUSTER_TAG = "cdktf-mesos:cluster";
 
+/** Whether an instance is a master that is an agent too, by the tag of `lib/mesos/live-cluster-rules/kept-machine-roles.ts`. */
+export function isCombined({ tags }: Values): boolean {
+  return tagOf({ tags }, "cdktf-mesos:runs-tasks") !== undefined;
+}
+
 /** A tag of a resource, also one that the provider gives to all resources. */
 export function tagOf({ tags_all, tags }: Values, name: string): string | undefined {
   return ((tags_all ?? tags) as Readonly<Record<string, string>> | null | undefined)?.[name];

@@ -9,11 +9,12 @@ type Check = NonNullable<TerraformResourceLifecycle["postcondition"]>[number];
 
 /**
  * Settings whose defaults are not compared with the last deploy. `forgetCluster` only affects a destroy, and `allowSameName`
- * a first deploy. The monitoring and `defaultsVersion` have checks of their own.
+ * a first deploy. The monitoring, `mastersRunTasks` and `defaultsVersion` have checks of their own.
  */
 const UNCOMPARED: readonly SettingName[] = [
   ...(["forgetCluster", "allowSameName", "monitoring", "clusterMetrics"] as const),
   "defaultsVersion",
+  "mastersRunTasks",
 ];
 
 function isCompared(name: SettingName): boolean {
@@ -45,12 +46,12 @@ export function recordSettings(
         const value = deployed[name];
         if (value === undefined) return [];
         const literal = terraformLiteral(JSON.stringify(value));
-        return [defaultCheck(name, literal, literal)];
+        return [defaultCheck(settings, name, literal, literal)];
       }),
       postcondition: defaults.map((name) => {
         // The record of an older version has fewer settings.
         const value = `try(self.input.${name}, var.${SETTING_VARIABLES[name].name})`;
-        return defaultCheck(name, value, `\${jsonencode(${value})}`);
+        return defaultCheck(settings, name, value, `\${jsonencode(${value})}`);
       }),
     },
   });
@@ -100,14 +101,23 @@ export function compareWithCluster(
             `masterCount is ${settings.masterCount}, but the cluster has \${${masters}}. ` +
             keepLine("masterCount", `\${${masters}}`),
         },
+        rolesCheck(settings, cluster),
         ...defaults.map((name) => {
           // The output of an older version has fewer values.
           const value = `try(${deployed[name]}, var.${SETTING_VARIABLES[name].name})`;
-          return defaultCheck(name, value, `\${jsonencode(${value})}`, `${cluster}.name == ""`);
+          return defaultCheck(settings, name, value, `\${jsonencode(${value})}`, `${cluster}.name == ""`);
         }),
       ],
     },
   });
+}
+
+/** With the wrong roles, the databases would wait for their volumes on another machine. */
+function rolesCheck({ mastersRunTasks = false }: Settings, cluster: string): Check {
+  return {
+    condition: `\${${cluster}.name == "" || try(${cluster}.masters_run_tasks, false) == ${mastersRunTasks}}`,
+    errorMessage: `mastersRunTasks is ${mastersRunTasks}, but the cluster has ${!mastersRunTasks}. ${keepLine("mastersRunTasks", `${!mastersRunTasks}`)}`,
+  };
 }
 
 /**
@@ -117,11 +127,17 @@ export function compareWithCluster(
  * @param text the same value as JSON, for the error message
  * @param unless expression that is true when there is nothing to compare
  */
-function defaultCheck(name: SettingName, deployed: string, text: string, unless = "false"): Check {
+function defaultCheck(
+  settings: Settings,
+  name: SettingName,
+  deployed: string,
+  text: string,
+  unless = "false",
+): Check {
   return {
     condition: `\${${unless} || ${deployed} == var.${SETTING_VARIABLES[name].name}}`,
     errorMessage:
-      `${name} is not set, and its default ${JSON.stringify(SETTING_VARIABLES[name].default)} would replace ` +
+      `${name} is not set, and its default ${JSON.stringify(settings[name])} would replace ` +
       `the deployed value ${text}. ${keepLine(name, text)}`,
   };
 }

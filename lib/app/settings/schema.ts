@@ -77,6 +77,14 @@ const SETTINGS = {
     description: "Instance type of the masters",
     excludesHosts: true,
   },
+  mastersRunTasks: {
+    name: "masters_run_tasks",
+    kind: TRUE_OR_FALSE,
+    default: false,
+    description:
+      "true makes each master an agent too; agentCount then counts the other agents, and defaults to 0",
+    excludesHosts: true,
+  },
   agentCount: {
     name: "agent_count",
     kind: COUNT,
@@ -268,9 +276,17 @@ export const SETTING_VARIABLES: { readonly [Name in SettingName]: Setting<Settin
 /** Names of all settings. */
 export const SETTING_NAMES = Object.keys(SETTINGS) as SettingName[];
 
+/** The value of a setting that is set nowhere, beside these others. */
+export function defaultOf(
+  name: SettingName,
+  { mastersRunTasks }: Partial<SettingValues>,
+): SettingValues[SettingName] {
+  return name === "agentCount" && mastersRunTasks ? 0 : SETTING_VARIABLES[name].default;
+}
+
 /** The values of all settings, with defaults for those that are not given. */
 export function settingValues(given: Partial<SettingValues>): SettingValues {
-  const values = SETTING_NAMES.map((name) => [name, given[name] ?? SETTING_VARIABLES[name].default]);
+  const values = SETTING_NAMES.map((name) => [name, given[name] ?? defaultOf(name, given)]);
   return Object.fromEntries(values) as SettingValues;
 }
 

@@ -1,12 +1,6 @@
 import type { HostSettings } from "./context-objects";
 import type { MonitoringSettings } from "./monitoring-settings";
-import {
-  SETTING_NAMES,
-  SETTING_VARIABLES,
-  type SettingName,
-  type SettingValues,
-  settingValues,
-} from "./schema";
+import { defaultOf, SETTING_NAMES, type SettingName, type SettingValues, settingValues } from "./schema";
 
 /** Settings that the second release did not have, so the objects in its programs lack them. A new setting belongs here too. */
 type LaterSetting =
@@ -16,6 +10,7 @@ type LaterSetting =
   | "defaultsVersion"
   | "fixedAddresses"
   | "machineSystem"
+  | "mastersRunTasks"
   | "protection"
   | "rebootHours"
   | "shopRoutes"
@@ -44,11 +39,16 @@ export function completeSettings(settings: Settings): Settings & SettingValues {
 /** Settings that have their defaults because they are set nowhere. Those explicitly set to the default are not included. */
 export function defaultSettings(settings: Settings): SettingName[] {
   return SETTING_NAMES.filter(
-    (name) => settings.given?.includes(name) !== true && settings[name] === SETTING_VARIABLES[name].default,
+    (name) => settings.given?.includes(name) !== true && settings[name] === defaultOf(name, settings),
   );
 }
 
 /** Whether any of the settings asks for monitoring. */
 export function hasMonitoring({ monitoring, clusterMetrics, alerts, monitoringPage }: Settings): boolean {
   return monitoring || clusterMetrics || alerts !== undefined || monitoringPage !== undefined;
+}
+
+/** Name of the machine that holds the volumes of the shop and of its monitoring. */
+export function volumeMachine({ volumeHost, mastersRunTasks }: Settings): string {
+  return volumeHost ?? (mastersRunTasks ? "master-1" : "agent-1");
 }

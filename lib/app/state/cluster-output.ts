@@ -20,7 +20,7 @@ export interface ClusterFacts {
 /** Value of the output of `mesos`. The command `sock-shop` reads it too, to find the agents. */
 export function clusterOutput(
   cluster: HostCluster | MesosCluster,
-  { agentCount, agentType }: Pick<Settings, "agentCount" | "agentType">,
+  { agentCount, agentType, mastersRunTasks }: Pick<Settings, "agentCount" | "agentType" | "mastersRunTasks">,
 ): Record<string, unknown> {
   return {
     name: cluster.clusterName,
@@ -30,6 +30,7 @@ export function clusterOutput(
     agent_role_arns: "agentRoleArns" in cluster ? cluster.agentRoleArns : undefined,
     masters: cluster.masters.map(machineOutput),
     agents: cluster.agents.map(machineOutput),
+    ...(mastersRunTasks && { masters_run_tasks: true }),
     agent_count: agentCount,
     agent_type: agentType,
     outdated: "outdatedMachines" in cluster ? cluster.outdatedMachines : [],

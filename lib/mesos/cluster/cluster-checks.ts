@@ -1,4 +1,4 @@
-import { Token } from "cdktf";
+import { Annotations, Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
 import { validateCidrs } from "../../network/cidr-checks";
@@ -103,6 +103,15 @@ function validateRoles(scope: Construct, props: MesosClusterProps): void {
   }
   validateWholeNumber(scope, "agentCount", agentCountOf(props), [mastersRunTasks ? 0 : 1, 1000]);
   validateAgentResources(scope, masterResources, "masterResources");
+  if (
+    mastersRunTasks &&
+    props.agentCount === undefined &&
+    (props.agentType ?? props.agentResources) !== undefined
+  ) {
+    Annotations.of(scope).addWarning(
+      "'agentType' and 'agentResources' have no effect until you set 'agentCount'; for masters that run tasks, use 'masterType' and 'masterResources'",
+    );
+  }
   if (mastersRunTasks || masterResources === undefined) return;
   throw new ValidationError(
     scope,

@@ -12,6 +12,8 @@ export interface ClusterSummary {
   readonly isImported: boolean;
   /** Number of masters. */
   readonly masters: number;
+  /** Set if all masters are agents too. `agents` then leaves them out. */
+  readonly mastersRunTasks?: boolean;
   /** Agents without a group, then each group. Counts may be unknown. */
   readonly agents: readonly AgentSummary[];
   readonly tasks: readonly TaskSummary[];
@@ -56,6 +58,7 @@ export function clusterSummary(
     name,
     isImported: pool.members === undefined,
     masters,
+    ...(pool.masters?.count === masters && { mastersRunTasks: true }),
     agents: [pool, ...(pool.groups ?? [])].map(({ group, count, maxCount }) => ({ group, count, maxCount })),
     tasks: tasks.map((task) => ({
       name: task.taskName,

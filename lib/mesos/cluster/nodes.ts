@@ -238,6 +238,7 @@ export class Nodes {
     return {
       ...nodeSettings(options.clusterName, plan),
       ...this.taskLogs?.nodeSettings,
+      ...(options.mastersRunTasks && { MASTERS_RUN_TASKS: "true" }),
       MESOS_RESOURCES: offer,
     };
   }

@@ -2,8 +2,9 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { masterLosses } from "../../inspect/plan-guard";
+import { allResourcesOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
-import { targetsBesideAgentCheck } from "../../terraform/agent-check";
+import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
 import type { DeployedCluster } from "../deployed-cluster";
 import type { StackFolder } from "../stack-folder";
@@ -39,6 +40,8 @@ export class MachineStack {
     });
   }
 
+  private lacksTasks = false;
+
   private constructor(
     private readonly folder: StackFolder,
     /** The machines that differ, in the order in which they can be replaced. */
@@ -59,7 +62,8 @@ export class MachineStack {
   }
 
   /**
-   * Replaces machines.
+   * Replaces machines. A deploy to a new master waits for its services, which cannot start before their folder volumes are back. In that
+   * case the tasks are left out, and `deployTasks` must follow.
    *
    * @param folders the folder volumes that go with them
    * @param before runs once the plan is accepted
@@ -71,9 +75,24 @@ export class MachineStack {
     before?: () => Promise<void>,
   ): Promise<void> {
     const addresses = machines.map(({ address }) => address);
-    const limits = this.targetsFor(machines).map((address) => `-target=${address}`);
     const folder = this.folder.withEnvironment(allowingLoss(folders));
-    await applyKeepingMachines(folder, [...replacing(addresses), ...limits], { except: addresses, before });
+    const options = (targets: readonly string[]) => [...replacing(addresses), ...targeting(targets)];
+    let targets = this.targetsFor(machines);
+    if (folders.length > 0 && machines.some(isMaster)) {
+      const first = await withPlan(folder, options(targets), async (plan) => {
+        refuseOtherChanges(plan, addresses);
+        return targetsBeside(taskResources(folder.template), plan, folder.template);
+      });
+      this.lacksTasks = first.length > 0;
+      if (this.lacksTasks) targets = first;
+    }
+    await applyKeepingMachines(folder, options(targets), { except: addresses, before });
+  }
+
+  /** Deploys the tasks that `replace` has left out, if any. */
+  public async deployTasks(): Promise<void> {
+    if (this.lacksTasks) await applyKeepingMachines(this.folder, targeting(this.targets));
+    this.lacksTasks = false;
   }
 
   /** A new master needs all tasks. Agents are renewed before it. */
@@ -103,23 +122,40 @@ export async function applyKeepingMachines(
   { except = [], before }: ApplyOptions = {},
 ): Promise<void> {
   await withPlan(folder, options, async (plan, file) => {
-    const others = changedMachines(plan).filter(({ address }) => !except.includes(address));
-    if (others.length > 0) {
-      const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
-      throw new Error(
-        `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
-          `If machines are lost, name them all: npx ${COMMAND} replace NODE…`,
-      );
-    }
-    const removed = removedVolumes(plan);
-    if (removed.length > 0) {
-      throw new Error(
-        `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf-mesos synth, or deploy first`,
-      );
-    }
+    refuseOtherChanges(plan, except);
     await before?.();
     await folder.run("apply", "-input=false", file);
   });
+}
+
+function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
+  const others = changedMachines(plan).filter(({ address }) => !except.includes(address));
+  if (others.length > 0) {
+    const changes = others.map(({ name, verb }) => `${verb} ${name}`).join(", ");
+    throw new Error(
+      `the stack would also ${changes}; take that change back for now, or deploy it first. ` +
+        `If machines are lost, name them all: npx ${COMMAND} replace NODE…`,
+    );
+  }
+  const removed = removedVolumes(plan);
+  if (removed.length > 0) {
+    throw new Error(
+      `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf-mesos synth, or deploy first`,
+    );
+  }
+}
+
+/** Addresses of the resources that start services, install or run jobs, or upload files to volumes. */
+function taskResources(template: Template): string[] {
+  return allResourcesOf(template)
+    .filter(({ args }) =>
+      /\/bin\/(?:start-service|deploy-job|upload-files)\b/.test(JSON.stringify(args.provisioner ?? [])),
+    )
+    .map(({ address }) => address);
+}
+
+function targeting(addresses: readonly string[]): string[] {
+  return addresses.map((address) => `-target=${address}`);
 }
 
 function replacing(addresses: readonly string[]): string[] {

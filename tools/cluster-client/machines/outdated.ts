@@ -1,5 +1,12 @@
 import { userDataContent } from "../../stacks/user-data";
-import { CLUSTER_TAG, type Plan, type ResourceChange, tagOf, type Values } from "../../terraform/plan";
+import {
+  CLUSTER_TAG,
+  isCombined,
+  type Plan,
+  type ResourceChange,
+  tagOf,
+  type Values,
+} from "../../terraform/plan";
 
 /** A machine of a stack. */
 export interface NamedMachine {
@@ -15,6 +22,8 @@ export interface OutdatedMachine extends NamedMachine {
   readonly differences: readonly string[];
   /** Whether it has another type than declared. Until the first machine of a kind has the new type, Terraform refuses every plan. */
   readonly hasOldType: boolean;
+  /** Whether it is a master that starts or stops running tasks. Terraform refuses every plan that does not replace it. */
+  readonly hasOldRoles?: boolean;
 }
 
 /** A part of a machine that a deploy leaves as it is. */
@@ -27,6 +36,10 @@ const PARTS: readonly Part[] = [
   argument("instance_type", (before, after) => `type ${before}, now ${after}`),
   argument("ami", (before, after) => `image ${before}, now ${after}`),
   { read: marketOf, describe: (before, after) => `${before}, now ${after}` },
+  {
+    read: (machine) => (isCombined(machine) ? "master and agent" : "master only"),
+    describe: (before, after) => `${before}, now ${after}`,
+  },
   // a master stays where its network interface is
   {
     read: (machine) => (isMaster({ name: nameOf(machine) }) ? "" : argumentOf(machine, "subnet_id")),
@@ -82,6 +95,7 @@ function outdated({ address, change: { before, after } }: ResourceChange): Outda
       name: nameOf(before),
       differences,
       hasOldType: before.instance_type !== after.instance_type,
+      ...(isCombined(before) !== isCombined(after) && { hasOldRoles: true }),
     },
   ];
 }
@@ -126,11 +140,13 @@ export function isMaster({ name }: Pick<OutdatedMachine, "name">): boolean {
 }
 
 /**
- * The machines to replace next: one, or at first the first one of each kind whose type has changed, as Terraform refuses
+ * The machines to replace next: one, or at first the first one of each kind whose type or roles have changed, as Terraform refuses
  * every plan without them.
  */
 export function nextMachines(outdated: readonly OutdatedMachine[]): OutdatedMachine[] {
-  const refused = outdated.filter(({ name, hasOldType }) => hasOldType && name.endsWith("-1"));
+  const refused = outdated.filter(
+    ({ name, hasOldType, hasOldRoles }) => (hasOldType || hasOldRoles) && name.endsWith("-1"),
+  );
   return refused.length > 0 ? refused : outdated.slice(0, 1);
 }
 

@@ -1,5 +1,6 @@
 import { stackNames } from "../../stacks/stack-files";
-import type { DeployedProject } from "../deployed-cluster";
+import { print } from "../../terminal/print";
+import type { DeployedCluster, DeployedProject } from "../deployed-cluster";
 import { StackFolder } from "../stack-folder";
 import { carryFolders } from "../volumes/carry-folders";
 import { MachineStack } from "./machine-stack";
@@ -17,6 +18,8 @@ export async function replaceMachines(
   acceptLoss = false,
 ): Promise<void> {
   const services = otherStacks(project).filter((other) => other.hasServices);
+  const cluster = await project.cluster();
+  if (mastersRunTasks(cluster) && machines.some(isMaster)) print(outageOfMaster(cluster));
   await carryFolders({
     cluster: project.cluster,
     machines: machines.map(({ name }) => name),
@@ -24,10 +27,22 @@ export async function replaceMachines(
     replace: (folders, before) => stack.replace(machines, folders, before),
   });
   if (!machines.some(isMaster)) return;
+  await stack.deployTasks();
   for (const other of services) {
     await other.read("init", "-input=false");
     await other.run("apply", "-input=false", "-auto-approve");
   }
+}
+
+/** Whether the masters of a cluster are agents too. */
+export function mastersRunTasks({ masters, agents }: DeployedCluster): boolean {
+  return masters.some((host) => agents.includes(host));
+}
+
+function outageOfMaster({ masters }: DeployedCluster): string {
+  const down =
+    masters.length === 1 ? "all services" : "services that cannot move, such as those with volumes on it,";
+  return `${down} will be down until the new machine is ready; it gets the address and the volumes of the old one`;
 }
 
 function otherStacks({ folder, stack }: DeployedProject): StackFolder[] {

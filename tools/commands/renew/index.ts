@@ -5,7 +5,7 @@ import type { DeployedCluster, DeployedProject } from "../../cluster-client/depl
 import { MachineStack } from "../../cluster-client/machines/machine-stack";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
-import { replaceMachines } from "../../cluster-client/machines/replace-machines";
+import { mastersRunTasks, replaceMachines } from "../../cluster-client/machines/replace-machines";
 import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
 import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import { StackFolder } from "../../cluster-client/stack-folder";
@@ -115,7 +115,8 @@ async function replaceAll(
     left = left.filter((machine) => !next.includes(machine));
     print(`replacing ${next.map(({ name }) => name).join(" and ")}; ${leftAfter(left.length)}`);
     await replaceMachines(project, stack, next);
-    if (!next.every(isMaster)) await awaitBalancer(project.folder, print);
+    if (!next.every(isMaster) || mastersRunTasks(await project.cluster()))
+      await awaitBalancer(project.folder, print);
     await untilHealthy(project);
   }
 }

@@ -153,7 +153,8 @@ function partRole(path: string, hasHosts: boolean): Role | undefined {
  * `Big-1` or `agent-big-1`; for a host of your own its name
  */
 function machine(id: string, hasHosts: boolean): Pick<Role, "kind" | "name"> {
-  if (/^Master\d+$/.test(id)) return { kind: "master", name: id.replace("Master", "master-") };
+  if (/^Master\d+$/.test(id) || (!hasHosts && /^master-\d+$/.test(id)))
+    return { kind: "master", name: id.replace("Master", "master-") };
   if (hasHosts || /^agent-(?:\w+-)?\d+$/.test(id))
     return { kind: "agent", name: id.replace(/^Agent(?=\d+$)/, "agent-") };
   const key = id.replace(/^(?:Agents\/)?Agent(?=\d+$)/, "").replace(/\/?Agent(?=\d+$)/, "-");

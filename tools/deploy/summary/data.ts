@@ -56,7 +56,9 @@ export function containerData(services: readonly ServiceChange[], machines: read
     const detail = "has no volume, so its data ends with its task";
     return [{ name, cluster, action: "may-lose", detail, addresses: [] }];
   });
-  const agents = machines.filter((one) => !isMaster(one) && (isWiped(one) || one.action === "resize"));
+  const agents = machines.filter(
+    (one) => (!isMaster(one) || one.runsTasks) && (isWiped(one) || one.action === "resize"),
+  );
   const files = [...new Set(agents.map(({ cluster }) => cluster))].map((cluster): DataItem => {
     const names = nameList(agents.filter((one) => one.cluster === cluster).map(({ name }) => name));
     return {

@@ -1,7 +1,7 @@
 import { bearable } from "../../inspect/plan-guard/master-losses";
 import { blocksOf } from "../../stacks/template";
 import { plural } from "../../terminal/plural";
-import { CLUSTER_TAG, tagOf, type Values } from "../../terraform/plan";
+import { CLUSTER_TAG, isCombined, tagOf, type Values } from "../../terraform/plan";
 import { byName, type Change, isTainted } from "./changes";
 import { hostsOf } from "./hosts";
 import type { Item, MachineAction } from "./summary";
@@ -10,6 +10,8 @@ import type { Item, MachineAction } from "./summary";
 export interface Machine extends Omit<Item, "action"> {
   /** Undefined if it stays as it is. */
   readonly action?: MachineAction;
+  /** Set for a master that is an agent too. */
+  readonly runsTasks?: boolean;
 }
 
 type Effect = Pick<Machine, "action" | "detail">;
@@ -73,7 +75,10 @@ function ours({ address, before, after = before ?? {} }: Change, effect: Effect)
   const [cluster, name] = [tag(CLUSTER_TAG), String(tag("Name"))];
   if (typeof cluster !== "string" || !name.startsWith(`${cluster}-`)) return [];
   const part = name.slice(cluster.length + 1);
-  return /^(?:master|agent)-/.test(part) ? [{ name: part, cluster, ...effect, addresses: [address] }] : [];
+  const roles = isCombined(before ?? after) && { runsTasks: true };
+  return /^(?:master|agent)-/.test(part)
+    ? [{ name: part, cluster, ...effect, ...roles, addresses: [address] }]
+    : [];
 }
 
 function instanceEffect(change: Change): Effect {

@@ -12,9 +12,9 @@ const ACCESS: Readonly<Record<Access, string>> = {
   machines: "all masters and agents",
 };
 
-/** Id of the box with a cluster's masters or agents. */
-export function roleId({ path }: Cluster, role: "masters" | "agents"): string {
-  return `${role} of ${path}`;
+/** Id of the box with a cluster's masters or agents. Masters that run tasks share that of the agents. */
+export function roleId({ path, mastersRunTasks }: Cluster, role: "masters" | "agents"): string {
+  return `${mastersRunTasks ? "agents" : role} of ${path}`;
 }
 
 /** Id of a task's box. */
@@ -40,10 +40,12 @@ export function clusterBoxes(cluster: Cluster): Box[] {
     };
   });
   return [
-    { id: roleId(cluster, "masters"), lines: [plural(masters, "master")] },
+    ...(cluster.mastersRunTasks
+      ? []
+      : [{ id: roleId(cluster, "masters"), lines: [plural(masters, "master")] }]),
     {
       id: roleId(cluster, "agents"),
-      lines: [agentsText(agents)],
+      lines: [cluster.mastersRunTasks ? combinedText(cluster) : agentsText(agents)],
       inner: [...groups, ...tasksOf(), ...endBoxes(cluster)],
     },
   ];
@@ -53,7 +55,7 @@ export function clusterBoxes(cluster: Cluster): Box[] {
 export function clusterArrows(cluster: Cluster): Arrow[] {
   const [masters, agents] = [roleId(cluster, "masters"), roleId(cluster, "agents")];
   return [
-    { from: masters, to: agents, label: "tasks" },
+    ...(masters === agents ? [] : [{ from: masters, to: agents, label: "tasks" }]),
     ...drawnMembers(cluster).flatMap((member) => {
       const { networks = [], access = [] } = member.policy;
       const ends = [
@@ -108,6 +110,11 @@ function endBoxes(cluster: Cluster): Box[] {
 
 const networkId = ({ path }: Cluster, name: string): string => `network ${name} of ${path}`;
 const accessId = ({ path }: Cluster, name: Access): string => `access to ${name} of ${path}`;
+
+function combinedText({ masters, agents }: Cluster): string {
+  const hasOthers = agents.some(({ count, maxCount = count }) => maxCount !== 0);
+  return `${plural(masters, "master that runs", "masters that run")} tasks${hasOthers ? `, and ${agentsText(agents)}` : ""}`;
+}
 
 /** `3 agents`, `3 to 13 agents`, or `agents` if their number is unknown. */
 function agentsText(kinds: readonly AgentKind[]): string {

@@ -1,0 +1,140 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { describeTerraform } from "../support/terraform";
+import { KeptProject } from "../tools/simulation/kept-project";
+import { linkModules } from "../tools/simulation/rehearsal/small-project";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+
+const PROGRAM = `
+import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
+import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { App, TerraformOutput, TerraformStack } from "cdktf";
+import { DefaultsVersion, MesosCluster, MesosJob, MesosTask, Network, TaskImage } from "cdktf-mesos";
+
+const app = new App();
+const stack = new TerraformStack(app, "one");
+new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+new NullProvider(stack, "Null");
+const cluster = new MesosCluster(stack, "Mesos", {
+  keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: ["0.0.0.0/0"],
+  clusterName: "one", router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
+  network: new Network(stack, "Network", { networkName: "one" }),
+  mastersRunTasks: true, agentCount: 0, masterType: "t3.small",
+});
+const small = { cluster, image: TaskImage.fromFolder("./web"), cpus: 0.1, memoryMiB: 64, startTimeoutSec: 180 };
+const mount = (name: string, props: object) => [{ volume: cluster.addVolume(name, props), path: "/data" }];
+new MesosTask(stack, "Web", { ...small, taskName: "web", routes: [{ port: 3000 }], volumes: mount("disk", { sizeGiB: 1 }) });
+new MesosJob(stack, "Nightly", { cluster, image: small.image, jobName: "nightly", memoryMiB: 64, schedule: "03:00", timeZone: "UTC" });
+new TerraformOutput(stack, "machine", { value: cluster.masters[0] });
+app.synth();
+`;
+
+const DEPLOY = "npx cdktf-mesos deploy --auto-approve";
+const TERRAFORM = "terraform -chdir=cdktf.out/stacks/one";
+
+describeTerraform("one machine on AWS that is master and agent", () => {
+  const { directory, remove } = temporaryDirectory();
+  let kept: KeptProject;
+  beforeAll(async () => {
+    for (const part of ["common", "example"])
+      cpSync(join(__dirname, "../../tools/new-project/template", part), directory, { recursive: true });
+    writeFileSync(join(directory, "main.ts"), PROGRAM);
+    linkModules(join(directory, "node_modules"));
+    kept = await KeptProject.start("rehearse", directory);
+  });
+  afterAll(async () => {
+    await kept.end();
+    remove();
+  });
+
+  /** The output of commands that must succeed. */
+  async function run(commands: string): Promise<string> {
+    const { code, output } = await kept.shell(commands);
+    if (code !== 0) throw new Error(`${commands} must succeed, got:\n${output.slice(-6000)}`);
+    return output;
+  }
+
+  async function edit(text: string, replacement: string): Promise<void> {
+    const file = join(await run("pwd"), "main.ts");
+    expect(readFileSync(file, "utf8")).toContain(text);
+    writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
+  }
+
+  const note = (volume: string) => `/var/lib/cdktf-mesos-volumes/one/${volume}/data/note`;
+  const write = (volume: string) =>
+    run(`npx cdktf-mesos ssh master-1 -- 'echo on ${volume} | sudo tee ${note(volume)}'`);
+  const machine = async () =>
+    JSON.parse(await run(`${TERRAFORM} output -json machine`)) as Record<string, string>;
+  const tasks = async () =>
+    (await run("npx cdktf-mesos status --json")).match(/"task":"web-[^"]+","framework":"[^"]+"/g);
+
+  /** Runs commands that must replace the machine and keep the rest, and returns their output. */
+  async function replaceBy(commands: string, ...volumes: string[]): Promise<string> {
+    const { host, instanceId } = await machine();
+    const output = await run(commands);
+
+    expect(await machine()).toEqual({ host, instanceId: expect.not.stringMatching(instanceId as string) });
+    expect(await run(`npx cdktf-mesos ssh master-1 -- sudo cat ${volumes.map(note).join(" ")}`)).toContain(
+      volumes.map((volume) => `on ${volume}`).join("\n"),
+    );
+    expect(await run("npx cdktf-mesos status")).toMatch(/^nightly /m);
+    expect(await (await fetch(kept.url)).text()).toContain("This is the task web-");
+    return output;
+  }
+
+  it("keeps its disk and its address when Terraform replaces it", async () => {
+    await write("disk");
+    const instance = `$(${TERRAFORM} state list | grep ^aws_instance)`;
+
+    expect(await replaceBy(`${TERRAFORM} apply -auto-approve -replace=${instance}`, "disk")).toContain(
+      "Apply complete",
+    );
+  });
+
+  it("gets another agent without a restart of its task", async () => {
+    const before = [await machine(), await tasks()];
+    await edit("agentCount: 0", "agentCount: 1");
+    await run(DEPLOY);
+
+    expect(before).not.toContain(null);
+    expect([await machine(), await tasks()]).toEqual(before);
+  });
+
+  it.each([
+    ["mastersRunTasks: true", "mastersRunTasks: false", "a live machine keeps its roles"],
+    ["t3.small", "t3.medium", "would keep offering tasks"],
+  ])("refuses a deploy that changes %s", async (live, other, refusal) => {
+    await edit(live, other);
+    const { code, output } = await kept.shell(DEPLOY);
+    await edit(other, live);
+
+    expect([code, output.replace(/[\s│]+/g, " ")]).toEqual([1, expect.stringContaining(refusal)]);
+  });
+
+  it("keeps a folder volume too when renew gives it another type", async () => {
+    const files = '{ ...small, taskName: "files", volumes: mount("folder", { deleteOnRemoval: true }) }';
+    await edit("app.synth();", `new MesosTask(stack, "Files", ${files});\napp.synth();`);
+    await run(DEPLOY);
+    await write("folder");
+    await edit("t3.small", "t3.medium");
+
+    const output = await replaceBy("npx cdktf-mesos synth\nnpx cdktf-mesos renew --accept", "disk", "folder");
+
+    expect(output).toContain("all services will be down");
+    expect(await run(`${TERRAFORM} plan`)).toContain("No changes");
+  });
+
+  it("is not replaced until the outage is accepted", async () => {
+    const { code, output } = await kept.shell("npx cdktf-mesos replace master-1");
+
+    expect(output).toMatch(/all services stop.*folder volumes are copied.*add --accept/);
+    expect(code).not.toBe(0);
+  });
+
+  it("destroys everything", async () => {
+    const { code, output } = await kept.end();
+
+    expect([code, output]).toEqual([0, expect.stringContaining("every state is empty\nnothing is left")]);
+  });
+});
