@@ -39,6 +39,13 @@ const web = (config: Partial<InstanceConfig> = {}) => {
 };
 
 describe("CostReport", () => {
+  it("finds one machine with a router and a volume below $30 a month", () => {
+    const props = { mastersRunTasks: true, router: { cidrs: ["0.0.0.0/0"] } };
+    const report = reportOn((stack) => testCluster(stack, props).addVolume("blog", { sizeGiB: 20 }));
+
+    expect(messages(report)[0]).toContain("$0.04 an hour and $26 a month");
+  });
+
   it("prints the costs of the app by part, and says for which region", () => {
     const { mesos } = appStacks();
 

@@ -10,6 +10,9 @@ import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
 import { LoadBalancer } from "../../lib/mesos/load-balancer";
 import { MesosTask } from "../../lib/mesos/mesos-task";
 import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
+import type { ClusterOutput } from "../../tools/cluster-client/outputs/cluster-outputs";
+import { frontsOf } from "../../tools/cluster-client/urls";
+import { appStacks } from "../support/app";
 import { testCluster, testStack, warningsOf } from "../support/stacks";
 import { allResources, configurationOf, resourcesById, resourcesOf } from "../support/template";
 
@@ -136,6 +139,34 @@ describe("a cluster whose masters run tasks", () => {
     });
 
     expect(() => configurationOf(stack)).toThrow("the tasks with volumes on master-1 must fit on it");
+  });
+
+  it("warns of a type for agents that it does not have", () => {
+    expect(warningsOf(combined({ agentType: "m7i.large" }).stack).join()).toContain(
+      "no effect until you set 'agentCount'",
+    );
+  });
+
+  it("has URLs only at addresses that stay", () => {
+    const [master, agent] = [1, 2].map((at) => ({
+      host: `192.0.2.${at}`,
+      instance_id: `i-${`${at}`.repeat(17)}`,
+    }));
+    const output = { urls: [], masters: [master], agents: [master, agent] } as unknown as ClusterOutput;
+
+    expect(frontsOf(output)).toEqual(["http://192.0.2.1"]);
+  });
+
+  it("runs the shop of the app, with its volumes", () => {
+    const { mesos, sockShop } = appStacks({
+      CDKTF_MESOS_MASTERS_RUN_TASKS: "true",
+      CDKTF_MESOS_MASTER_TYPE: "t3.xlarge",
+    });
+    const resource = /volume-user-db@[\w-]+/;
+
+    expect(resourcesOf(mesos, Instance)).toHaveLength(1);
+    for (const stack of [mesos, sockShop])
+      expect(resource.exec(JSON.stringify(configurationOf(stack)))?.[0]).toBe("volume-user-db@master-1");
   });
 
   it("opens the port of the feed in no way", () => {

@@ -21,8 +21,9 @@ export async function openRoutes(lab: Lab): Promise<ForwardedPort> {
     return connector.connect(machine.address, HTTP_PORT);
   };
   const forwarded = await forwardPort(async () => {
-    // a master may answer there too, but only with challenges for certificates
-    for (const { id } of lab.machines().filter(({ name }) => !/master-?\d+$/i.test(name))) {
+    // a master may answer there too, but only with challenges for certificates, unless it is an agent too
+    const agents = lab.machines().filter(({ name }) => !/master-?\d+$/i.test(name));
+    for (const { id } of agents.length > 0 ? agents : lab.machines()) {
       const socket = await connect(lab.machine(id)).catch(() => undefined);
       if (socket) return socket;
     }

@@ -50,6 +50,34 @@ describe("drawStacks", () => {
     expect(chart).toContain(`-->|"udp 27015"| ${idOf("game")}\n`);
   });
 
+  it.each([
+    [0, "1 master that runs tasks"],
+    [2, "1 master that runs tasks, and 2 agents"],
+  ])("draws a master that runs tasks in one box with %d other agents", (agentCount, title) => {
+    const stack = testStack();
+    const cluster = testCluster(stack, {
+      mastersRunTasks: true,
+      agentCount,
+      router: { cidrs: ["0.0.0.0/0"] },
+    });
+    new MesosTask(stack, "Web", {
+      cluster,
+      taskName: "web",
+      image: "nginx:1",
+      memoryMiB: 64,
+      routes: [{ port: 80 }],
+    });
+    const lines = linesOf(chartOf(stack));
+
+    expect(lines).toEqual(expect.arrayContaining([`subgraph n4["${title}"]`, 'n5["web"]']));
+    expect(
+      lines
+        .filter((line) => line.includes("-->"))
+        .map((line) => line.slice(3))
+        .sort(),
+    ).toEqual(['-->|"SSH"| n4', expect.stringMatching(/port 443.* n5$/)]);
+  });
+
   it("puts tasks into the groups of agents that run them", () => {
     const stack = testStack();
     const cluster = testCluster(stack);
