@@ -101,7 +101,7 @@ describe("readSettings", () => {
       ]),
     );
 
-    expect(Object.keys(env)).toHaveLength(31);
+    expect(Object.keys(env)).toHaveLength(32);
     expect(readSettings(env)).toEqual({ ...DEFAULTS, given: [] });
   });
 
@@ -139,6 +139,7 @@ describe("readSettings", () => {
         CDKTF_MESOS_ALLOW_SAME_NAME: "true",
         CDKTF_MESOS_PROTECTION: "report",
         CDKTF_MESOS_FIXED_ADDRESSES: "true",
+        CDKTF_MESOS_MASTERS_RUN_TASKS: "true",
       }),
     ).toEqual({ ...OTHERS, given: Object.keys(OTHERS) });
   });
