@@ -55,6 +55,7 @@ describe("docs/costs.md", () => {
   });
 
   it.each([
+    ["[one master that runs tasks]", { CDKTF_MESOS_MASTERS_RUN_TASKS: "true" }],
     ["**the default cluster**", {}],
     ["the [guide]", { CDKTF_MESOS_AGENT_COUNT: "4" }],
     ["3 masters, 3 agents", { CDKTF_MESOS_MASTER_COUNT: "3" }],

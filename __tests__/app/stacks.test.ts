@@ -55,6 +55,7 @@ const VARIABLES = {
   defaults_version: 0,
   protection: "default",
   fixed_addresses: false,
+  masters_run_tasks: false,
   shop_volumes: false,
   shop_routes: false,
   copies: 1,
