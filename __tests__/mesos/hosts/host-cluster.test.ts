@@ -110,6 +110,14 @@ describe("HostCluster", () => {
     ]);
   });
 
+  it("does not open the feed's port on a master", () => {
+    const cluster = hostCluster({ agents: [{ host: "192.168.1.11" }] });
+
+    expect(() => cluster.allowToAgents("Own", 5052, ["10.0.0.0/8"], "own")).toThrow(
+      "'port' must not be one the machines use among themselves, got 5052",
+    );
+  });
+
   it("connects hosts at their addresses for each other", () => {
     const masters = ["203.0.113.1", "10.8.0.2", "10.8.0.3"].map((host) => ({ host }));
     const stack = TerraformStack.of(

@@ -41,7 +41,7 @@ function main(): void {
 
 function addSmallTasks(cluster: HostCluster, image: string): void {
   const running = (script: string) => ({
-    ...{ cluster, image, user: "root", cpus: 0.05, memoryMiB: 32 },
+    ...{ cluster, image, user: "0", cpus: 0.05, memoryMiB: 32 },
     command: ["/bin/busybox", "sh", "-c", script],
   });
   new MesosTask(cluster, "Hello", {

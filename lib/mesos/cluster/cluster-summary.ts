@@ -1,5 +1,6 @@
 import { TerraformElement } from "cdktf";
 import type { Construct } from "constructs";
+import { MASTER_PORTS } from "../node/ports";
 import type { AgentPool } from "../placement/agent-pool";
 import { type Forwarding, forwardings } from "../task-properties/published-port";
 import type { TaskSpec } from "../task-properties/task-rules";
@@ -17,6 +18,8 @@ export interface ClusterSummary {
   /** Agents without a group, then each group. Counts may be unknown. */
   readonly agents: readonly AgentSummary[];
   readonly tasks: readonly TaskSummary[];
+  /** TCP ports of the masters that no task reaches. Absent unless masters run tasks. */
+  readonly closedPorts?: readonly number[];
   /** Ports of the agents that are open to networks, if no security group in the stack lists them. */
   readonly open?: readonly { readonly port: number; readonly cidrs: readonly string[] }[];
 }
@@ -56,6 +59,7 @@ export function clusterSummary(
 ): ClusterSummary {
   return {
     name,
+    ...(pool.masters && { closedPorts: MASTER_PORTS }),
     isImported: pool.members === undefined,
     masters,
     ...(pool.masters?.count === masters && { mastersRunTasks: true }),

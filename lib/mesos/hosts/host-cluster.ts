@@ -122,7 +122,8 @@ export class HostCluster extends Construct implements IMesosCluster {
    */
   public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
     validateRuleId(this, "id", id);
-    for (const { port: sshPort = this.#plan.ssh.port } of this.agents) validateOpenPort(this, port, sshPort);
+    for (const { port: sshPort = this.#plan.ssh.port } of this.agents)
+      validateOpenPort(this, port, sshPort, this._launcher.mastersRunTasks);
     validateCidrs(this, "cidrs", cidrs);
     validateDescription(this, "why", why);
     this.#open.push({ id, port, cidrs, why });
@@ -189,6 +190,8 @@ export class HostCluster extends Construct implements IMesosCluster {
   }
 
   #createLauncher(props: HostClusterProps): Launcher {
+    const offer = { resources: props.agentResources, ports: AGENT_PORTS };
+    const both = this.masters.filter((master) => this.agents.includes(master)).length;
     return new Launcher(this, "Launcher", {
       clusterName: this.clusterName,
       openPorts: this.#open,
@@ -206,9 +209,9 @@ export class HostCluster extends Construct implements IMesosCluster {
         rebootHours: this.#plan.rebootHours,
       },
       agents: {
-        count: this.#plan.agents.length,
-        resources: props.agentResources,
-        ports: AGENT_PORTS,
+        ...offer,
+        count: this.agents.length - both,
+        masters: both === 0 ? undefined : { ...offer, count: both },
         members: this.#plan.agents.map(({ id: key, instanceId, nodeAddress: address }) => ({
           key,
           instanceId,

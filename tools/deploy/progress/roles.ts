@@ -1,6 +1,6 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import { allResourcesOf, type Block, blocksOf, type Template } from "../../stacks/template";
+import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
 import { constructPaths } from "../../terraform/deploy-log";
 import { CLUSTER_TAG, tagOf, type Values } from "../../terraform/plan";
 
@@ -64,12 +64,12 @@ const SCRIPTS: readonly (readonly [RegExp, Role["kind"], string])[] = [
 export class Roles {
   private readonly paths: ReadonlyMap<string, string>;
   private readonly scripts = new Map<string, Role>();
-  /** Resources that only record that an agent is a master too. */
-  private readonly records = new Set<string>();
+  private readonly alsoMasters: ReadonlyMap<string, string>;
   private readonly clusters: readonly { prefix: string; name: string; hasHosts: boolean }[];
 
   constructor(template: Template) {
     this.paths = constructPaths(template);
+    this.alsoMasters = mastersAmongAgents(template, this.paths);
     const paths = new Set(this.paths.values());
     const summaries = clusterSummaries(template);
     this.clusters = summaries.map(([path, { name }]) => {
@@ -77,7 +77,6 @@ export class Roles {
       return { prefix, name, hasHosts: paths.has(`${prefix}AgentRemoval`) };
     });
     for (const { address, args } of allResourcesOf(template)) {
-      if ((args.triggers as Block | undefined)?.master === "true") this.records.add(address);
       const role = scriptRole(args);
       if (role === undefined) continue;
       // a summary lists no jobs and images
@@ -111,14 +110,27 @@ export class Roles {
     if (path === undefined)
       return block.startsWith("aws_instance.") && before ? removedMachine(before) : undefined;
     const cluster = this.clusters.find(({ prefix }) => path.startsWith(prefix));
-    if (this.scripts.has(block) || this.records.has(block) || cluster === undefined)
+    if (this.scripts.has(block) || this.alsoMasters.has(path) || cluster === undefined)
       return this.scripts.get(block);
     const role = partRole(
       `${path.slice(cluster.prefix.length)}${address.slice(block.length)}`,
       cluster.hasHosts,
     );
-    return role && { ...role, cluster: cluster.name };
+    const master = this.alsoMasters.get(`${cluster.prefix}${role?.name}/Node`);
+    return role && { ...role, ...(master && machine(master, true)), cluster: cluster.name };
   }
+}
+
+/** Ids like `Master1` of the hosts with both roles, by the path of the empty resource that each has under its name as an agent. */
+function mastersAmongAgents(template: Template, paths: ReadonlyMap<string, string>): Map<string, string> {
+  return new Map(
+    allResourcesOf(template).flatMap(({ address, args }) => {
+      const master = /\/(Master\d+)Removal$/.exec(paths.get(address) ?? "")?.[1];
+      const after = listOf(args.depends_on).map((one) => paths.get(String(one)));
+      const place = after.find((path) => path?.endsWith("/Node"));
+      return master === undefined || place === undefined ? [] : [[place, master] as const];
+    }),
+  );
 }
 
 function scriptRole({ provisioner, triggers }: Block): Role | undefined {

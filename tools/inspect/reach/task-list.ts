@@ -20,8 +20,9 @@ interface Entry {
 export const MACHINES = "machines";
 
 /** Such as `tcp 80, 443`. */
-export function accessText(access: Access): string {
-  return access === "machines" ? "all" : `tcp ${ACCESS_PORTS[access].join(", ")}`;
+export function accessText(access: Access, closedPorts?: readonly number[]): string {
+  if (access !== "machines") return `tcp ${ACCESS_PORTS[access].join(", ")}`;
+  return closedPorts === undefined ? "all" : `all but ${closedPorts.join(", ")}`;
 }
 
 /** `not protected` or `only reports`; undefined for a task that is protected. */
@@ -30,7 +31,7 @@ export function weaknessOf({ policy: { mode } }: Member): string | undefined {
 }
 
 /** A heading, and a sorted line for each link, network and access of a cluster's tasks, and for each task that is not protected. */
-export function taskLines({ name, members }: Cluster, { from, to }: TaskFilter = {}): string[] {
+export function taskLines({ name, members, closedPorts }: Cluster, { from, to }: TaskFilter = {}): string[] {
   const stacks = new Map(members.map((one) => [one.name, one.stack]));
   const networks = members.find((one) => one.name === (from ?? to))?.policy.networks;
   const shared = members.flatMap((one) =>
@@ -39,7 +40,7 @@ export function taskLines({ name, members }: Cluster, { from, to }: TaskFilter =
       .map((network) => `network ${network} <> ${titleOf(one)}: all`),
   );
   const own = members
-    .flatMap((one) => entriesOf(one, stacks))
+    .flatMap((one) => entriesOf(one, stacks, closedPorts))
     .filter((entry) => entry.from === (from ?? entry.from) && entry.to === (to ?? entry.to));
   const count = members.filter((one) => weaknessOf(one) === undefined).length;
   return [
@@ -53,7 +54,11 @@ export function titleOf({ name, task }: Member): string {
   return `${task === undefined ? "job" : "task"} ${name}`;
 }
 
-function entriesOf(member: Member, stacks: ReadonlyMap<string, string>): Entry[] {
+function entriesOf(
+  member: Member,
+  stacks: ReadonlyMap<string, string>,
+  closedPorts?: readonly number[],
+): Entry[] {
   const { name: from, stack, policy } = member;
   const [title, weakness] = [titleOf(member), weaknessOf(member)];
   const whereIs = (name: string) => {
@@ -69,7 +74,7 @@ function entriesOf(member: Member, stacks: ReadonlyMap<string, string>): Entry[]
       return { from, to, text: `${title} > task ${to}: ${protocol} ${port}${whereIs(to)}` };
     }),
     ...(policy.access ?? []).map((access) => {
-      const text = `${title} > ${MACHINES}: ${accessText(access)} (ClusterAccess.${access.toUpperCase()})`;
+      const text = `${title} > ${MACHINES}: ${accessText(access, closedPorts)} (ClusterAccess.${access.toUpperCase()})`;
       return { from, to: MACHINES, text };
     }),
   ];

@@ -66,10 +66,10 @@ export function clustersWith(clusters: readonly Cluster[], names: readonly strin
  *
  * @throws Error if the cluster lacks the first task
  */
-export function answersOf({ members }: Cluster, name: string, target: Target): Answer[] {
+export function answersOf({ members, closedPorts = [] }: Cluster, name: string, target: Target): Answer[] {
   const [from, to] = [name, target.name].map((wanted) => members.find((one) => one.name === wanted));
   if (from === undefined) throw new Error(`--from must name a task or a job, got ${JSON.stringify(name)}`);
-  if (to === undefined) return [toMachines(from, target)];
+  if (to === undefined) return [withClosedPorts(from, target, closedPorts)];
   return portsOf(from, to, target).map((port) => toTask(from, to, port));
 }
 
@@ -119,6 +119,15 @@ function guardOf(from: Member, to: Member, outcome: Outcome, isOnAgent: boolean)
   const [mode, state] = outcome === "dropped" ? ["enforce", "is protected"] : ["report", "only reports"];
   if (to.policy.mode === mode) return `${to.name} ${state}`;
   return `${from.name} ${state}, ${to.name} ${isOnAgent ? "listens on its agent" : "is part of the cluster"}`;
+}
+
+function withClosedPorts(from: Member, target: Port, closed: readonly number[]): Answer {
+  const why = "the masters run tasks, so their own ports are closed to all tasks";
+  if (target.protocol === "tcp" && closed.includes(target.port ?? 0))
+    return answerer(from, MACHINES, target)("dropped", why);
+  const answer = toMachines(from, target);
+  if (target.port !== undefined || closed.length === 0) return answer;
+  return { ...answer, lines: [...answer.lines, `  ${why}: tcp ${closed.join(", ")}`] };
 }
 
 function toMachines(from: Member, { protocol, port }: Port): Answer {
