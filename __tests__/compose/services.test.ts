@@ -1,4 +1,4 @@
-import { DefaultsVersion, ComposeApplication, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
+import { ComposeApplication, DefaultsVersion, HealthCheck, MesosTask, UpdateStrategy } from "../../lib";
 import { importedCluster, testStack } from "../support/stacks";
 import { allResources } from "../support/template";
 import { declare, inspect, web } from "./application";

@@ -89,7 +89,7 @@ export class ScriptReader {
     if (state.startsWith("has been TASK_RUNNING"))
       return (this.task?.routes ?? this.task?.publishedPorts) ? { step: "waiting for the routers" } : {};
     if (state.startsWith("has completed: "))
-      return { message, step: this.afterChange(replica, state, undefined) };
+      return { message, step: this.afterChange(replica, state, undefined), result: "completed" };
     const known = REPLICA_STATES.find(([pattern]) => pattern.test(state));
     return known === undefined ? { message } : { step: this.afterChange(replica, state, known[1]) };
   }
