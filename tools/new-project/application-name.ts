@@ -5,7 +5,7 @@ import { applicationName } from "./template-files";
 
 /** Words in the names of folders that say how an application runs, and not which one it is. */
 const GENERIC = new Set([
-  ..."docker dockerfiles compose container containers devcontainer podman cdktf mesos cluster".split(" "),
+  ..."docker dockerfiles compose container containers devcontainer podman".split(" "),
   ..."deploy deployment deployments infra infrastructure ops devops hosting install contrib".split(" "),
   ..."dev development local prod production staging".split(" "),
 ]);
