@@ -293,6 +293,11 @@ describe("readContext", () => {
     expect(() => readContext({ CDKTF_MESOS_MONTHLY_BUDGET: "none" }, context)).toThrow(
       'CDKTF_MESOS_MONTHLY_BUDGET must be a number of US dollars above 0, got "none"',
     );
+    expect(
+      readContext({}, { hosts: { user: "me", masters: [{ name: "one", host: "a" }], agents: ["a"] } }),
+    ).toMatchObject({
+      settings: { agentCount: 1, hasCombinedHost: true, volumeHost: "one" },
+    });
     expect(readContext({}, { hosts: { user: "me", masters: ["a"], agents: ["b", "c"] } })).toMatchObject({
       settings: { agentCount: 2, onOwnHosts: true },
       hosts: { agents: [{ host: "b" }, { host: "c" }] },

@@ -132,7 +132,7 @@ export class ClusterModel {
     const index = Math.max(0, (AGENTS as readonly string[]).indexOf(agent));
     const own = `agent="${agent}"`;
     const route = `${own},route="notes.example.com",task="web"`;
-    const others = [...this.agents.values(), ...this.masters.values()].filter((state) =>
+    const others = [...new Map<string, string>([...this.agents, ...this.masters]).values()].filter((state) =>
       /up|leads|follows/.test(state),
     );
     const seconds = now - this.begin;

@@ -30,7 +30,10 @@ export function play(cluster: ClusterModel, story: Story): string {
     promql_expr_test: [...alertChecks(story), ...(story.checks?.queries ?? [])],
   };
   return promtool(["test", "rules", "test.yml"], {
-    "rules.yml": rules(cluster.tasks),
+    "rules.yml": rules(
+      cluster.tasks,
+      [...cluster.masters.keys()].some((one) => cluster.agents.has(one)),
+    ),
     "test.yml": { rule_files: ["rules.yml"], evaluation_interval: interval, tests: [test] },
   });
 }

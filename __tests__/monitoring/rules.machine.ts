@@ -271,6 +271,21 @@ describe("the rules of Prometheus", () => {
     );
   }
 
+  testWith("promtool", "count a machine with both roles once", () => {
+    const cluster = new ClusterModel(0);
+    cluster.masters.set(FIRST, "leads");
+    const connected = (peers: number) => sets(THIRD, { [`weave_connected_peers{agent="${THIRD}"}`]: peers });
+    const story: Story = {
+      ...{ step: 30, end: 780, alerts: { [`WeaveDisconnected ${THIRD}`]: [390, 780] } },
+      events: [
+        [60, connected(1)],
+        [600, connected(2)],
+      ],
+    };
+
+    expect(play(cluster, story)).toBe("passed");
+  });
+
   it("have a story for each alert, in which it begins and ends", () => {
     const told = Object.values(STORIES).flatMap(({ alerts }) =>
       Object.keys(alerts).map((alert) => alert.split(" ")[0]),

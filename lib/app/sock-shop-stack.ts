@@ -62,6 +62,7 @@ export class SockShopStack extends TerraformStack {
       ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },
       agentCount: countOfAll(settings, groups),
+      mastersRunTasks: settings.hasCombinedHost ?? settings.mastersRunTasks,
       agentResources: sizeOfAll(this, settings, groups),
       defaultsVersion: clusterDefaults(this, settings, state, "mesos"),
       ...{ repair: variables.repair, forget: settings.forgetCluster },

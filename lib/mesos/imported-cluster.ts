@@ -4,6 +4,7 @@ import { ValidationError } from "../errors";
 import { refuseErroredState } from "../private/errored-state";
 import { validateIdentifier } from "../private/identifier";
 import { validateOwnerName } from "../private/owner-name";
+import { validateKind } from "../private/property-kinds";
 import type { MachineSize } from "../machine/instance-type";
 import { validateWholeNumber } from "../private/whole-number";
 import { warnOfUnknownProperties } from "../private/unknown-properties";
@@ -41,6 +42,12 @@ export interface MesosClusterAttributes extends LauncherOptions {
    * @default - unknown: synth does not check whether all tasks fit together
    */
   readonly agentCount?: number;
+  /**
+   * Whether a master is an agent too; `agentCount` includes such masters. `Monitoring` and the command `reach` need to know this.
+   *
+   * @default false
+   */
+  readonly mastersRunTasks?: boolean;
   /**
    * CPUs and memory each agent offers to tasks.
    *
@@ -92,6 +99,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     const { agentCount, agentResources } = attributes;
     if (agentCount !== undefined) validateWholeNumber(this, "agentCount", agentCount, [1, 1000]);
     validateAgentResources(this, agentResources);
+    validateKind(this, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
     const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
     if (masterType !== undefined) validateInstanceType(this, "masterType", masterType);
     if (masterRoleArn !== undefined) validateIdentifier(this, "masterRoleArn", masterRoleArn);
@@ -112,7 +120,7 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       masterUrl: attributes.masterUrl,
       options: attributes,
       reach: [],
-      agents: { count: agentCount, resources: agentResources },
+      agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
       masterType,
       masterRoleArn,
       agentRoleArns: () => agentRoleArns,

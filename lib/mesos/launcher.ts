@@ -293,7 +293,7 @@ export class Launcher extends Construct implements ClusterLauncher {
 
   /** Whether masters are known to be agents too. */
   public get mastersRunTasks(): boolean {
-    return this.agents.masters !== undefined;
+    return this.agents.hasMasters ?? this.agents.masters !== undefined;
   }
 
   /** Whether the agents have IAM roles, which can get rights. */

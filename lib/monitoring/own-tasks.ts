@@ -88,7 +88,7 @@ export function prometheusTask(props: MonitoringProps, tasks: readonly WatchedTa
     taskName: PAGE_TASK,
     image: PROMETHEUS,
     shellCommand: startPrometheus({
-      "rules.yml": JSON.stringify(rules(tasks)),
+      "rules.yml": JSON.stringify(rules(tasks, Launcher.of(cluster).mastersRunTasks)),
       ...pageFiles(Launcher.of(cluster).defaultsVersion),
     }),
     environment: {

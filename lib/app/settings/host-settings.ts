@@ -23,22 +23,20 @@ export function readHosts(
 /** The settings with the numbers of masters and agents that the hosts give. */
 export function settingsWithHosts(settings: Settings, hosts: HostSettings | undefined): Settings {
   if (hosts === undefined) return settings;
+  // A host with both roles may have its name only in `masters`.
+  const agents = hosts.agents.map(
+    (agent) => hosts.masters.find(({ host, port }) => host === agent.host && port === agent.port) ?? agent,
+  );
   return {
     ...settings,
     onOwnHosts: true,
-    volumeHost: hosts.volumeHost ?? firstAgentName(hosts),
+    volumeHost: hosts.volumeHost ?? agents.map(nameOf)[0],
+    ...(agents.some((agent) => hosts.masters.includes(agent)) && { hasCombinedHost: true }),
     ownMasters: { masters: hosts.masters, bastion: hosts.bastion },
     masterCount: hosts.masters.length,
     agentCount: hosts.agents.length,
     given: [...(settings.given ?? []), "masterCount", "agentCount"],
   };
-}
-
-/** A host with both roles may have its name only in `masters`. */
-function firstAgentName({ masters, agents: [agent] }: HostSettings): string | undefined {
-  return (
-    agent && nameOf(masters.find(({ host, port }) => host === agent.host && port === agent.port) ?? agent)
-  );
 }
 
 /** The properties of `SshAccess` for a bastion, if there is one. */

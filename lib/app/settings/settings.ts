@@ -25,6 +25,8 @@ export interface Settings
   readonly registryAuthVersion?: string;
   /** Whether the cluster is on hosts of the user, and not on AWS. */
   readonly onOwnHosts?: boolean;
+  /** Whether one of those hosts is master and agent. */
+  readonly hasCombinedHost?: boolean;
   /** The one of those hosts that holds the volumes of the shop. */
   readonly volumeHost?: string;
   /** The masters among those hosts, and the way to them. */

@@ -57,13 +57,19 @@ export function clusterSummary(
   pool: AgentPool,
   tasks: readonly TaskSpec[],
 ): ClusterSummary {
+  const both = pool.masters?.count ?? 0;
+  const ungrouped = both > 0 && both < masters ? { ...pool, count: both + (pool.count ?? 0) } : pool;
   return {
     name,
-    ...(pool.masters && { closedPorts: MASTER_PORTS }),
+    ...((pool.hasMasters ?? pool.masters) && { closedPorts: MASTER_PORTS }),
     isImported: pool.members === undefined,
     masters,
-    ...(pool.masters?.count === masters && { mastersRunTasks: true }),
-    agents: [pool, ...(pool.groups ?? [])].map(({ group, count, maxCount }) => ({ group, count, maxCount })),
+    ...(both === masters && { mastersRunTasks: true }),
+    agents: [ungrouped, ...(pool.groups ?? [])].map(({ group, count, maxCount }) => ({
+      group,
+      count,
+      maxCount,
+    })),
     tasks: tasks.map((task) => ({
       name: task.taskName,
       copies: task.replicas,

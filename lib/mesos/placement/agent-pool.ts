@@ -37,6 +37,12 @@ export interface AgentPool extends AgentKind {
    */
   readonly masters?: AgentKind;
   /**
+   * Whether `count` includes masters. An imported cluster does not know how many.
+   *
+   * @default false
+   */
+  readonly hasMasters?: boolean;
+  /**
    * The agents' machines.
    *
    * @default - unknown: the tasks of an agent are not moved before it is removed

@@ -1,5 +1,6 @@
 import { MASTERS_JOB } from "../names";
 import { type Alert, COMMAND, lookUp, WHO } from "./alert";
+import { relabel } from "./promql";
 
 /** Has a result while an agent is away, and for 3 minutes afterwards, in which its tasks start again. Its value is when that began. */
 export const AGENT_AWAY = "agents:away:since or last_over_time(agents:away:long[3m])";
@@ -13,6 +14,13 @@ const NODE_STATUS = "sudo /opt/cdktf-mesos/bin/node-status";
 
 /** Alerts about masters, agents and the network between them. */
 export const MACHINE_ALERTS: readonly Alert[] = [...agentAlerts(), ...masterAlerts(), ...loadAlerts()];
+
+/** An alert as clusters need it whose masters are agents too. Others keep their rules, because a change restarts Prometheus. */
+export function countingMachinesOnce(alert: Alert): Alert {
+  if (alert.name !== "WeaveDisconnected") return alert;
+  const machines = `agent:present or on (agent) ${relabel(MASTER_UP, "master", "agent")}`;
+  return { ...alert, when: `weave_connected_peers < scalar(count(${machines})) - 1` };
+}
 
 function agentAlerts(): Alert[] {
   const volumes = `${lookUp("volume:present{agent='%s'}")} | sortByLabel \`volume\``;

@@ -1,6 +1,6 @@
 import type { WatchedTask } from "../watched-tasks";
 import { type Alert, alertRule } from "./alert";
-import { MACHINE_ALERTS } from "./machine-alerts";
+import { countingMachinesOnce, MACHINE_ALERTS } from "./machine-alerts";
 import { MACHINE_SERIES } from "./machine-series";
 import { HEARTBEAT_RULE, SILENT_ALERTS } from "./silent-alerts";
 import { TASK_ALERTS } from "./task-alerts";
@@ -16,8 +16,9 @@ const FIRED = {
 export const ALL_ALERTS: readonly Alert[] = [...MACHINE_ALERTS, ...TASK_ALERTS, ...SILENT_ALERTS];
 
 /** Content of the file with the rules of Prometheus. They are one group, so each rule sees the newest results of those before it. */
-export function rules(tasks: readonly WatchedTask[]): object {
+export function rules(tasks: readonly WatchedTask[], mastersRunTasks = false): object {
   const series = [...declaredSeries(tasks), ...MACHINE_SERIES, ...TASK_SERIES];
-  const alerts = [...ALL_ALERTS.map(alertRule), HEARTBEAT_RULE];
+  const fitting = mastersRunTasks ? ALL_ALERTS.map(countingMachinesOnce) : ALL_ALERTS;
+  const alerts = [...fitting.map(alertRule), HEARTBEAT_RULE];
   return { groups: [{ name: "tasks", rules: [...series, ...alerts, FIRED] }] };
 }

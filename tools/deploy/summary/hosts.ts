@@ -3,7 +3,7 @@ import type { Values } from "../../terraform/plan";
 import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
 import type { Item, MachineAction } from "./summary";
 
-type Host = Omit<Item, "action"> & { readonly action?: MachineAction };
+type Host = Omit<Item, "action"> & { readonly action?: MachineAction; readonly runsTasks?: boolean };
 
 const REMOVAL = /^terraform_data\.(?:\w+_)?(?:Master(\d+)|Agent)Removal_[0-9A-F]{8}(?:\[|$)/;
 
@@ -25,6 +25,7 @@ export function hostsOf(changes: readonly Change[]): Host[] {
       name,
       cluster,
       ...effectOf(removal, setUp),
+      runsTasks: setUp !== undefined && triggersOf(setUp)[0].agent !== undefined,
       addresses: removal.action ? [address, ...addresses] : addresses,
     };
   });

@@ -134,6 +134,15 @@ describe("on hosts of your own", () => {
   const TWO = onHosts();
   const machines = (...args: Parameters<typeof planOf>) => itemsOf(planOf(...args), "machines");
 
+  test("a host with both roles is a master, whose tasks lose their files with it", () => {
+    const both = onHosts({ agents: hosts(1, 11) });
+
+    expect(machines(undefined, both)).toEqual(["set-up master-1: 192.0.2.1", "set-up agent-1: 192.0.2.11"]);
+    expect(itemsOf(planOf(both, undefined), "data")).toEqual([
+      expect.stringMatching(/tasks on master-1.*agent-1 store/),
+    ]);
+  });
+
   test("hosts are set up and cleaned, and cost nothing", () => {
     expect(machines(undefined, TWO)).toEqual([
       "set-up master-1: 192.0.2.1",
