@@ -10,7 +10,7 @@ export interface ComposeApplicationProps {
   readonly cluster: IMesosCluster;
   /**
    * Its Compose files, absolute or from the project's folder. Later ones override earlier ones. A folder stands for the `compose.yaml` in
-   * it, with its `compose.override.yaml`. Each file may have 256 KiB and 200 services.
+   * it, with its `compose.override.yaml`, or for the files in `COMPOSE_FILE`. Each file may have 256 KiB and 200 services.
    *
    * Together they may have 200,000 values, with their aliases and ranges written out. `${PWD}` is always the folder of the Compose file.
    *

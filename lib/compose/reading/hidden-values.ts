@@ -163,5 +163,7 @@ function quoteAround(message: string, from: number, to: number, { reference, tex
 function isProse(message: string, { start, end, isFragment }: Quote): boolean {
   const word = message.slice(start, end);
   const around = `${message[start - 1] ?? " "}${word}${message[end] ?? " "}`;
-  return /^[ '][A-Z]?[a-z]+[ ',;:]$|^ HTTPS?\W$/.test(around) && (isFragment || ORDINARY.test(word));
+  return (
+    /^[ '][A-Z]?[a-z]+[ ',;:]$|^ (?:HTTPS?|VOLUME)\W$/.test(around) && (isFragment || ORDINARY.test(word))
+  );
 }
