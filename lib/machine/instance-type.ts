@@ -60,6 +60,15 @@ export function taskResources(size: MachineSize): MachineSize {
 }
 
 /**
+ * CPUs and memory that tasks may use on a machine that is also a master: 256 MiB less than on an agent, but at least five eighths.
+ * That is about two thirds of what the kernel leaves, which `place_memory` offers on a host of your own.
+ */
+export function taskResourcesBesideMaster(size: MachineSize): MachineSize {
+  const least = Math.floor((size.memoryMiB * 5) / 8);
+  return { cpus: size.cpus, memoryMiB: Math.max(taskResources(size).memoryMiB - 256, least) };
+}
+
+/**
  * Whether an instance type is EBS-optimized, that is, has dedicated bandwidth to its volumes: all families known here
  * except `t2`. Other families may refuse the flag for it.
  *

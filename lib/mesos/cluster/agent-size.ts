@@ -1,6 +1,12 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../../errors";
-import { instanceSize, isArm, type MachineSize, taskResources } from "../../machine/instance-type";
+import {
+  instanceSize,
+  isArm,
+  type MachineSize,
+  taskResources,
+  taskResourcesBesideMaster,
+} from "../../machine/instance-type";
 import { validateKnown } from "../../private/known-at-synth";
 import { validateKnownNumber } from "../../private/whole-number";
 
@@ -69,7 +75,7 @@ export function masterResourcesOf(scope: Construct, masterType: string): Machine
         "use t3.small or a larger type",
     );
   }
-  return taskResources(size);
+  return taskResourcesBesideMaster(size);
 }
 
 /**

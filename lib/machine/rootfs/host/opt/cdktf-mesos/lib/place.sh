@@ -8,8 +8,8 @@ PLACE_SYSTEM="this host"
 # Systemd's resolver asks whomever this host asks, also a router that has only a link-local address, which configure-node skips.
 PLACE_NAME_SERVER=127.0.0.53
 
-# Memory that the system, Mesos and Weave need on an agent, besides an eighth of all.
-PLACE_OWN_MIB=1024
+# Memory that the system, Mesos and Weave need on an agent, besides an eighth of all, and what a master adds to that.
+PLACE_OWN_MIB=1024 PLACE_MASTER_MIB=256
 
 # Sets the address, the zone and the type of this host. Nodes reach each other on Weave's network, also if they are in different
 # networks or behind a router. An agent without declared CPUs and memory offers those it finds; count-resources updates them.
@@ -38,11 +38,16 @@ place_resources() {
   if [[ $1 == *cpus:* ]]; then echo "$1"; else echo "cpus:$(nproc);mem:$(place_memory);$1"; fi
 }
 
-# MiB that tasks may use.
+# MiB that tasks may use. A small master holds few tasks, so it keeps no more than a third.
 place_memory() {
-  local kib
+  local kib mib least
   kib=$(sed -n 's/^MemTotal: *\([0-9]*\) kB$/\1/p' /proc/meminfo)
-  echo "$((kib * 7 / 8 / 1024 - PLACE_OWN_MIB))"
+  mib=$((kib * 7 / 8 / 1024 - PLACE_OWN_MIB))
+  if [[ $NODE_ROLE == *master* ]]; then
+    mib=$((mib - PLACE_MASTER_MIB)) least=$((kib * 2 / 3 / 1024))
+    if ((mib < least)); then mib=$least; fi
+  fi
+  echo "$mib"
 }
 
 # Name servers and search domains of this host, as lines for systemd's resolver: place_resolver_of RESOLV_CONF
