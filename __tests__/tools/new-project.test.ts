@@ -8,6 +8,7 @@ import { newProject } from "../../tools/new-project/new-project";
 import { addToCache, hashSources, takeCached } from "../../tools/new-project/package-cache";
 import { projectName, writeTemplate } from "../../tools/new-project/template-files";
 import { variableFiles } from "../../tools/stacks/variable-files";
+import { planFor } from "./new-project/support";
 
 let parent: string;
 beforeEach(() => (parent = fs.mkdtempSync(join(tmpdir(), "cdktf-mesos-new-"))));
@@ -32,14 +33,14 @@ it.each([
 
 it.each(["aws", "hosts"] as const)(
   "a project for %s has a short program, and a private password for each secret",
-  (kind) => {
+  async (kind) => {
     const project = join(parent, "notes");
     const read = (file: string) => fs.readFileSync(join(project, file), "utf8");
 
-    writeTemplate(project, kind);
+    writeTemplate(project, await planFor(kind === "aws" ? [] : ["--hosts"]));
 
     const program = read("main.ts");
-    expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(40);
+    expect(program.trimEnd().split("\n").length).toBeLessThanOrEqual(45);
     // tsc would not notice a misspelt property in an object that is spread into another
     expect(program).not.toContain("...");
     expect(program).toContain('clusterName: "notes"');
@@ -53,7 +54,7 @@ it.each(["aws", "hosts"] as const)(
 
 describe("newProject", () => {
   const interrupted = (folder: string) =>
-    newProject({ folder, kind: "aws", print: () => undefined, signal: AbortSignal.abort() });
+    newProject({ folder, hosts: true, print: () => undefined, signal: AbortSignal.abort() });
 
   it("leaves a folder with files alone, and a file too", async () => {
     fs.writeFileSync(join(parent, "mine"), "");

@@ -14,7 +14,9 @@ export function tryCompose(project: string): void {
   writeFileSync(join(application, ".env"), `DB_PASSWORD=${PASSWORD}\n`);
   const cluster = join(application, "cluster");
   const run = (folder: string, ...args: string[]) => command(folder, "npx", "--no-install", ...args);
-  run(application, "cdktf-mesos", "new", "cluster", "--hosts", "--compose", "compose.yaml");
+  // With a key and an address, new connects to nothing.
+  const server = ["--host", "admin@203.0.113.7", "--key", "key", "--address", "198.51.100.4"];
+  run(application, "cdktf-mesos", "new", "cluster", "--compose", "compose.yaml", ...server);
   run(cluster, "cdktf-mesos", "synth");
   if (readFileSync(join(cluster, "cdktf.out/stacks/cluster/cdk.tf.json"), "utf8").includes(PASSWORD))
     throw new Error("cdk.tf.json must have no value of .env, got DB_PASSWORD");

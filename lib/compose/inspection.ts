@@ -3,6 +3,7 @@ import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
 import { HostCluster } from "../mesos/hosts/host-cluster";
 import { NEWEST_DEFAULTS } from "../mesos/task-properties/defaults-version";
+import { UpdateStrategy } from "../mesos/task-properties/update-strategy";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";
@@ -39,6 +40,8 @@ export interface InspectedService {
   readonly cpus: number;
   readonly memoryMiB: number;
   readonly memoryLimitMiB: number;
+  /** Whether an update may need room for one more replica. */
+  readonly startsFirst: boolean;
   /** Those that the file publishes. */
   readonly ports: readonly { readonly port: number; readonly protocol: string }[];
   /** Those from a proxy's settings, with the names of variables in place of their values. */
@@ -128,6 +131,8 @@ function inspected(
 ): InspectedService {
   const { name, taskName, keys } = service;
   const { replicas = 1, cpus = 0, memoryMiB = 0, memoryLimitMiB = 0 } = properties;
+  const data = [...mounts, ...knownMounts(imageVolumes)].filter(({ kind }) => kind === ComposeMount.VOLUME);
+  const usualStrategy = data.length > 0 ? UpdateStrategy.STOP_FIRST : UpdateStrategy.START_FIRST;
   const ports = new Map(
     (isJob ? [] : (keys.ports ?? [])).map(({ target: port, protocol }) => [
       `${port}/${protocol}`,
@@ -136,6 +141,7 @@ function inspected(
   );
   return {
     ...{ name, taskName, isJob, replicas, cpus, memoryMiB, memoryLimitMiB },
+    startsFirst: !isJob && (properties.updateStrategy ?? usualStrategy) === UpdateStrategy.START_FIRST,
     image: keys.build ? `built from ${pathFrom(folder, keys.build.context)}` : (keys.image ?? ""),
     ports: [...ports.values()],
     routes: routes.map(({ url, effect, needsCertificate }) => ({ url, effect, needsCertificate })),
@@ -143,13 +149,11 @@ function inspected(
       ...secrets.keys(),
       ...files.filter(({ content }) => "secret" in content).map(({ path }) => path),
     ],
-    data: [...mounts, ...knownMounts(imageVolumes)]
-      .filter(({ kind }) => kind === ComposeMount.VOLUME)
-      .map(({ path, source, unconfirmedMiB }) => ({
-        path,
-        folder: source,
-        isFragile: false,
-        unconfirmedMiB,
-      })),
+    data: data.map(({ path, source, unconfirmedMiB }) => ({
+      path,
+      folder: source,
+      isFragile: false,
+      unconfirmedMiB,
+    })),
   };
 }

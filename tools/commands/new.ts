@@ -1,39 +1,74 @@
 import { createRequire } from "node:module";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { collect } from "../command-line/parsers";
+import {
+  type ClusterOptions,
+  type Destination,
+  destination,
+  keyPairName,
+  network,
+  regionName,
+} from "../new-project/cluster-options";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 
 const require = createRequire(__filename);
 
 const HELP = `
-The project has a small web application with its Dockerfile in web/. Its main.ts declares a cluster of three machines, the
-application with a route, PostgreSQL with a volume and backups, and a nightly job. The cluster gets the name of the folder.
+With --compose, the project runs the services of that file. The port that looks like the web page gets a route, which only your
+own address may use. A file for Traefik or nginx-proxy gets the routes of that proxy instead; if they need certificates from
+Let's Encrypt, everyone reaches them.
 
-With --compose, it runs the services of that file instead, on agents that are large enough. The port that looks like the web page
-gets a route, which only your own address may use until you change main.ts. A file for Traefik or nginx-proxy gets the routes
-of that proxy instead; if they need certificates from Let's Encrypt, everyone reaches them.
+Without it, the project has a small web application in web/, PostgreSQL with backups, and a nightly job. Everyone reaches that
+application, unless you give --address. The cluster gets the name of the folder.
+
+With --host, the cluster runs on your server, which may be unreachable for now. User, port, key and jump host default to those
+that ssh would use. All hosts run tasks. The first is the master; of three or more hosts, the first three are masters.
+A deploy closes the hosts' other ports.
+
+Otherwise the cluster is the cheapest machine on AWS that fits, and its price is printed. On a terminal, you are asked for the
+options that you leave out. Elsewhere, main.ts gets placeholders.
 
 The library and these tools are copied into vendor/, so every clone of the project can install them with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
 
 Examples:
-  $ npx ${TOOLS_COMMAND} new ../notes
-  $ npx ${TOOLS_COMMAND} new ../notes --hosts
-  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml`;
+  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7
+  $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
+  $ npx ${TOOLS_COMMAND} new ../notes`;
+
+const forAws = (flags: string, description: string) =>
+  new Option(flags, description).conflicts(["host", "hosts"]);
 
 export const command: Command = new Command("new")
   .description("Create a project with an example application, or for a Compose file.")
   .argument("<folder>", "a new or empty folder")
-  .option("--hosts", "run on three machines of your own instead of AWS")
   .option("--compose <file>", "run this Compose file; repeat it for overrides", collect)
+  .option(
+    "--host <[user@]host[:port]>",
+    "run on this server instead of AWS; repeat it for more",
+    (text, earlier: Destination[] = []) => [...earlier, destination(text)],
+  )
+  .addOption(
+    new Option("--hosts", "run on three machines of your own, which you put into main.ts later").conflicts([
+      "host",
+      "key",
+    ]),
+  )
+  .option("--key <file>", "the private SSH key (default: that of ssh; on AWS, ~/.ssh/KEY-PAIR.pem)")
+  .addOption(forAws("--key-pair <name>", "your key pair in AWS").argParser(keyPairName))
+  .addOption(forAws("--region <region>", "the AWS region (default: eu-west-1)").argParser(regionName))
+  .option(
+    "--address <address>",
+    "your address or network, which may open the page, and log in on AWS; repeat it for more (default: as the host or checkip.amazonaws.com sees it)",
+    (text, earlier?: string[]) => collect(network(text), earlier),
+  )
+  .option("--public", "let everyone open the page")
   .addHelpText("after", HELP)
-  .action(
-    async (folder: string, { hosts, compose }: { readonly hosts?: boolean; readonly compose?: string[] }) => {
-      const { newProject } =
-        require("../new-project/new-project") as typeof import("../new-project/new-project");
-      const interrupt = new AbortController();
-      for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
-      await newProject({ folder, kind: hosts ? "hosts" : "aws", compose, print, signal: interrupt.signal });
-    },
-  );
+  .action(async (folder: string, options: ClusterOptions & { readonly compose?: string[] }) => {
+    const { newProject } =
+      require("../new-project/new-project") as typeof import("../new-project/new-project");
+    const interrupt = new AbortController();
+    for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => interrupt.abort());
+    await newProject({ ...options, folder, print, signal: interrupt.signal });
+  });

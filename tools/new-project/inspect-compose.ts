@@ -1,10 +1,9 @@
 import * as fs from "node:fs";
-import { createRequire } from "node:module";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { Inspection } from "../../lib/compose/inspection";
 import { nameFromFolder } from "./application-name";
-import { findOrigin } from "./packages";
+import { fromLibrary } from "./library";
 import { applicationName } from "./template-files";
 
 export type { Inspection };
@@ -22,12 +21,11 @@ export function inspectCompose(options: Options): Inspection {
     (file) => !fs.existsSync(file),
   );
   if (missing !== undefined) throw new Error(`there is no file ${JSON.stringify(missing)}; correct the path`);
-  const load = createRequire(path.join(findOrigin().library, "package.json"));
   const outdir = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-compose-"));
   try {
-    load("./lib/app/preload");
-    const name = options.applicationName ?? proposedName(options, load);
-    return (load("./lib/compose/inspection") as Library).inspectCompose(
+    fromLibrary("./lib/app/preload");
+    const name = options.applicationName ?? proposedName(options);
+    return (fromLibrary("./lib/compose/inspection") as Library).inspectCompose(
       { ...options, applicationName: name },
       outdir,
     );
@@ -40,8 +38,8 @@ export function inspectCompose(options: Options): Inspection {
 }
 
 /** The name that the Compose project gives itself, or else one from its folder. */
-function proposedName({ files = ["."], envFiles }: Options, load: NodeJS.Require): string {
-  const { projectNameOf } = load(
+function proposedName({ files = ["."], envFiles }: Options): string {
+  const { projectNameOf } = fromLibrary(
     "./lib/compose/application-files",
   ) as typeof import("../../lib/compose/application-files");
   const absolute = (file: string) => path.resolve(file);

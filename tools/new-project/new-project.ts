@@ -4,17 +4,20 @@ import { isStray } from "../system/stray-files";
 import { shellWord } from "../terminal/shell-word";
 import { timedLine } from "../terminal/timed-line";
 import { isGeneric } from "./application-name";
-import { type ComposeSource, isPublic, routeLines } from "./compose-program";
+import type { ClusterOptions } from "./cluster-options";
+import type { ClusterPlan } from "./cluster-plan";
+import { type ComposeSource, routeLines } from "./compose-program";
 import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
 import { findOrigin, vendorPackages } from "./packages";
-import { applicationName, type ClusterKind, SECRETS_FILE, writeTemplate } from "./template-files";
+import { planCluster } from "./plan-cluster";
+import { realSurroundings } from "./surroundings";
+import { applicationName, SECRETS_FILE, writeTemplate } from "./template-files";
 
 /** Options for a new project. */
-export interface NewProjectOptions {
+export interface NewProjectOptions extends ClusterOptions {
   /** Its folder, as the user wrote it. It must be empty or missing. */
   readonly folder: string;
-  readonly kind: ClusterKind;
   /** Compose files whose services it runs, instead of the example. */
   readonly compose?: readonly string[];
   /** Prints a line for people to read. */
@@ -23,26 +26,23 @@ export interface NewProjectOptions {
   readonly signal: AbortSignal;
 }
 
-/** Where a deploy goes, and what it needs first. */
-const DEPLOY: Readonly<Record<ClusterKind, string>> = {
-  aws: "on AWS; first put your key pair and your address into main.ts",
-  hosts: "on your machines; first put their addresses and your user into main.ts",
-};
-
 /**
  * Creates a project with an application and its cluster, and installs its packages.
  *
  * @throws Error if the folder is in use, if something in a Compose file is refused, or if a step fails; the folder is then as it was before
  */
-export async function newProject({ folder, kind, compose, print, signal }: NewProjectOptions): Promise<void> {
+export async function newProject(options: NewProjectOptions): Promise<void> {
+  const { folder, compose, print, signal } = options;
   const project = path.resolve(folder);
   const origin = findOrigin();
   const step = (text: string) => print(timedLine(process.uptime(), text));
   const source = compose && composeSource(compose, project, print);
   const undo = claim(project, folder);
+  let plan: ClusterPlan;
   try {
+    plan = await planCluster(options, source?.inspection, realSurroundings(print, signal));
     step(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
-    writeTemplate(project, kind, source);
+    writeTemplate(project, plan, source);
     step("packing cdktf-mesos and its tools into vendor/");
     const work = [copyInstalled(project, origin, signal), vendorPackages(project, origin, signal)] as const;
     // if one fails, the other must end before its files are removed
@@ -56,12 +56,28 @@ export async function newProject({ folder, kind, compose, print, signal }: NewPr
     throw new Error(`${reason}\nno project was created, and its files are removed`, { cause: error });
   }
   step("done");
+  printAdvice(plan, options);
+}
+
+function printAdvice(
+  { kind, notes, todos }: ClusterPlan,
+  { folder, compose, print }: NewProjectOptions,
+): void {
+  print(["", ...notes].join("\n"));
+  if (todos.length > 0)
+    print(
+      [
+        "",
+        "Before you deploy (a rehearsal needs none of this):",
+        ...todos.map((todo) => todo.replace(/^/gm, "  ")),
+      ].join("\n"),
+    );
   const passwords = `The passwords are in ${SECRETS_FILE}. Git ignores that file, so keep a copy elsewhere.`;
-  print(`\n${source ? "The Compose file stays where it is, and each deploy reads it." : passwords} Next:\n`);
+  print(`\n${compose ? "The Compose file stays where it is, and each deploy reads it." : passwords} Next:\n`);
   const commands = [
     `cd ${shellWord(folder)}`,
     "npx cdktf-mesos rehearse --keep   # try it on simulated machines; prints a URL, and runs until Ctrl-C",
-    `npx cdktf-mesos deploy            # ${DEPLOY[kind]}`,
+    `npx cdktf-mesos deploy            # on ${kind === "aws" ? "AWS" : "your own hosts"}; shows its plan, and asks`,
   ];
   for (const command of commands) print(`  ${command}`);
 }
@@ -82,8 +98,7 @@ function composeSource(
     );
   }
   for (const line of warning) print(`warning: ${line}`);
-  for (const line of routeLines(inspection))
-    print(`route for ${isPublic(inspection) ? "everyone" : "your address"}: ${line}`);
+  for (const line of routeLines(inspection)) print(`route: ${line}`);
   return { inspection, files: files.map((file) => path.relative(project, file)) };
 }
 

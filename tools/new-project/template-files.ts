@@ -2,10 +2,10 @@ import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isStray } from "../system/stray-files";
+import type { ClusterPlan } from "./cluster-plan";
+import { clusterProgram } from "./cluster-program";
 import { type ComposeSource, composeProgram } from "./compose-program";
-
-/** The kinds of cluster for a new project. Each has a folder in the template. */
-export type ClusterKind = "aws" | "hosts";
+import { exampleProgram } from "./example-program";
 
 const TEMPLATE = path.join(__dirname, "template");
 
@@ -45,7 +45,12 @@ export function applicationName(folder: string): string {
 }
 
 /** Writes the files of a project into a folder: for a Compose file, or else with the example and new passwords. */
-export function writeTemplate(folder: string, kind: ClusterKind, compose?: ComposeSource): void {
+export function writeTemplate(folder: string, plan: ClusterPlan, compose?: ComposeSource): void {
+  const { kind } = plan;
+  const program = (template: string): string => {
+    const text = clusterProgram(template, plan, compose?.inspection.acmeEmail);
+    return compose ? composeProgram(text, compose) : exampleProgram(text, plan);
+  };
   const name = projectName(folder);
   for (const part of ["common", ...(compose ? ["compose", `compose-${kind}`] : ["example", kind])].map(
     (each) => path.join(TEMPLATE, each),
@@ -55,7 +60,7 @@ export function writeTemplate(folder: string, kind: ClusterKind, compose?: Compo
       if (isStray(path.basename(file)) || fs.statSync(from).isDirectory()) continue;
       fs.mkdirSync(path.dirname(to), { recursive: true });
       const text = fs.readFileSync(from, "utf8").replaceAll(PLACEHOLDER, name);
-      fs.writeFileSync(to, compose && file === "main.ts" ? composeProgram(text, compose) : text);
+      fs.writeFileSync(to, file === "main.ts" ? program(text) : text);
     }
   }
   if (compose) return;

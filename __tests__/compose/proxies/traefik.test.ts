@@ -1,7 +1,7 @@
 import { Testing } from "cdktf";
 import { ComposeApplication, ComposeMount, PathMatch, RouteCertificate } from "../../../lib";
 import { reportLines } from "../../../tools/commands/compose/report";
-import { composeProgram } from "../../../tools/new-project/compose-program";
+import { programFor } from "../../tools/new-project/support";
 import { testCluster, testStack } from "../../support/stacks";
 import { declare, inspect } from "../application";
 import { writeProject } from "../projects";
@@ -379,14 +379,11 @@ describe("an application with labels", () => {
     );
   });
 
-  it("has its routes printed, and gets a project that serves them", () => {
+  it("has its routes printed, and gets a project that serves them", async () => {
     const proxy = traefik(["--certificatesresolvers.a.acme.email=a@example.com"]);
     const inspection = inspect(file({ proxy, web: { ...app(RULE, TLS), ports: ["3000:3000"] } }));
     expect(reportLines(inspection, ["."])).toContain(`  ${SERVED}`);
-    const program = composeProgram("router: { cidrs: [myAddress] },\nnew ComposeApplication()", {
-      files: ["."],
-      inspection,
-    });
+    const program = await programFor([], inspection);
     expect(program).toContain('router: { cidrs: ["0.0.0.0/0"], acmeEmail: "a@example.com" }');
     expect(program).not.toContain("routes:");
   });

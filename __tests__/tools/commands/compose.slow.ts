@@ -2,11 +2,11 @@ import { spawnSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { nameFromFolder } from "../../../tools/new-project/application-name";
-import { agentFor } from "../../../tools/new-project/compose-program";
 import { writeTemplate } from "../../../tools/new-project/template-files";
 import { inspect } from "../../compose/application";
 import { writeProject } from "../../compose/projects";
 import { expectGolden } from "../../support/golden";
+import { planFor } from "../new-project/support";
 
 const REPOSITORY = join(__dirname, "../../..");
 
@@ -95,23 +95,18 @@ describe("compose", () => {
 });
 
 describe("new --compose", () => {
-  it.each(["aws", "hosts"] as const)("writes a program for %s", (kind) => {
+  it.each(["aws", "hosts"] as const)("writes a program for %s", async (kind) => {
     const inspection = inspect(
       "services: { my-web: { image: a, ports: [80], volumes: [./state:/state] }, db: { image: neo4j } }",
     );
     const project = writeProject({});
 
-    writeTemplate(project, kind, { files: ["../compose.yaml"], inspection });
+    writeTemplate(project, await planFor(kind === "aws" ? [] : ["--hosts"], inspection), {
+      files: ["../compose.yaml"],
+      inspection,
+    });
 
     expectGolden(`compose/main-${kind}.txt`, fs.readFileSync(join(project, "main.ts"), "utf8"));
     expect(fs.readdirSync(project)).not.toContain("web");
-  });
-
-  it.each([
-    [2, "a", "t3.medium"],
-    [12, "a", "t3.xlarge"],
-    [2, "gitlab/gitlab-ce", "t3.xlarge"],
-  ])("takes for %d replicas of %s the agents %s", (count, image, type) => {
-    expect(agentFor(inspect(`services: { web: { image: ${image}, scale: ${count} } }`)).type).toBe(type);
   });
 });

@@ -173,10 +173,13 @@ export class Machine {
     return listener as net.Server;
   }
 
-  /** Opens listeners on a port at some addresses only. The caller closes them. */
-  public listenAt(addresses: readonly string[], port: number): Promise<net.Server[]> {
+  /** Opens listeners on a port at some addresses only. They close when its power is cut, at the latest. */
+  public async listenAt(addresses: readonly string[], port: number): Promise<net.Server[]> {
     const places = addresses.map((address) => `${address}:${port}`);
-    return listenInside(this.holder.pid, this.options.mode, places);
+    const listeners = await listenInside(this.holder.pid, this.options.mode, places);
+    this.listeners.push(...listeners);
+    if (this.poweredOff) for (const listener of listeners) listener.close();
+    return listeners;
   }
 
   /**

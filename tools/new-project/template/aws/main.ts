@@ -2,19 +2,23 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion, HealthCheck, MesosCluster, MesosJob, MesosTask, Network } from "cdktf-mesos";
-import { NetworkLoadBalancer, TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
+import { CostReport, TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
-new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+const region = "eu-west-1";
+new AwsProvider(stack, "Aws", { region });
 new NullProvider(stack, "Null");
-// One master and two agents. Before you deploy, put in your key pair, its private key and your own address.
+new CostReport(stack, "Costs", { region });
+
+// Before you deploy, put in your own address, your key pair and its private key.
+const myAddresses = ["203.0.113.7/32"];
 const cluster = new MesosCluster(stack, "Mesos", {
-  keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: ["203.0.113.7/32"],
-  clusterName: "my-app", agentCount: 2, router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
-  network: new Network(stack, "Network", { networkName: "my-app" }),
+  keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: myAddresses,
+  router: { cidrs: ["0.0.0.0/0"] },
+  mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, add agents
+  clusterName: "my-app", network: new Network(stack, "Network", { networkName: "my-app" }), defaultsVersion: DefaultsVersion.V10,
 });
-new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
 
 const password = TaskSecret.fromVariable(stack, "database_password"); // the values are in secrets.auto.tfvars
 const volume = cluster.addVolume("data", { sizeGiB: 10 });
@@ -30,7 +34,7 @@ const image = TaskImage.fromFolder("./web");
 const environment = { PGHOST: database.hostName, PGUSER: "postgres" };
 new MesosTask(stack, "Web", {
   cluster, taskName: "web", image, environment, secrets: { PGPASSWORD: password },
-  links: [database.link({ startAfter: true })], replicas: 2, spread: true, startTimeoutSec: 180,
+  links: [database.link({ startAfter: true })], replicas: 2, startTimeoutSec: 180,
   routes: [{ port: 3000, healthPath: "/health" }], // for HTTPS, add host: "www.example.com"
 });
 new MesosJob(stack, "Nightly", {

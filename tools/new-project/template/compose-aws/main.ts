@@ -1,27 +1,29 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, DefaultsVersion, MesosCluster, Network, NetworkLoadBalancer } from "cdktf-mesos";
+import { ComposeApplication, CostReport, DefaultsVersion, MesosCluster, Network } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
-new AwsProvider(stack, "Aws", { region: "eu-west-1" });
+const region = "eu-west-1";
+new AwsProvider(stack, "Aws", { region });
 new NullProvider(stack, "Null");
+new CostReport(stack, "Costs", { region });
 
 // Before you deploy, put in your own address, your key pair and its private key.
-const myAddress = "203.0.113.7/32";
+const myAddresses = ["203.0.113.7/32"];
 const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair",
   ssh: { privateKeyFile: "~/.ssh/id_ed25519" },
-  adminCidrs: [myAddress],
-  router: { cidrs: [myAddress] }, // only you reach the routes; for everyone, write "0.0.0.0/0"
+  adminCidrs: myAddresses,
+  router: { cidrs: myAddresses },
   clusterName: "my-app",
   network: new Network(stack, "Network", { networkName: "my-app" }),
-  agentType: "t3.medium",
-  agentCount: 2,
+  mastersRunTasks: true,
+  masterType: "t3.small",
+  agentCount: 0, // one machine; to grow, add agents
   defaultsVersion: DefaultsVersion.V10,
 });
-new NetworkLoadBalancer(stack, "LoadBalancer", { cluster });
 
 new ComposeApplication(stack, "Application", { cluster });
 app.synth();

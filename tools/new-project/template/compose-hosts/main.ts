@@ -7,12 +7,11 @@ const stack = new TerraformStack(app, "my-app");
 new NullProvider(stack, "Null");
 
 // Before you deploy, put in the addresses of your machines, your user there, your private key and your own address.
-// Each agent needs 2 CPUs and 4 GiB.
 const cluster = new HostCluster(stack, "Mesos", {
   masters: [{ host: "192.0.2.11" }],
   agents: [{ host: "192.0.2.12" }, { host: "192.0.2.13" }],
   ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" },
-  router: { cidrs: ["203.0.113.7/32"] }, // only you reach the routes; for everyone, write "0.0.0.0/0"
+  router: { cidrs: ["203.0.113.7/32"] },
   clusterName: "my-app",
   defaultsVersion: DefaultsVersion.V10,
 });

@@ -28,9 +28,14 @@ export async function addNode(
   for (const { machine: master } of [...nodes.values()]) {
     const known = reached.get(master);
     const more = [...nodes.keys()].filter((address) => known?.has(address) === false);
-    if (more.length === 0) continue;
+    if (more.length === 0 || !master.running) continue;
     for (const address of more) known?.add(address);
-    for (const listener of await master.listenAt(more, ROUTER_PORT)) listener.on("connection", pass).unref();
+    const listeners = await master.listenAt(more, ROUTER_PORT).catch((error: unknown) => {
+      // Terraform may remove a master while it creates this machine.
+      if (master.running) throw error;
+      return [];
+    });
+    for (const listener of listeners) listener.on("connection", pass);
   }
   return router;
 }

@@ -1,0 +1,52 @@
+import * as fs from "node:fs";
+import { join } from "node:path";
+import { Command } from "commander";
+import { commandsBelow } from "../../../development/package/documented";
+import { readPage } from "../../../development/package/project";
+import type { Inspection } from "../../../lib/compose/inspection";
+import { command } from "../../../tools/commands/new";
+import type { ClusterPlan } from "../../../tools/new-project/cluster-plan";
+import { planCluster } from "../../../tools/new-project/plan-cluster";
+import type { Surroundings } from "../../../tools/new-project/surroundings";
+import { writeTemplate } from "../../../tools/new-project/template-files";
+import { inspect } from "../../compose/application";
+import { writeProject } from "../../compose/projects";
+import { linkModules } from "../simulation/rehearsal/small-project";
+
+/** No terminal, and no host answers. The public address is 198.51.100.4. */
+const AROUND: Surroundings = {
+  env: {},
+  print: () => undefined,
+  run: async (program) => ({ stdout: program === "curl" ? "198.51.100.4\n" : "", stderr: "" }),
+};
+
+/** The cluster that `new` plans with these options. */
+export async function planFor(
+  args: readonly string[],
+  inspection?: Inspection,
+  around: Partial<Surroundings> = {},
+): Promise<ClusterPlan> {
+  const parser = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
+  for (const option of command.options) parser.addOption(option);
+  return planCluster(parser.parse(args, { from: "user" }).opts(), inspection, { ...AROUND, ...around });
+}
+
+/** Its `main.ts`. */
+export async function programFor(...[args, inspection, around]: Parameters<typeof planFor>): Promise<string> {
+  const folder = writeProject({});
+  writeTemplate(folder, await planFor(args, inspection, around), inspection && { files: ["."], inspection });
+  return fs.readFileSync(join(folder, "main.ts"), "utf8");
+}
+
+/** Writes the project for the README's Compose file, with the options of `new` below a heading and this repository's packages. */
+export async function writeReadmeBlog(heading: string, folder: string): Promise<ClusterPlan> {
+  const readme = readPage("README.md");
+  const [, yaml = ""] = /^```yaml\n([^]*?)^```$/m.exec(readme) ?? [];
+  const [, options = ""] = /^npx cdktf-mesos new \S+ (.*)$/m.exec(commandsBelow(heading, readme)) ?? [];
+  const files = { "compose.yaml": yaml, ".env": "DB_PASSWORD=password-of-the-test\n" };
+  const inspection = inspect(yaml, files);
+  const plan = await planFor([...options.split(" "), "--key", join(folder, "key")], inspection);
+  writeTemplate(folder, plan, { files: [writeProject(files)], inspection });
+  linkModules(join(folder, "node_modules"));
+  return plan;
+}

@@ -1,0 +1,56 @@
+/** The options of `new` that describe the cluster, and their parsers, which also check the answers on a terminal. */
+import { isIPv4 } from "node:net";
+import { parser, type Parser } from "../command-line/parsers";
+
+/** A host as the user wrote it. It may be an alias of `~/.ssh/config`. */
+export interface Destination {
+  readonly host: string;
+  readonly user?: string;
+  readonly port?: number;
+}
+
+/** Each member is the option of that name. */
+export interface ClusterOptions {
+  readonly host?: readonly Destination[];
+  readonly hosts?: boolean;
+  readonly key?: string;
+  readonly keyPair?: string;
+  readonly region?: string;
+  readonly address?: readonly string[];
+  readonly public?: boolean;
+}
+
+const DESTINATION = /^(?:ssh:\/\/)?(?:([a-z_][\w.-]*)@)?(\w[\w.-]{0,252})(?::([1-9]\d{0,4}))?$/i;
+
+/** Reads `[USER@]HOST[:PORT]`. */
+export function readDestination(text: string): Destination | undefined {
+  const [, user, host, port] = DESTINATION.exec(text) ?? [];
+  if (host === undefined || Number(port) > 65_535 || (/^[\d.]+$/.test(host) && !isIPv4(host)))
+    return undefined;
+  return { host, user, port: port === undefined ? undefined : Number(port) };
+}
+
+export const destination: Parser<Destination> = parser(
+  "[USER@]HOST[:PORT] with an IPv4 address or a name, like admin@203.0.113.7",
+  readDestination,
+);
+
+/** Returns a CIDR, also for an address. */
+export const network: Parser<string> = parser(
+  "an IPv4 address or network, like 198.51.100.4 or 192.168.1.0/24",
+  (text) => {
+    const [, address = "", prefix = "32"] = /^([\d.]+)(?:\/([12]?\d|3[0-2]))?$/.exec(text) ?? [];
+    const number = address.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0);
+    return isIPv4(address) && number % 2 ** (32 - Number(prefix)) === 0 ? `${address}/${prefix}` : undefined;
+  },
+);
+
+export const regionName: Parser<string> = parser(
+  "a region of AWS, like eu-west-1",
+  (text) => /^[a-z]{2,4}(?:-[a-z]+){1,2}-\d{1,2}$/.exec(text)?.[0],
+);
+
+export const keyPairName: Parser<string> = parser(
+  "the name of a key pair, 1 to 255 printable ASCII characters",
+  (text) => /^[!-~](?:[ -~]{0,253}[!-~])?$/.exec(text)?.[0],
+);

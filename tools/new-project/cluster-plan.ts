@@ -1,0 +1,41 @@
+import type { MachineSize } from "../../lib/machine/instance-type";
+import type { Login } from "./ssh-login";
+
+/** The application's demands on a new cluster. */
+export interface Workload {
+  readonly needs: MachineSize;
+  readonly volumeGiB?: number;
+  /** Whether everyone may use its routes. */
+  readonly isPublic: boolean;
+}
+
+interface CommonPlan {
+  /** The user's networks. Without them, the template's placeholder stays. */
+  readonly addresses?: readonly string[];
+  readonly isPublic: boolean;
+  /** Facts that the user should know. */
+  readonly notes: readonly string[];
+  /** Steps that the user must take before a deploy. */
+  readonly todos: readonly string[];
+}
+
+/** One machine on AWS. */
+export interface AwsPlan extends CommonPlan {
+  readonly kind: "aws";
+  readonly region: string;
+  readonly masterType: string;
+  readonly keyName?: string;
+  readonly privateKeyFile?: string;
+}
+
+/** The user's own machines. Without logins, the template's three placeholders stay. */
+export interface HostsPlan extends CommonPlan {
+  readonly kind: "hosts";
+  readonly logins: readonly Login[];
+  /** This many of the first hosts are masters. All are agents. */
+  readonly masterCount: number;
+  readonly bastion?: Login;
+}
+
+/** The cluster of a new project. Each kind has its folders in the template. */
+export type ClusterPlan = AwsPlan | HostsPlan;

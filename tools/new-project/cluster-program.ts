@@ -1,0 +1,76 @@
+/** Puts the user's machines, key and address into the `main.ts` of a new project. */
+import type { AwsPlan, ClusterPlan, HostsPlan } from "./cluster-plan";
+import type { Login } from "./ssh-login";
+
+const REMINDER = /^\/\/ Before you deploy.*\n/m;
+
+/** @param acmeEmail the address that a Compose file has for Let's Encrypt */
+export function clusterProgram(template: string, plan: ClusterPlan, acmeEmail?: string): string {
+  const program = template.replace(/router: \{.*$/m, () => routerLine(plan, acmeEmail));
+  return plan.kind === "aws" ? onAws(program, plan) : onHosts(program, plan);
+}
+
+function routerLine(
+  { kind, isPublic, addresses = ["203.0.113.7/32"] }: ClusterPlan,
+  acmeEmail?: string,
+): string {
+  const email = acmeEmail === undefined ? "" : `, acmeEmail: ${JSON.stringify(acmeEmail)}`;
+  if (isPublic)
+    return `router: { cidrs: ["0.0.0.0/0"]${email} }, // everyone reaches the routes, which Let's Encrypt needs`;
+  return `router: { cidrs: ${kind === "aws" ? "myAddresses" : list(addresses)}${email} }, // only these reach the routes; for everyone, write ["0.0.0.0/0"]`;
+}
+
+function onAws(program: string, { region, masterType, keyName, privateKeyFile, addresses }: AwsPlan): string {
+  const values: Partial<Record<string, string>> = { region, masterType, keyName, privateKeyFile };
+  return program
+    .replace(REMINDER, keyName && privateKeyFile && addresses ? "" : "$&")
+    .replace(/(?<=myAddresses = ).*(?=;)/, (placeholder) => (addresses ? list(addresses) : placeholder))
+    .replace(/(\w+)(: | = )"[^"]*"/g, (whole, name: string, sign: string) =>
+      values[name] === undefined ? whole : name + sign + JSON.stringify(values[name]),
+    );
+}
+
+function onHosts(program: string, { logins, masterCount, bastion }: HostsPlan): string {
+  const [first] = logins;
+  if (first === undefined) return program;
+  const names = logins.map((_, index) => (logins.length === 1 ? "server" : `server${index + 1}`));
+  const own = (login: Login, key: keyof Login) => (login[key] === first[key] ? undefined : login[key]);
+  const servers = logins.map((one, index) => {
+    const host = {
+      host: one.host,
+      port: own(one, "port"),
+      user: own(one, "user"),
+      privateKeyFile: own(one, "privateKeyFile"),
+    };
+    return `const ${names[index]} = ${object(host)};\n`;
+  });
+  const ssh = {
+    privateKeyFile: first.privateKeyFile,
+    user: first.user,
+    port: first.port === 22 ? undefined : first.port,
+    ...(bastion && {
+      bastionHost: bastion.host,
+      bastionPort: own(bastion, "port"),
+      bastionUser: own(bastion, "user"),
+      bastionPrivateKeyFile: own(bastion, "privateKeyFile"),
+    }),
+  };
+  const lines = [
+    `masters: [${names.slice(0, masterCount).join(", ")}],`,
+    `agents: [${names.join(", ")}], // to grow, add hosts at the end: the data is on the first`,
+    `ssh: ${object(ssh)},`,
+    "firewall: true, // closes all ports but those of SSH and the cluster",
+  ];
+  return program
+    .replace(/masters: [^]*?ssh: .*/, () => lines.join("\n  "))
+    .replace(REMINDER, () => servers.join(""));
+}
+
+function list(texts: readonly string[]): string {
+  return `[${texts.map((text) => JSON.stringify(text)).join(", ")}]`;
+}
+
+function object(members: Readonly<Record<string, string | number | undefined>>): string {
+  const given = Object.entries(members).filter(([, value]) => value !== undefined);
+  return `{ ${given.map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join(", ")} }`;
+}

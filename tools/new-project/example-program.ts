@@ -1,0 +1,15 @@
+/** Fits the example application to a small machine. */
+import type { ClusterPlan, Workload } from "./cluster-plan";
+
+/** It needs the most while its backup runs: 512 MiB, beside the database and two replicas of `web`. */
+export const EXAMPLE: Omit<Workload, "isPublic"> = { needs: { cpus: 1, memoryMiB: 1024 }, volumeGiB: 10 };
+
+/** Has its tasks reserve less than their default, which stays their limit. One machine cannot spread replicas. */
+export function exampleProgram(template: string, plan: ClusterPlan): string {
+  const machines = plan.kind === "aws" ? 1 : plan.logins.length;
+  if (machines === 0) return template;
+  return template
+    .replace('taskName: "database",', "$& memoryMiB: 256, memoryLimitMiB: 768,")
+    .replace(/taskName: "web",|jobName: "nightly",/g, "$& memoryMiB: 128, memoryLimitMiB: 768,")
+    .replace(" spread: true,", machines === 1 ? "" : "$&");
+}

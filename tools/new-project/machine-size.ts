@@ -1,0 +1,88 @@
+/** Chooses the size of a machine that is master and agent. Offers and prices come from the library. */
+import type { InspectedService } from "../../lib/compose/inspection";
+import type { Costs } from "../../lib/guard/costs";
+import type { MachineSize } from "../../lib/machine/instance-type";
+import { fromLibrary } from "./library";
+
+const { Construct } = fromLibrary("constructs") as typeof import("constructs");
+const { costsIn } = fromLibrary("./lib/guard/costs") as typeof import("../../lib/guard/costs");
+const { ITEMS, priceTable } = fromLibrary("./lib/guard/prices") as typeof import("../../lib/guard/prices");
+const { instanceSize } = fromLibrary(
+  "./lib/machine/instance-type",
+) as typeof import("../../lib/machine/instance-type");
+const { masterResourcesOf } = fromLibrary(
+  "./lib/mesos/cluster/agent-size",
+) as typeof import("../../lib/mesos/cluster/agent-size");
+const { EXECUTOR, thousandths } = fromLibrary(
+  "./lib/mesos/placement/demand",
+) as typeof import("../../lib/mesos/placement/demand");
+
+/** The region of a project whose user names none. */
+export const DEFAULT_REGION = "eu-west-1";
+
+/** A guess at the memory that an average service uses, if it reserves less and may grow. */
+const USUAL_MIB = 256;
+
+/** The root disk of a machine that runs tasks. */
+const ROOT_GIB = 50;
+
+/** Current families without special hardware, from 2 GiB on. */
+const ORDINARY = /^(?:t3a?|[cmr][5-9][ai]?(?:-flex)?)\.(?:small|medium|\d*x?large)$/;
+
+/** For a region without prices: the families that new regions usually have. */
+const WIDESPREAD = /^(?:t3|[cmr]6i)\./;
+
+/** An instance type with its CPUs and memory. */
+export interface MachineType extends MachineSize {
+  readonly type: string;
+  /** False for the largest type, if none is large enough. */
+  readonly fits: boolean;
+}
+
+/** CPUs and memory for all reservations during an update, and for the memory that the services will probably use. */
+export function needsOf(services: readonly InspectedService[]): MachineSize {
+  const sum = (size: (service: InspectedService) => number): number =>
+    services.reduce((total, service) => total + service.replicas * size(service), 0);
+  const reserved = (key: keyof MachineSize): number =>
+    sum((service) => service[key]) +
+    Math.max(0, ...services.map((service) => (service.startsFirst ? service[key] : 0))) +
+    EXECUTOR[key];
+  const used = sum(({ isJob, memoryMiB, memoryLimitMiB }) =>
+    isJob ? 0 : Math.min(memoryLimitMiB, Math.max(memoryMiB, USUAL_MIB)),
+  );
+  return { cpus: thousandths(reserved("cpus")) / 1000, memoryMiB: Math.max(reserved("memoryMiB"), used) };
+}
+
+/** The cheapest type in a region that offers this much to tasks. */
+export function cheapestType(needs: MachineSize, region = DEFAULT_REGION): MachineType {
+  const known = typesIn(region);
+  const types = known.length > 0 ? known : typesIn(DEFAULT_REGION).filter((type) => WIDESPREAD.test(type));
+  const scope = new Construct(undefined as never, "");
+  const fitting = types.find((type) => {
+    const offer = masterResourcesOf(scope, type);
+    return offer.cpus >= needs.cpus && offer.memoryMiB >= needs.memoryMiB;
+  });
+  const type = fitting ?? (types.at(-1) as string);
+  return { type, fits: fitting !== undefined, ...(instanceSize(type) as MachineSize) };
+}
+
+/** The costs of one machine with its address, its root disk and a volume. */
+export function machineCosts(type: string, region: string, volumeGiB = 0): Costs {
+  return costsIn(
+    region,
+    new Map([
+      [type, 1],
+      [ITEMS.address, 1],
+      [ITEMS.volume, ROOT_GIB + volumeGiB],
+    ]),
+  );
+}
+
+/** In the order of their prices. */
+function typesIn(region: string): string[] {
+  return (priceTable().regions[region] ?? [])
+    .flatMap(({ prices }) => Object.entries(prices))
+    .filter(([type]) => ORDINARY.test(type) && instanceSize(type) !== undefined)
+    .sort(([, one], [, other]) => one - other)
+    .map(([type]) => type);
+}

@@ -1,0 +1,39 @@
+import type { ClusterOptions } from "./cluster-options";
+import type { ClusterPlan } from "./cluster-plan";
+import { isPublic, routeLines } from "./compose-program";
+import { EXAMPLE } from "./example-program";
+import type { Inspection } from "./inspect-compose";
+import { needsOf } from "./machine-size";
+import { planAws } from "./plan-aws";
+import { planHosts } from "./plan-hosts";
+import type { Surroundings } from "./surroundings";
+
+/**
+ * Decides on the cluster for a Compose file, or else for the example.
+ *
+ * A Compose file may have an installer that makes its first visitor the administrator, so only the user reaches it by default.
+ *
+ * @throws Error if an option can never work
+ */
+export async function planCluster(
+  options: ClusterOptions,
+  compose: Inspection | undefined,
+  around: Surroundings,
+): Promise<ClusterPlan> {
+  const workload = {
+    ...(compose ? { needs: needsOf(compose.services), volumeGiB: compose.volumeGiB } : EXAMPLE),
+    isPublic: options.public ?? (compose ? isPublic(compose) : options.address === undefined),
+  };
+  const plan = await (options.host || options.hosts ? planHosts : planAws)(options, workload, around);
+  return { ...plan, notes: [...plan.notes, audience(plan, compose)] };
+}
+
+function audience(plan: ClusterPlan, compose?: Inspection): string {
+  if (compose && !compose.web && routeLines(compose).length === 0)
+    return "No port of the file looks like a web page, so there is no URL. To get one, give a service routes in main.ts.";
+  if (!plan.isPublic && !plan.addresses?.includes("0.0.0.0/0"))
+    return `Only ${plan.addresses?.join(", ") ?? "your address"} may open the page. To change that, edit router.cidrs in main.ts.`;
+  if (!compose) return "Everyone may open the page.";
+  const why = isPublic(compose) ? ", because Let's Encrypt must reach it" : "";
+  return `warning: everyone may open the page${why}. If it has an installer, finish that right after the deploy.`;
+}
