@@ -1,4 +1,10 @@
-import { instanceSize, isArm, isEbsOptimized, taskResources } from "../../lib/machine/instance-type";
+import {
+  instanceSize,
+  isArm,
+  isEbsOptimized,
+  taskResources,
+  taskResourcesBesideMaster,
+} from "../../lib/machine/instance-type";
 
 describe("instanceSize", () => {
   test.each([
@@ -58,6 +64,16 @@ describe("taskResources", () => {
     [4, 16384, 13312],
   ])("of %i CPUs and %i MiB leave all CPUs and %i MiB", (cpus, memoryMiB, left) => {
     expect(taskResources({ cpus, memoryMiB })).toEqual({ cpus, memoryMiB: left });
+  });
+});
+
+describe("taskResourcesBesideMaster", () => {
+  test.each([
+    [2048, 1280],
+    [4096, 2560],
+    [8192, 5888],
+  ])("of %i MiB leave %i", (memoryMiB, left) => {
+    expect(taskResourcesBesideMaster({ cpus: 2, memoryMiB })).toEqual({ cpus: 2, memoryMiB: left });
   });
 });
 

@@ -56,10 +56,23 @@ describe("count-resources", () => {
   /** Has the agent start on a host with these resources, and returns what it then offers. */
   async function offered(declared: string, known: string): Promise<string | undefined> {
     sandbox.settings({ MESOS_RESOURCES: known });
-    sandbox.write("etc/cdktf-mesos/node.env", `MESOS_RESOURCES="${declared}"\n`);
+    sandbox.write("etc/cdktf-mesos/node.env", `NODE_ROLE=agent\nMESOS_RESOURCES="${declared}"\n`);
     expect((await sandbox.node("count-resources")).code).toBe(0);
     return /^MESOS_RESOURCES="(.*)"$/m.exec(sandbox.read("etc/cdktf-mesos/facts.env"))?.[1];
   }
+
+  it.each([
+    ["agent", 1990, 717],
+    ["master agent", 1850, 1233],
+    ["master agent", 1990, 1326],
+    ["master agent", 8000, 5720],
+  ])("counts for the roles %s with %i MiB an offer of %i", async (roles, all, offer) => {
+    sandbox.memory("lib/place.sh", all);
+
+    expect((await sandbox.shell(["node", "place"], `NODE_ROLE="${roles}" place_memory`)).stdout).toBe(
+      `${offer}\n`,
+    );
+  });
 
   it("has the agent offer what was added, once after each boot", async () => {
     expect(await offered(PORTS, `cpus:2;mem:1;${PORTS}`)).toBe(`cpus:4;mem:${MIB};${PORTS}`);

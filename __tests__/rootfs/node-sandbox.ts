@@ -74,6 +74,13 @@ export class NodeSandbox extends Sandbox {
     );
   }
 
+  /** Makes a script, named from /opt/cdktf-mesos, find this much memory. */
+  memory(script: string, mib: number): void {
+    const meminfo = this.write("meminfo", `MemTotal:   ${mib * 1024} kB\n`);
+    const file = this.path(SCRIPTS, script);
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll("/proc/meminfo", meminfo));
+  }
+
   /** Runs a script of the node. */
   node(script: string, ...args: string[]): Promise<Run> {
     return this.run(this.path(SCRIPTS, "bin", script), args);

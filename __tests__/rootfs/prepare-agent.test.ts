@@ -60,6 +60,34 @@ describe("prepare-agent", () => {
     expect(await limitWith(machineMiB)).toBe(`${machineMiB + 256}M\n`);
   });
 
+  it.each([
+    [1850, 1233, 1274],
+    [1930, 9999, 1354],
+    [8000, 5720, 6976],
+    [450, 400, 225],
+  ])("on a master of %i MiB that offers %i, limits all tasks to %i", async (all, offered, limit) => {
+    sandbox.memory("bin/prepare-agent", all);
+    sandbox.command("nft", "cat >/dev/null");
+    sandbox.write("sys/fs/cgroup/mesos/memory.max", "max\n");
+    sandbox.settings({ NODE_ROLE: "master agent", MESOS_RESOURCES: `cpus:2;mem:${offered}` });
+
+    expect((await prepare()).code).toBe(0);
+    expect(sandbox.read("sys/fs/cgroup/mesos/memory.max")).toBe(`${limit}M\n`);
+  });
+
+  it.each([
+    ["master agent", 0, "set-property --runtime system.slice MemoryLow=400M\n"],
+    ["master agent", 2 ** 30, ""],
+    ["agent", 0, ""],
+  ])("protects the memory of a master, unless its owner does: %s, %i", async (NODE_ROLE, low, call) => {
+    sandbox.command("nft", "cat >/dev/null");
+    sandbox.command("systemctl", 'echo "$@"');
+    sandbox.write("sys/fs/cgroup/system.slice/memory.low", `${low}\n`);
+    sandbox.settings({ NODE_ROLE });
+
+    expect(await prepare()).toMatchObject({ code: 0, stdout: call });
+  });
+
   it("adds the settings to images that an earlier release has pulled, once", async () => {
     const files = ["sha256:a.configuration", "b/json"].map(
       (name) => `var/lib/mesos/store/docker/layers/${name}`,

@@ -65,7 +65,7 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    * CPUs and memory each master offers to tasks, with `mastersRunTasks`. Required if the library does not know the size of `masterType`.
    * A change applies to new machines only.
    *
-   * @default - from `masterType`: all its CPUs, and the memory that the system and the cluster's own processes leave
+   * @default - from `masterType`: all its CPUs, and its memory minus an eighth and 1280 MiB, but at least five eighths of it
    */
   readonly masterResources?: MachineSize;
   /**

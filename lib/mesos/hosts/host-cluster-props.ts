@@ -18,7 +18,7 @@ export interface HostClusterProps extends LauncherOptions, NodeOptions {
   /**
    * CPUs and memory each agent offers to tasks. With them, synth refuses tasks that do not fit.
    *
-   * @default - what each host has: all its CPUs, and its memory minus an eighth and 1 GiB
+   * @default - what each host has: all its CPUs, and its memory minus an eighth and 1 GiB; on a master, 256 MiB less, but at least two thirds
    */
   readonly agentResources?: MachineSize;
   /**
