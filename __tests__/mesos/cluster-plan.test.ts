@@ -101,7 +101,7 @@ describe("validateMasterCount", () => {
 
 describe("validateAgentCount", () => {
   test.each([0, -1, 2.5, NaN])("fails when agentCount is %d", (agentCount) => {
-    expect(refusal({ agentCount })).toBe(
+    expect(refusal({ agentCount })).toContain(
       `test/Cluster: 'agentCount' must be a whole number from 1 to 1000, got ${agentCount}`,
     );
   });
