@@ -14,10 +14,20 @@ const RENEW_SEC = 1800;
 
 const NO_LEADER = "no master was leading";
 
-/** An obstacle for all machines. The cheap checks come first. */
-export async function commonObstacle(host: FirstMaster, plan: Plan): Promise<string | undefined> {
+/**
+ * An obstacle for all machines. The cheap checks come first.
+ *
+ * @param drained the address of an agent whose remaining tasks may be unhealthy, because the drain has cut them off from each other
+ */
+export async function commonObstacle(
+  host: FirstMaster,
+  plan: Plan,
+  drained?: string,
+): Promise<string | undefined> {
   return (
-    recentWork(host) ?? (await missingMachine(host, plan)) ?? unhealthyReplicas(await listReplicas(host))
+    recentWork(host) ??
+    (await missingMachine(host, plan)) ??
+    unhealthyReplicas(await listReplicas(host), drained)
   );
 }
 
@@ -51,10 +61,17 @@ async function missingMachine(
 }
 
 /** Services that were stopped by hand do not count. */
-function unhealthyReplicas(replicas: readonly ReplicaStatus[] | undefined): string | undefined {
+function unhealthyReplicas(
+  replicas: readonly ReplicaStatus[] | undefined,
+  drained?: string,
+): string | undefined {
   if (replicas === undefined) return NO_LEADER;
   const names = replicas
-    .filter(({ unit, mesos }) => unit !== "inactive" && !mesos.some(({ well }) => well))
+    .filter(
+      ({ unit, mesos }) =>
+        unit !== "inactive" &&
+        !mesos.some(({ well, agent }) => well || (drained !== undefined && agent === drained)),
+    )
     .map(({ task }) => task.replace(/-\d{14}$/, ""));
   return names.length === 0 ? undefined : `not healthy: ${[...new Set(names)].sort().join(", ")}`;
 }

@@ -108,7 +108,8 @@ async function beginTurn(host: FirstMaster, plan: Plan, machine: Boot): Promise<
   if (!(await runForAgent(host, "relieve-agent", machine)))
     return cancel(host, machine, "its tasks could not be moved");
   const reason =
-    (await commonObstacle(host, plan)) ?? taskObstacles(await askLeader(host), readMasters(host))(address);
+    (await commonObstacle(host, plan, address)) ??
+    taskObstacles(await askLeader(host), readMasters(host))(address);
   if (reason !== undefined) return cancel(host, machine, reason);
   writeTurn(host, "ordered", machine);
   return { order: machine };

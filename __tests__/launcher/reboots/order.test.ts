@@ -117,6 +117,16 @@ describe("a turn", () => {
     expect([status(), hold()]).toEqual([`${AGENT} is being rebooted for updates`, 3]);
   });
 
+  it.each([
+    [AGENT, `reboot ${AGENT} b1`],
+    [OTHER, GO_ON],
+  ])("with a task on %s that gets unhealthy in the drain answers: %s", async (agent, answer) => {
+    host.duringDrain = () =>
+      host.replicas.push({ task: "web-1", unit: "active", mesos: [{ well: false, agent }] });
+
+    expect(await step()).toBe(answer);
+  });
+
   it("needs no launcher", async () => {
     host.files.remove(host.paths.units);
     host.failing.add("status --must-answer");

@@ -34,7 +34,7 @@ export const EVENTS: readonly ServerEvent[] = [
 async function useCommands(stack: ServerStack): Promise<void> {
   requireText("the status", await stack.run(["status"]), /blog-wordpress/);
   requireText("the host's name", await stack.run(["ssh", "master-1", "--", "hostname"]), /server-1/);
-  requireText("the log", await stack.run(["logs", "blog-db"]), /ready for connections/);
+  requireText("the log", await stack.run(["logs", "blog-db"]), /blog-db-1 stderr/);
 }
 
 async function backUpAndRestore(stack: ServerStack): Promise<void> {

@@ -13,11 +13,23 @@ export async function relieveAgent(context: Context, address: string): Promise<v
     try {
       const haveMoved = await moveTasks(context, agent);
       if (hasNightlyTurn(context, address)) await requireSuccessors(context, address, haveMoved);
-      await leaveRoutes(context, (task) => task.agent === agent);
+      await withdraw(context, agent);
     } finally {
       await context.mesos.changeAgent("REACTIVATE_AGENT", agent);
     }
   }
+}
+
+/** A service without a route and without a replica elsewhere, such as a database, serves until the end, as open requests need it. */
+async function withdraw(context: Context, agent: string): Promise<void> {
+  const { tasks } = await context.launcher.view(1);
+  const elsewhere = new Set(
+    tasks.filter((task) => task.isLive && task.agent !== agent).map(({ service }) => service),
+  );
+  await leaveRoutes(
+    context,
+    (task) => task.agent === agent && (task.route !== undefined || elsewhere.has(task.service)),
+  );
 }
 
 /** `renew` also calls this command. It reboots in any case, and after a failure it would only wait again on each other master. */
