@@ -12,6 +12,9 @@ const FIREWALL =
 const NO_ADDRESS =
   "Your address could not be found, so the page is closed to the internet. Put your address into router.cidrs in main.ts.";
 
+const GUESSED_KEY =
+  "warning: you have several keys, and no login has confirmed this choice. Check privateKeyFile in main.ts.";
+
 const PROXIES =
   "Your ssh uses a ProxyCommand or several jump hosts, but deploys can use only one jump host for all. Set ssh.bastionHost in main.ts.";
 
@@ -52,7 +55,14 @@ export async function planHosts(
     ({ user, host, port, privateKeyFile }, index) =>
       `${host} becomes ${index < masterCount ? "master and agent" : "an agent"}. Deploys log in as ${user} on port ${port}, with ${privateKeyFile}.`,
   );
-  const notes = [...roles, requirements(workload), outages(logins.length), FIREWALL];
+  const isGuess = targets.some(({ keys }, index) => keys.length > 1 && visits[index]?.client === undefined);
+  const notes = [
+    ...roles,
+    ...(isGuess ? [GUESSED_KEY] : []),
+    requirements(workload),
+    outages(logins.length),
+    FIREWALL,
+  ];
   return { ...plan, bastion, addresses: addresses ?? PRIVATE_NETWORKS, notes, todos: [...todos] };
 }
 

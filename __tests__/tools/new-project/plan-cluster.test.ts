@@ -80,6 +80,12 @@ describe("new --host", () => {
     expect(around.contacts).toEqual([]);
   });
 
+  it("warns if an unreachable host leaves the choice of the key open", async () => {
+    for (const name of ["id_rsa", "id_ed25519"]) createKey(name);
+
+    expect((await planFor(HOST, BLOG, world())).notes.join()).toContain("you have several keys");
+  });
+
   it("follows an alias of ssh, with its jump host", async () => {
     for (const name of ["key of deploy", "id_rsa"]) createKey(name);
     const settings =
