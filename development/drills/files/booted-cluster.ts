@@ -88,7 +88,7 @@ function synthesize({ source, directory, artifacts, agents }: BootedClusterOptio
   return synthesizedMachines(stack)
     .map((instance) => ({
       ...instance,
-      role: nodeSettings(userDataFiles(instance.userData))?.role ?? "agent",
+      role: nodeSettings(userDataFiles(instance.userData))?.roles[0] ?? "agent",
     }))
     .sort((one, other) => (one.role < other.role ? 1 : -1));
 }
