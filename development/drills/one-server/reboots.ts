@@ -50,7 +50,8 @@ export async function renew(stack: ServerStack): Promise<void> {
 
 /** @throws Error unless MariaDB has shut down by itself and started again since then */
 async function requireCleanStops({ cluster }: ServerStack, since: string): Promise<void> {
-  await cluster.untilServing();
+  // In containers, the real Mesos copies the whole image for each start.
+  await within(TURN_SEC, "the restart", () => cluster.untilServing());
   const { machine } = await cluster.taskOf("blog-db");
   await within(60, "the log of MariaDB", async () => {
     const log = await runScript(

@@ -1,5 +1,6 @@
 import { agentsAt } from "../../drains/agents";
 import { moveTasks } from "../../drains/move";
+import { withdrawnFrom } from "../../drains/withdrawn";
 import { leaveRoutes } from "../../routes/leaving";
 import { type Context, Failure } from "../command";
 
@@ -13,23 +14,11 @@ export async function relieveAgent(context: Context, address: string): Promise<v
     try {
       const haveMoved = await moveTasks(context, agent);
       if (hasNightlyTurn(context, address)) await requireSuccessors(context, address, haveMoved);
-      await withdraw(context, agent);
+      await leaveRoutes(context, withdrawnFrom(agent, (await context.launcher.view(1)).tasks));
     } finally {
       await context.mesos.changeAgent("REACTIVATE_AGENT", agent);
     }
   }
-}
-
-/** A service without a route and without a replica elsewhere, such as a database, serves until the end, as open requests need it. */
-async function withdraw(context: Context, agent: string): Promise<void> {
-  const { tasks } = await context.launcher.view(1);
-  const elsewhere = new Set(
-    tasks.filter((task) => task.isLive && task.agent !== agent).map(({ service }) => service),
-  );
-  await leaveRoutes(
-    context,
-    (task) => task.agent === agent && (task.route !== undefined || elsewhere.has(task.service)),
-  );
 }
 
 /** `renew` also calls this command. It reboots in any case, and after a failure it would only wait again on each other master. */
