@@ -56,8 +56,7 @@ export class SockShopStack extends TerraformStack {
     const mesos = state.read(this, "mesos", { [CLUSTER_OUTPUT]: absentClusterOutput(settings.masterCount) });
     const { sshUser: user, agentRoleArns, ...facts } = readClusterOutput(mesos, settings.masterCount);
     const cluster = MesosCluster.fromAttributes(this, "Cluster", {
-      clusterName: settings.clusterName,
-      ...facts,
+      ...{ clusterName: settings.clusterName, ...facts },
       masters: withLogins(facts.masters, settings),
       ...(settings.onOwnHosts !== true && { agentRoleArns, masterType: settings.masterType }),
       ssh: { user, ...variables.ssh, ...bastionAccess(settings.ownMasters?.bastion ?? bastion) },

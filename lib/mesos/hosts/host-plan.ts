@@ -85,13 +85,7 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   const range = parseCidr(weave.ipRange) as Cidr;
   validateHosts(scope, props, range);
   const ssh = resolveSshAccess(scope, props.ssh, "ubuntu");
-  const masterOf = props.agents.map((agent) => masterIndexOf(scope, agent, props.masters, ssh));
-  validateLogins(scope, { agents: props.agents }, ssh);
-  validateLogins(
-    scope,
-    { masters: props.masters, agents: props.agents.filter((_, index) => masterOf[index] === -1) },
-    ssh,
-  );
+  const masterOf = matchHosts(scope, props, ssh);
   validatePeers(scope, props.masters);
   validateGone(scope, props);
   validateSharedAddress(scope, props);
@@ -108,15 +102,24 @@ export function planHosts(scope: Construct, props: HostClusterProps): HostPlan {
   const all = nodesOf({ masters, agents });
   refuseSamePlace(scope, all);
   return {
-    masters,
-    agents,
-    weave,
-    startTimeoutSec,
+    ...{ masters, agents, weave, startTimeoutSec },
     rebootHours: planRebootHours(scope, props.rebootHours),
     taskRange: formatCidr(tasks),
     nodeRange: formatCidr(nodes),
     ssh: { ...ssh, hosts: all.map(({ machine }) => machine) },
   };
+}
+
+/** Checks that all hosts can be told apart, and returns the result of `masterIndexOf` for each agent. */
+function matchHosts(scope: Construct, props: HostClusterProps, ssh: ResolvedSshAccess): number[] {
+  const masterOf = props.agents.map((agent) => masterIndexOf(scope, agent, props.masters, ssh));
+  validateLogins(scope, { agents: props.agents }, ssh);
+  validateLogins(
+    scope,
+    { masters: props.masters, agents: props.agents.filter((_, index) => masterOf[index] === -1) },
+    ssh,
+  );
+  return masterOf;
 }
 
 /** Construct id of a host that is only an agent, by its name and its place in `agents`. */
