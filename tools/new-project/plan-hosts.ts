@@ -33,7 +33,7 @@ export async function planHosts(
   const { isPublic } = workload;
   const needsAddress = !isPublic && options.address === undefined;
   const visits = await Promise.all(
-    targets.map(async (one) =>
+    targets.map(async (one): Promise<Visit> =>
       needsAddress || one.keys.length > 1 ? visit(one, around) : { key: one.keys[0] },
     ),
   );
