@@ -7,7 +7,7 @@ import {
   type ComposeServiceOptions,
   TaskSecret,
 } from "../../lib";
-import { importedCluster } from "../support/stacks";
+import { importedCluster, testCluster } from "../support/stacks";
 import type { Case } from "./case";
 
 const FILE = join(__dirname, "compose.yaml");
@@ -50,6 +50,15 @@ export const COMPOSE_TEXTS: Record<string, Case<string>> = {
   "ComposeApplicationProps.envFiles": {
     like: [join(__dirname, "variables.txt")],
     put: (stack, file) => void application(stack, { envFiles: [file] }),
+  },
+  "ComposeApplicationProps.volumeHost": {
+    like: ["agent-2"],
+    put: (stack, volumeHost) =>
+      void new ComposeApplication(stack, "Blog", {
+        cluster: testCluster(stack),
+        files: [join(__dirname, "compose-with-volume.yaml")],
+        volumeHost,
+      }),
   },
   "ComposeApplicationProps.profiles": {
     like: ["other7"],

@@ -63,6 +63,18 @@ describe("volumes", () => {
     expect([existsSync(`${folder}/data`), existsSync(`${aside}/data/.kept`)]).toEqual([false, true]);
   });
 
+  it("takes over a folder that has moved here, and starts no empty one where it has left", async () => {
+    sandbox.write("volumes/home/db.moved-1/data/rows", "old");
+    expect((await sandbox.node("volumes", "create", folder, "empty")).stderr).toContain("was moved away");
+
+    for (const name of ["arrived", "data/rows"]) sandbox.write(`volumes/home/db/${name}`, "new");
+    for (const data of ["empty", "fresh"])
+      expect((await sandbox.node("volumes", "create", folder, data)).code).toBe(0);
+    await sandbox.node("volumes", "offer", "require", `volume-db@a:${folder}`);
+
+    expect([readdirSync(folder), sandbox.read("volumes/home/db/data/rows")]).toEqual([["data"], "new"]);
+  });
+
   it("formats only a blank disk of a new volume, finds it by its id, and lets no task start without it", async () => {
     const device = sandbox.write("dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_vol01", "");
     const status = async () => (await sandbox.node("volumes", "status")).stdout;

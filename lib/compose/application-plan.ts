@@ -53,6 +53,7 @@ const PROPS: PropertyKinds<ComposeApplicationProps> = {
   applicationName: "text",
   services: "object",
   volume: "object",
+  volumeHost: "text",
   envFiles: "texts",
   profiles: "texts",
   protection: "number",

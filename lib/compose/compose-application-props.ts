@@ -33,9 +33,16 @@ export interface ComposeApplicationProps {
   /**
    * The volume that keeps all its data, with a folder for each volume of the file.
    *
-   * @default - `APPLICATION-data` on the first agent, if a service keeps data or the file declares a volume; on AWS a disk of 20 GiB
+   * @default - `APPLICATION-data` on `volumeHost`, if a service keeps data or the file declares a volume; on AWS a disk of 20 GiB
    */
   readonly volume?: IVolume;
+  /**
+   * The agent with its default volume, on which all services that keep data run. On AWS, that is a machine like `agent-1` or `master-2`.
+   * On hosts of your own, it is the `name` of an agent, or else its `host`. After a change, run `cdktf-mesos move-volume`.
+   *
+   * @default - the first master if it runs tasks, or else the first agent
+   */
+  readonly volumeHost?: string;
   /**
    * Files with the variables for `${NAME}`. Later ones override earlier ones, and the shell overrides all.
    *

@@ -1,18 +1,17 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/hosts/host-cluster";
 import type { IMesosCluster } from "../mesos/i-mesos-cluster";
 import { MesosJob } from "../mesos/jobs/mesos-job";
 import type { MesosJobProps } from "../mesos/jobs/mesos-job-props";
 import { Launcher } from "../mesos/launcher";
-import { MesosCluster } from "../mesos/mesos-cluster";
 import { MesosTask } from "../mesos/mesos-task";
 import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
 import { TASK_RULES, type TaskRule } from "../mesos/task-properties/task-rules";
 import type { IVolume } from "../mesos/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
+import { volumeOf } from "./default-volume";
 import type { ComposeService, Properties } from "./planning/service";
 import { find } from "./reading/tree";
 import { SecretFiles } from "./secret-files";
@@ -27,9 +26,7 @@ export interface Declaration {
 }
 
 /** Size of the disk on AWS. */
-export const VOLUME_GIB = 20;
-
-/** The keys of a service from which a property may come. */
+export /** The keys of a service from which a property may come. */
 const ORIGINS: Readonly<Record<string, readonly string[]>> = {
   image: ["build", "image"],
   command: ["entrypoint"],
@@ -61,8 +58,7 @@ export function declareApplication(
 ): Declaration {
   const { cluster } = props;
   validateRouter(scope, cluster, plan);
-  const volume =
-    props.volume ?? (plan.keepsData ? addVolume(scope, cluster, `${plan.applicationName}-data`) : undefined);
+  const volume = volumeOf(scope, props, plan);
   if (volume !== undefined)
     for (const planned of plan.services)
       attempt(planned.service, () => declareUploads(scope, planned, volume));
@@ -99,15 +95,6 @@ function validateRouter(scope: Construct, cluster: IMesosCluster, { services }: 
     scope,
     `'cluster' must have 'router', which takes the place of the proxy for ${routed.join(", ")}, got one without; ` +
       'add router: { cidrs: ["0.0.0.0/0"] } to the cluster, or to open nothing, give each of these services routes: []',
-  );
-}
-
-function addVolume(scope: Construct, cluster: IMesosCluster, name: string): IVolume {
-  if (cluster instanceof MesosCluster) return cluster.addVolume(name, { sizeGiB: VOLUME_GIB });
-  if (cluster instanceof HostCluster) return cluster.addVolume(name);
-  throw new ValidationError(
-    scope,
-    `'volume' must be given for a cluster of another stack, got nothing; add the volume "${name}" there, and pass Volume.fromId(…)`,
   );
 }
 

@@ -23,6 +23,8 @@ export const CLUSTER_COMMANDS: readonly string[] = [
   "backup",
   "restore",
   "move-data",
+  "move-volume",
+  "add-masters",
   "upload",
   "ssh",
   "open",

@@ -28,6 +28,8 @@ export interface StateResource {
   readonly mode: string;
   readonly type: string;
   readonly values: Values;
+  /** Set if its creation has failed. */
+  readonly tainted?: boolean;
 }
 
 /** A planned change of a resource. */

@@ -5,6 +5,10 @@ import type { HostAddresses } from "../hosts/host-stack";
 export interface Declared extends HostAddresses, Pick<HostClusterProps, "rebootHours"> {
   /** It has the Compose project `blog`, and the folder `busybox` of an image. */
   readonly folder: string;
+  /** The agent with the blog's volume. */
+  readonly volumeHost?: string;
+  /** Whether the replicas of `hello` run on different agents. */
+  readonly spread?: boolean;
 }
 
 /** The route of the service `hello`, which has two replicas and no data. */

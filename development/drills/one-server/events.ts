@@ -1,6 +1,7 @@
 import type { Listed } from "../part";
 import { requireText } from "../require-text";
 import { checkClosedMaster } from "./closed-master";
+import { addMasters, loseLeader, moveVolume } from "./growth";
 import { rebootForUpdates, renew } from "./reboots";
 import type { ServerStack } from "./server-stack";
 
@@ -29,6 +30,27 @@ export const EVENTS: readonly ServerEvent[] = [
   },
   { name: "server-renewed", title: "renew changes the host in place, and then reboots it", play: renew },
   { name: "server-gets-agent", title: "a second agent joins, and no task restarts", play: addAgent },
+  {
+    name: "server-moves-volume",
+    title: "the blog's volume moves to the second agent, with its posts",
+    play: moveVolume,
+  },
+  {
+    name: "server-gets-masters",
+    title: "two masters join after a failed try, and no task restarts",
+    play: addMasters,
+  },
+  {
+    name: "servers-closed",
+    title: "no task reaches the master's ports in the grown cluster",
+    play: checkClosedMaster,
+  },
+  {
+    name: "servers-lose-leader",
+    title: "a service with two replicas keeps answering while the leader is switched off",
+    play: loseLeader,
+  },
+  { name: "servers-rebooted", title: "the hosts reboot for updates, one at a time", play: rebootForUpdates },
 ];
 
 async function useCommands(stack: ServerStack): Promise<void> {

@@ -34,19 +34,20 @@ function main(): void {
   new ComposeApplication(TerraformStack.of(cluster), "blog", {
     cluster,
     files: [path.join(declared.folder, "blog")],
+    volumeHost: declared.volumeHost,
   });
-  addSmallTasks(cluster, TaskImage.fromFolder(path.join(declared.folder, "busybox")));
+  addSmallTasks(cluster, TaskImage.fromFolder(path.join(declared.folder, "busybox")), declared);
   app.synth();
 }
 
-function addSmallTasks(cluster: HostCluster, image: string): void {
+function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared): void {
   const running = (script: string) => ({
     ...{ cluster, image, user: "0", cpus: 0.05, memoryMiB: 32 },
     command: ["/bin/busybox", "sh", "-c", script],
   });
   new MesosTask(cluster, "Hello", {
     ...running("exec httpd -f -p 8080 -h /site"),
-    ...{ taskName: "hello", replicas: 2, ports: [8080], drainSec: 0 },
+    ...{ taskName: "hello", replicas: 2, spread, ports: [8080], drainSec: 0 },
     routes: [{ host: new URL(HELLO_URL).host, certificate: RouteCertificate.none() }],
   });
   const access = {

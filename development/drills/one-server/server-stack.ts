@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import type { Lab } from "../../../tools/simulation/lab";
+import type { Lab, LabMachine } from "../../../tools/simulation/lab";
 import { cacheDirectory } from "../../../tools/simulation/lab/cache";
 import { bootPlainMachine } from "../../../tools/simulation/lab/plain-machine";
 import { debianFiles } from "../../../tools/simulation/lab/programs/package/debian-files";
@@ -46,7 +46,7 @@ export class ServerStack {
     const project = await startProject({ folderImages: { build: true, print, env: builderEnv } });
     useProgram(project, "one-server");
     const declared = { masters: [server.host], agents: [server.host], folder };
-    const stack = new ServerStack(project, server, blog, declared, print);
+    const stack = new ServerStack(project, server, blog, declared, print, ca);
     await stack.remember(server);
     return stack;
   }
@@ -63,6 +63,7 @@ export class ServerStack {
     public readonly blog: Site,
     public declared: Declared,
     public readonly print: (line: string) => void,
+    private readonly ca: string,
   ) {
     this.cluster = new LabCluster(project.account);
   }
@@ -116,6 +117,12 @@ export class ServerStack {
       const { body } = await request(HELLO_URL, { connect: () => this.server.machine.connect(80) });
       requireText("the answer", body, "hello");
     });
+  }
+
+  /** Serial number of the blog's certificate at a machine's router. */
+  public async certificateAt(machine: LabMachine): Promise<string> {
+    const options = { connect: () => machine.connect(443), ca: this.ca };
+    return String((await within(60, "the certificate", () => request(WORDPRESS.url, options))).serial);
   }
 
   /** @throws Error unless the hosts are as they were, apart from the data of volumes */

@@ -1,5 +1,5 @@
 import { DataAwsNetworkInterfaces } from "@cdktf/provider-aws/lib/data-aws-network-interfaces";
-import { dependable, type Precondition } from "cdktf";
+import { dependable, type Precondition, TerraformStack, TerraformVariable } from "cdktf";
 import { Construct } from "constructs";
 import { keepAttribute } from "../../private/kept-value";
 import { CLUSTER_TAG } from "../../private/tags";
@@ -27,9 +27,12 @@ export interface MasterCountProps {
 /** Highest number of masters a cluster may have. */
 const MOST_MASTERS = 5;
 
+/** Variable with the name of the cluster that `cdktf-mesos add-masters` is taking from one master to three. */
+const GROWING = "mesos_growing_cluster";
+
 /**
  * Stops every plan that changes the number or the addresses of the masters of a live cluster, before anything changes. A destroy
- * passes.
+ * passes, and so do the plans of `add-masters`, which replaces the record once the new masters have joined.
  *
  * The number is recorded in the state at the first deploy, and a plan compares it with the declared one. A state without a record,
  * made by an older version, is checked by the masters' network interfaces in AWS, which exist as long as the cluster and outlive its
@@ -42,16 +45,22 @@ export class MasterCount extends Construct {
   constructor(scope: Construct, id: string, props: MasterCountProps) {
     super(scope, id);
     const { masterCount, vpcId } = props;
+    const isGrowing = masterCount === 3 ? growing(this, props.clusterName) : undefined;
     this.record = new TerraformData(this, "Record", {
       input: { master_count: masterCount },
-      lifecycle: vpcId === undefined ? undefined : { precondition: this.checksInAws({ ...props, vpcId }) },
+      lifecycle:
+        vpcId === undefined ? undefined : { precondition: this.checksInAws({ ...props, vpcId }, isGrowing) },
     });
-    keepAttribute(this.record, "input.master_count", String(masterCount), (deployed) =>
-      this.refusal(props, deployed),
-    );
+    const allowed = isGrowing
+      ? `(${isGrowing} && self.input.master_count == 1 ? 1 : 3)`
+      : String(masterCount);
+    keepAttribute(this.record, "input.master_count", allowed, (deployed) => this.refusal(props, deployed));
   }
 
-  private checksInAws(props: MasterCountProps & { readonly vpcId: string }): Precondition[] {
+  private checksInAws(
+    props: MasterCountProps & { readonly vpcId: string },
+    isGrowing?: string,
+  ): Precondition[] {
     const declared = props.masterCount;
     const interfaces = this.interfaces("Interfaces", props);
     const addresses = { name: "private-ip-address", values: [...(props.addresses ?? [])] };
@@ -70,7 +79,7 @@ export class MasterCount extends Construct {
       },
       {
         // A first deploy that failed also leaves fewer interfaces than declared, but then some have no machine yet.
-        condition: `\${length(${all}) >= ${declared} || !contains([1, 3], length(${all})) || length(${attached}) < length(${all})}`,
+        condition: `\${length(${all}) >= ${declared} || !contains([1, 3], length(${all})) || length(${attached}) < length(${all})${isGrowing ? ` || ${isGrowing}` : ""}}`,
         errorMessage: this.refusal(props, `\${length(${all})}`),
       },
       {
@@ -109,9 +118,24 @@ export class MasterCount extends Construct {
             `'masterCount' is ${masterCount}`,
             `Set it: "masterCount": ${deployed} (in the app: in "context" of cdktf.json).`,
           ];
-    return (
-      `${path}: ${declared}, but the cluster has ${deployed}, and the number of masters ` +
-      `cannot change on a live cluster. ${fix} For another number, create a second cluster.`
-    );
+    const other =
+      masterCount === 3
+        ? "To go from one master to three, make no other edit, and run:\n  npx cdktf-mesos add-masters"
+        : "A cluster can only go from one master to three; for another number, create a second cluster.";
+    return `${path}: ${declared}, but the cluster has ${deployed}, and a deploy cannot change the number of masters. ${fix} ${other}`;
   }
+}
+
+/** Expression that is true in the plans of `add-masters` for a cluster. All clusters of a stack share the variable. */
+function growing(scope: Construct, clusterName: string): string {
+  const stack = TerraformStack.of(scope);
+  if (stack.node.tryFindChild(GROWING) === undefined) {
+    new TerraformVariable(stack, GROWING, {
+      type: "string",
+      default: "",
+      nullable: false,
+      description: "Set by cdktf-mesos add-masters, for the cluster whose masters it takes care of",
+    }).overrideLogicalId(GROWING);
+  }
+  return `var.${GROWING} == "${clusterName}"`;
 }

@@ -100,7 +100,8 @@ export class CloudVolumes extends Volumes {
       kind: "a disk",
       carrier: id,
       command: `create-disk ${device} ${firstData(props)}`,
-      checks: disk.checks(IS_NEW),
+      // A move replaces the record, but the volume is not new.
+      checks: disk.checks(`${IS_NEW} && !contains(keys(var.${SOURCES}), ${this.keyOf(volume)})`),
       loss:
         "its disk is gone, or this deploy would replace it with an empty one. To make it again from a snapshot, run:\n" +
         `  npx cdktf-mesos restore ${volumeName} SNAPSHOT\n` +
@@ -199,6 +200,6 @@ function guardDestroy({ node }: IVolume, record: TerraformData, isKept: boolean)
 function movedFrom({ node, _place: { host } }: IVolume, kind: string, live: string): string {
   return (
     `${node.path}: the volume is declared as ${kind} on ${host}, but it is ${live}, and a deploy does not move its data. ` +
-    "Undo the change. To move the data, add another volume, and copy it with cdktf-mesos backup and restore."
+    "A folder cannot become a disk, nor the reverse. To move the volume to another agent, make no other edit, and run:\n  npx cdktf-mesos move-volume"
   );
 }

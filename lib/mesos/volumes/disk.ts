@@ -89,7 +89,7 @@ export class Disk extends Construct {
       this.check(
         `${zone} == ${liveZone}`,
         `its disk is in \${${liveZone}}, but its agent ${machine.name} would now be made in \${${zone}}. Undo the change of the ` +
-          "subnets. Or remove the volume and its task, deploy, renew the agent, and declare both again with 'useKeptData'.",
+          "subnets. Or give the volume an agent in the new zone, and run: npx cdktf-mesos move-volume",
       ),
     ];
   }

@@ -84,11 +84,10 @@ export class HostVolumes extends Volumes {
 }
 
 /** Error message for a live volume with another host. */
-function movedFrom({ node, _place: { host, folder } }: IVolume, live: string): string {
+function movedFrom({ node, _place: { host } }: IVolume, live: string): string {
   return (
     `${node.path}: 'host' is ${host}, but the volume's data is on ${live}, and a deploy does not move it. Set 'host' to ${live} ` +
-    `(in the app: volumeHost in context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
-    "To move the volume, deploy with 'deleteOnRemoval' off, then without the volume and its " +
-    `task. Copy ${folder} to the new host, and declare both again, with 'useKeptData'.`
+    `('volumeHost' of a ComposeApplication, or in the app's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
+    "To move the volume with its data, make no other edit, and run:\n  npx cdktf-mesos move-volume"
   );
 }

@@ -55,7 +55,7 @@ export interface VolumeProps extends VolumeOptions {
    */
   readonly sizeGiB?: number;
   /**
-   * Number of the agent that holds the volume, from 1. It cannot change on a live cluster.
+   * Number of the agent that holds the volume, from 1. After a change, run `cdktf-mesos move-volume`.
    *
    * Masters that run tasks do not count here: 1 is always the machine `agent-1`.
    *
@@ -69,7 +69,7 @@ export interface VolumeProps extends VolumeOptions {
    */
   readonly master?: number;
   /**
-   * Group of that agent, from `addAgentGroup`. It cannot change on a live cluster.
+   * Group of that agent, from `addAgentGroup`. After a change, run `cdktf-mesos move-volume`.
    *
    * @default - the agents that every cluster has
    */
@@ -85,7 +85,7 @@ export interface VolumeProps extends VolumeOptions {
 /** Options for a volume that is a folder on a host of your own. */
 export interface HostVolumeProps extends VolumeOptions {
   /**
-   * The agent that holds the data: the `name` of one in `agents` of the cluster, or else its `host`. It cannot change on a live cluster.
+   * The agent that holds the data: the `name` of one in `agents` of the cluster, or else its `host`. After a change, run `cdktf-mesos move-volume`.
    *
    * @default - the first of `agents`. If another one comes first later, a deploy stops and asks for this property
    */

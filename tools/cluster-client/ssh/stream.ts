@@ -1,7 +1,10 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import type { Writable } from "node:stream";
 import { text } from "node:stream/consumers";
+import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
 import { ownBytes, ownErrors, readableLine } from "./login-shell";
 import { sshArgs } from "./ssh-args";
@@ -42,6 +45,13 @@ export function streamOf(name: string, child: ChildProcessWithoutNullStreams): S
 export function streamOn(cluster: DeployedCluster, host: string, command: string): Stream {
   const stream = streamOf(host, spawn("ssh", ["-T", ...sshArgs(cluster, host), readableLine(command)]));
   return { ...stream, output: ownBytes(stream.output, stream.ended) };
+}
+
+/** Starts a local script on a host, as root. It travels in the command line, because its input may be data. */
+export function startScript(cluster: DeployedCluster, host: string, file: string, ...args: string[]): Stream {
+  const script = `eval "$(echo ${readFileSync(file).toString("base64")} | base64 -d)"`;
+  const command = ["sudo", "bash", "-c", script, basename(file), ...args];
+  return streamOn(cluster, host, command.map(shellWord).join(" "));
 }
 
 /** The user has pressed Ctrl-C, or this process was told to end. */

@@ -96,6 +96,15 @@ export function removedVolumes({ resource_changes: changes = [] }: Plan): string
  * @param snapshot the data of a new disk
  */
 export function allowingLoss(volumes: readonly DeployedVolume[], snapshot = ""): Record<string, string> {
-  const sources = Object.fromEntries(volumes.map(({ cluster, name }) => [`${cluster}/${name}`, snapshot]));
+  return allowingSources(volumes.map((volume) => [volume, snapshot]));
+}
+
+/** The same with a snapshot, or an empty text, for each volume. */
+export function allowingSources(
+  volumes: readonly (readonly [DeployedVolume, string])[],
+): Record<string, string> {
+  const sources = Object.fromEntries(
+    volumes.map(([{ cluster, name }, snapshot]) => [`${cluster}/${name}`, snapshot]),
+  );
   return { TF_VAR_mesos_volume_sources: JSON.stringify(sources) };
 }

@@ -15,6 +15,25 @@ interface Snapshot {
   readonly SnapshotId: string;
   readonly State: string;
   readonly StateMessage?: string;
+  readonly StartTime: string;
+}
+
+/**
+ * The id of the last completed snapshot of a disk.
+ *
+ * @throws Error if the AWS CLI fails, or there is none
+ */
+export function newestSnapshot(
+  { name }: Pick<DeployedVolume, "name">,
+  { id, region }: { readonly id: string; readonly region: string },
+): string {
+  const filter = ["--owner-ids", "self", "--filters", `Name=volume-id,Values=${id}`];
+  const { Snapshots: all } = aws(region, "ec2", "describe-snapshots", ...filter) as { Snapshots: Snapshot[] };
+  const [newest] = all
+    .filter(({ State }) => State === "completed")
+    .sort((a, b) => Date.parse(b.StartTime) - Date.parse(a.StartTime));
+  if (newest === undefined) throw new Error(`the disk ${id} of ${name} is gone, and has no snapshot`);
+  return newest.SnapshotId;
 }
 
 /**
@@ -26,6 +45,7 @@ export async function makeSnapshot(
   { cluster, name }: Pick<DeployedVolume, "cluster" | "name">,
   { id, region }: { readonly id: string; readonly region: string },
   pollMs = POLL_MS,
+  signal?: AbortSignal,
 ): Promise<string> {
   const tags = { [CLUSTER_TAG]: cluster, [VOLUME_TAG]: name, Name: `${cluster}-volume-${name}` };
   const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
@@ -34,7 +54,7 @@ export async function makeSnapshot(
   const { SnapshotId: made } = snapshot;
   progress(`waiting until ${made} is completed`);
   for (let failures = 0; snapshot.State === "pending";) {
-    await sleep(pollMs);
+    await sleep(pollMs, undefined, { signal });
     try {
       const answer = aws(region, "ec2", "describe-snapshots", "--snapshot-ids", made);
       [snapshot] = (answer as { readonly Snapshots: readonly [Snapshot] }).Snapshots;

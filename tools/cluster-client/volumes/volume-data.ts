@@ -1,20 +1,16 @@
-import { readFileSync } from "node:fs";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import { COMMAND } from "../../terminal/command-name";
 import { print } from "../../terminal/print";
-import { shellWord } from "../../terminal/shell-word";
 import type { DeployedCluster } from "../deployed-cluster";
-import { feed, outputOf, type Stream, streamOn } from "../ssh/stream";
+import { feed, outputOf, startScript, type Stream } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 
 const SCRIPT = path.join(__dirname, "../bin/volume-data");
 
-/** Starts the script `volume-data` on an agent. It travels in the command line, because its input may be data. */
+/** Starts the script `volume-data` on an agent. */
 export function startVolumeData(cluster: DeployedCluster, host: string, ...args: string[]): Stream {
-  const script = `eval "$(echo ${readFileSync(SCRIPT).toString("base64")} | base64 -d)"`;
-  const command = ["sudo", "bash", "-c", script, "volume-data", ...args];
-  return streamOn(cluster, host, command.map(shellWord).join(" "));
+  return startScript(cluster, host, SCRIPT, ...args);
 }
 
 /** Runs the script `volume-data` without input, and returns its output. */

@@ -63,10 +63,10 @@ export function canRedraw(
   return isTTY === true && TERM !== "dumb" && ["", "0", "false"].includes(CI);
 }
 
-/** Terraform's own warnings, which it prints before its summary. */
+/** Terraform's own warnings, which it prints before its summary. The one about `-target` is left out, as our commands deploy the rest too. */
 function warningsIn(lines: readonly string[]): string[] {
   const end = lines.findIndex((line) => /^(?:Apply|Destroy) complete!/.test(line));
   return diagnosticsIn(end < 0 ? lines : lines.slice(0, end))
-    .filter(({ isError }) => !isError)
+    .filter(({ isError, summary }) => !isError && summary !== "Applied changes may be incomplete")
     .map((one) => `warning: ${[...(isCondition(one) ? [] : [one.summary]), ...one.detail].join("\n  ")}`);
 }

@@ -122,9 +122,15 @@ function compare(
       replicas,
     };
   if (old.hash === undefined) return { differs: "no", reasons, replicas };
-  return { differs: "yes", reasons: [sameSettings(old.definition)], replicas };
+  return { differs: "yes", reasons: [sameSettings(old.definition, now)], replicas };
 }
 
-function sameSettings(old: Partial<TaskInfo> | undefined): string {
-  return old === undefined ? "new definition" : "the same properties in another order or form";
+function sameSettings(old: Partial<TaskInfo> | undefined, now: Partial<TaskInfo>): string {
+  if (old === undefined) return "new definition";
+  const [from, to] = [old, now].map(
+    ({ resources }) => resources?.find(({ name }) => name.startsWith("volume-"))?.name.split("@")[1],
+  );
+  return from && to && from !== to
+    ? `follows its volume to ${to}`
+    : "the same properties in another order or form";
 }

@@ -47,6 +47,7 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     // A machine that is created was lost.
     const isNew = machine?.action === "replace" || machine?.action === "create";
     let effect = disk ? diskEffect(disk, host, isNew) : folderEffect(removal as Change, host, machine, isNew);
+    effect = moveEffect(removal, host) ?? effect;
     const addresses = [disk, removal].flatMap((one) =>
       one !== undefined && isDeleted(one) ? one.address : [],
     );
@@ -55,6 +56,12 @@ export function volumesOf(changes: readonly Change[], machines: readonly Machine
     const isInterrupted = removal?.after !== undefined && (isNew || machine?.action === "resize");
     return { name, cluster, ...effect, addresses, host, isInterrupted };
   });
+}
+
+/** Only a plan of `move-volume` gives a volume another agent. */
+function moveEffect(removal: Change | undefined, host: string): Effect | undefined {
+  const next = inputOf(removal?.after).resource?.split("@")[1] ?? host;
+  return next === host ? undefined : { action: "move", detail: `from ${host} to ${next}` };
 }
 
 function isOnAws({ addresses }: Machine): boolean {

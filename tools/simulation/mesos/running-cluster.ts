@@ -51,7 +51,7 @@ export abstract class RunningCluster {
   private readonly rounds: NodeJS.Timeout;
 
   constructor(
-    public readonly rules: ClusterRules,
+    public rules: ClusterRules,
     { state, messageDelaySec = 0 }: RunningOptions = {},
   ) {
     this.current = { ...emptyCluster(randomInt(2 ** 32)), ...state };

@@ -38,7 +38,7 @@ export interface Placement {
   readonly address?: string;
 }
 
-/** The clusters of a rehearsal: machines whose user-data names the same cluster and masters form one. */
+/** The clusters of a rehearsal: machines whose user-data names the same cluster and first master form one. */
 export class Clusters {
   private readonly clusters = new Map<string, Cluster>();
   /** Names of each cluster's machines. */
@@ -137,14 +137,14 @@ export class Clusters {
 }
 
 function keyOf({ cluster, masters }: NodeSettings): string {
-  return [cluster, ...masters].join(" ");
+  return [cluster, masters[0]].join(" ");
 }
 
 /** A machine's master or agent in its cluster. */
 type Part = Omit<Membership, "cluster">;
 
 function partOf(cluster: Cluster, machine: Machine, settings: NodeSettings): Part {
-  const [master, agent] = [asMaster(cluster, machine), asAgent(cluster, machine, settings)];
+  const [master, agent] = [asMaster(cluster, machine, settings), asAgent(cluster, machine, settings)];
   if (settings.roles.length === 1) return settings.roles.includes("agent") ? agent : master;
   return {
     // Only the agent's unit names resources, and its restart leaves the master alone.
@@ -166,7 +166,16 @@ function asAgent(cluster: Cluster, machine: Machine, first: Pick<NodeSettings, "
   };
 }
 
-function asMaster(cluster: Cluster, { address }: Machine): Part {
+function asMaster(
+  cluster: Cluster,
+  { address }: Machine,
+  { masters, quorum }: Pick<NodeSettings, "masters" | "quorum"> = cluster.rules,
+): Part {
   const down = () => cluster.masterDown(address);
-  return { start: () => cluster.masterUp(address), stop: down, leave: down };
+  const start = () => {
+    cluster.masterUp(address);
+    // It comes from `add-masters`.
+    if (masters.length > cluster.masters.length) cluster.rules = { ...cluster.rules, masters, quorum };
+  };
+  return { start, stop: down, leave: down };
 }

@@ -1,0 +1,6 @@
+services:
+  web7:
+    image: nginx
+    volumes: [data:/data]
+volumes:
+  data:

@@ -1,0 +1,83 @@
+import { onEach } from "../../../../tools/cluster-client/ssh/run";
+import { makeSnapshot } from "../../../../tools/cluster-client/volumes/snapshots";
+import { startUsers, stopUsers, usersOf } from "../../../../tools/cluster-client/volumes/volume-users";
+import { FolderCopy } from "../../../../tools/commands/move-volume/folder-copy";
+import { type MoveOptions, moveVolumes } from "../../../../tools/commands/move-volume/move-volumes";
+import { type Move, movesOf } from "../../../../tools/commands/move-volume/rules";
+import { inSteps, type Steps } from "../../../../tools/deploy/steps";
+
+jest.mock("../../../../tools/cluster-client/ssh/run");
+jest.mock("../../../../tools/cluster-client/volumes/snapshots");
+jest.mock("../../../../tools/cluster-client/volumes/volume-users");
+jest.mock("../../../../tools/commands/move-volume/folder-copy");
+jest.mock("../../../../tools/commands/move-volume/rules");
+jest.mock("../../../../tools/deploy/steps", () => ({ inSteps: jest.fn() }));
+jest.mock("../../../../tools/terminal/print");
+
+/** Moves a volume, and returns the steps in their order. `failing` is the step that fails. */
+async function play(way: Move["way"], failing = "", options: MoveOptions = {}): Promise<string> {
+  const done: string[] = [];
+  const step = (name: string) => async () => {
+    done.push(name);
+    if (name === failing) throw new Error(name);
+  };
+  const from = {
+    cluster: "a",
+    name: "db",
+    host: "old",
+    disk: way === "copy" ? undefined : { address: "disk" },
+  };
+  const cluster = { agents: ["old", "new"], volumes: [from] };
+  const steps = {
+    ...{
+      cluster,
+      home: {},
+      signal: new AbortController().signal,
+      state: () => [],
+      clusterAfter: () => cluster,
+    },
+    ...{ ask: step("ask"), deployOthers: step("others") },
+    plan: () => ({ source: JSON.parse(process.env.TF_VAR_mesos_volume_sources ?? "")["a/db"] }),
+    apply: ({ source }: { source: string }) => step(`apply${source && `:${source}`}`)(),
+  };
+  jest.mocked(inSteps).mockImplementation((_name, _options, work) => work(steps as unknown as Steps));
+  jest.mocked(movesOf).mockReturnValue([{ from, to: "new", way } as Move]);
+  jest
+    .mocked(onEach)
+    .mockResolvedValue([{ host: "old", status: failing === "login" ? 255 : 0, stdout: "", stderr: "" }]);
+  jest.mocked(usersOf).mockReturnValue(["db"]);
+  jest.mocked(stopUsers).mockImplementation(step("stop"));
+  jest.mocked(startUsers).mockImplementation(step("start"));
+  jest.mocked(makeSnapshot).mockImplementation(() => {
+    const name = done.includes("stop") ? "last" : "early";
+    return step(name)().then(() => name);
+  });
+  for (const name of ["copy", "switch", "undo"] as const)
+    jest.mocked(FolderCopy.prototype[name]).mockImplementation(step(name));
+  await moveVolumes(options).catch(() => done.push("FAILS"));
+  return done.join(" ");
+}
+
+describe("move-volume", () => {
+  it.each([
+    ["copy", "", "ask stop copy switch apply others"],
+    ["copy", "login", "FAILS"],
+    ["copy", "ask", "ask FAILS"],
+    ["copy", "copy", "ask stop copy undo start FAILS"],
+    ["copy", "switch", "ask stop copy switch undo start FAILS"],
+    // A task may have written to the copy by then.
+    ["copy", "apply", "ask stop copy switch apply FAILS"],
+    ["attach", "", "ask stop apply others"],
+    ["snapshot", "", "ask early stop last apply:last others"],
+    ["snapshot", "early", "ask early FAILS"],
+    ["snapshot", "last", "ask early stop last start FAILS"],
+  ] as const)("by %s, with a failure in '%s', takes the steps: %s", async (way, failing, steps) => {
+    expect(await play(way, failing)).toBe(steps);
+  });
+
+  it("lets only a folder start empty, and only if its agent does not answer", async () => {
+    expect(await play("copy", "login", { startEmpty: true })).toBe("ask apply others");
+    expect(await play("copy", "", { startEmpty: true })).toContain("copy");
+    expect(await play("snapshot", "login", { startEmpty: true })).toBe("FAILS");
+  });
+});
