@@ -1,5 +1,5 @@
 /** The program of a service, its user, and its health check. */
-import { HealthCheck } from "../../mesos/task-properties/health-check";
+import { HealthCheck, type HealthCheckOptions } from "../../mesos/task-properties/health-check";
 import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
 import type { ServiceSecrets } from "./secrets";
 import type { ComposeService, Properties } from "./service";
@@ -52,7 +52,7 @@ export function healthOf(
   const { keys, options } = service;
   if (options.healthCheck !== undefined || options.routes?.some(({ healthPath }) => healthPath !== undefined))
     return {};
-  const { test = [], disable, ...times } = keys.healthcheck ?? {};
+  const { test = [], disable } = keys.healthcheck ?? {};
   const [kind] = test;
   if (disable || kind === "NONE") {
     if (isAwaited)
@@ -64,7 +64,28 @@ export function healthOf(
     return {};
   }
   if (kind === undefined && !isAwaited) return {};
-  const time = (name: keyof typeof DOCKER): number => Math.ceil(times[name] || DOCKER[name]);
+  const { timing, startTimeoutSec } = timingOf(service, loadSec);
+  if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
+  if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
+    service.report(
+      "refused",
+      ["healthcheck", "test"],
+      'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command',
+    );
+    return {};
+  }
+  const words = secrets.words(["healthcheck", "test"]).slice(1);
+  return {
+    healthCheck: HealthCheck.exec(kind === "CMD" ? words : ["/bin/sh", "-c", ...words], timing),
+    startTimeoutSec,
+  };
+}
+
+function timingOf(
+  { keys, options }: ComposeService,
+  loadSec: number,
+): { timing: HealthCheckOptions; startTimeoutSec: number } {
+  const time = (name: keyof typeof DOCKER): number => Math.ceil(keys.healthcheck?.[name] || DOCKER[name]);
   const timing = {
     intervalSec: Math.min(time("interval"), LONGEST_INTERVAL_SEC),
     timeoutSec: time("timeout"),
@@ -81,18 +102,5 @@ export function healthOf(
     DEFAULT_START_TIMEOUT_SEC + loadSec + (patience > 300 ? patience : 0),
     86400,
   );
-  if (kind === undefined) return { healthCheck: HealthCheck.fromImage(timing), startTimeoutSec };
-  if (!["CMD", "CMD-SHELL"].includes(kind) || test.length < 2) {
-    service.report(
-      "refused",
-      ["healthcheck", "test"],
-      'must begin with "CMD", "CMD-SHELL" or "NONE", and have a command',
-    );
-    return {};
-  }
-  const words = secrets.words(["healthcheck", "test"]).slice(1);
-  return {
-    healthCheck: HealthCheck.exec(kind === "CMD" ? words : ["/bin/sh", "-c", ...words], timing),
-    startTimeoutSec,
-  };
+  return { timing, startTimeoutSec };
 }
