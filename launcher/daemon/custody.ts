@@ -12,16 +12,19 @@ export interface Custody {
   readonly hasLeftovers: boolean;
   /** Whether the view lists its task. A listed task that is not live has an unacknowledged last update. */
   readonly isListed: boolean;
-  /** Time since this launcher subscribed, if it is subscribed. */
-  readonly heldSec?: number;
+  /** Time for which this launcher has waited for the next update of an ended task, if it is subscribed. */
+  readonly waitedSec?: number;
   /** How long ago its last subscription ended. */
   readonly lostSec: number;
   /** Time since it lost its connection. */
   readonly aloneSec: number;
 }
 
-/** Enough for the last update of a task to reach a new subscriber. */
-const LAST_UPDATE_SEC = 1;
+/**
+ * Enough for a busy agent to send the next update. It sends each only after the acknowledgement of the one before, while the master
+ * already lists the task's latest state.
+ */
+const LAST_UPDATE_SEC = 10;
 
 export function custodyOf(
   framework: Framework,
@@ -29,7 +32,7 @@ export function custodyOf(
   periods: Periods,
 ): "take" | "end" | undefined {
   if (framework.hasLiveTask) return isToBeTaken(framework, facts, periods) ? "take" : undefined;
-  const { isOwn, leads, heldSec } = facts;
+  const { isOwn, leads, waitedSec } = facts;
   // If Mesos has forgotten a teardown that an agent has missed, it takes the framework back without the task, which still runs.
   const isLeftBehind =
     framework.service === undefined && framework.hasOurLogin && facts.aloneSec >= periods.UNLISTED_SEC;
@@ -37,14 +40,14 @@ export function custodyOf(
   // Without any task, it belongs to a mesos-execute that looks for an offer, or the agent of its task has not come back yet.
   if (framework.service === undefined && !(framework.isTakenOver && facts.isSettled)) return undefined;
   // Mesos keeps a framework until it is torn down. Wait for the last update, which has the reason why the task ended.
-  if (heldSec !== undefined) return !facts.isListed || heldSec >= LAST_UPDATE_SEC ? "end" : undefined;
+  if (waitedSec !== undefined) return !facts.isListed || waitedSec >= LAST_UPDATE_SEC ? "end" : undefined;
   if (!leads || !(isOwn || (framework.isTakenOver && !framework.isConnected))) return undefined;
   return isOwn && facts.isListed && facts.lostSec > periods.TICK_SEC ? "take" : "end";
 }
 
 function isToBeTaken(framework: Framework, facts: Custody, periods: Periods): boolean {
   // An older view may show a framework that has been ended since, or lack the mark of a move.
-  if (!facts.isOwn || facts.heldSec !== undefined || facts.lostSec <= 0) return false;
+  if (!facts.isOwn || facts.waitedSec !== undefined || facts.lostSec <= 0) return false;
   // Its task would die with the leftover process, or with the machine of a master that no longer leads.
   if (!framework.isTakenOver && (facts.leads || facts.hasLeftovers)) return true;
   // Two launchers may both lead for a moment, and must not take it from each other without a pause.

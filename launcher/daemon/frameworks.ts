@@ -16,6 +16,8 @@ interface Held {
   readonly leader: Leader;
   subscribedAt?: number;
   heardAt: number;
+  /** When a view first showed that its task has ended, counted again after each update. -Infinity after the last update. */
+  endedAt?: number;
 }
 
 export interface FrameworkListener {
@@ -51,13 +53,14 @@ export class Frameworks {
       const { id, service } = framework;
       const held = this.held.get(id);
       if (held !== undefined && framework.hasLiveTask) continue;
+      if (held?.subscribedAt !== undefined && listed.has(id)) held.endedAt ??= clock.elapsed();
       const facts = {
         leads,
         hasLeftovers,
         isSettled: knowsAll,
         isOwn: service !== undefined && owns(service),
         isListed: listed.has(id),
-        heldSec: held && askedAt - (held.subscribedAt ?? askedAt),
+        waitedSec: held && askedAt - (held.endedAt ?? askedAt),
         lostSec: askedAt - (this.lostAt.get(id) ?? -Infinity),
         aloneSec: this.aloneSec(id),
       };
@@ -118,6 +121,7 @@ export class Frameworks {
 
   private async receive(framework: string, held: Held, status: StatusV1): Promise<void> {
     const { agent_id, task_id, uuid, state, reason, message, healthy } = status;
+    held.endedAt = isLive(state) ? undefined : -Infinity;
     const id = parseTaskId(task_id.value);
     const limits = status.limitation?.resources?.map(({ name, scalar }) => `${name}:${scalar?.value}`);
     if (id)

@@ -59,6 +59,20 @@ describe("the framework of a task", () => {
     );
   });
 
+  it("waits for the last update of a task that the master already lists as ended, but not forever", async () => {
+    await host.start(30);
+    const [task] = host.state?.frameworks?.[0]?.tasks ?? [];
+    Object.assign(task ?? {}, { state: "TASK_FINISHED" });
+    await host.pass(9);
+    const status = { task_id: { value: WEB }, state: "TASK_RUNNING", uuid: "dXVpZA==" };
+    host.streams.get("M-0")?.to.event({ type: "UPDATE", update: { status } });
+    await host.pass(9);
+    expect(host.tornDown).toEqual([]);
+
+    await host.pass(9);
+    expect(host.tornDown).toEqual(["M-0"]);
+  });
+
   it("stays if its task was reported lost, and its agent is back by now", async () => {
     await host.start();
     const status = { task_id: { value: WEB }, state: "TASK_LOST", source: "SOURCE_MASTER" };
