@@ -72,7 +72,6 @@ export class ApplicationStack {
   public async run(args: readonly string[], wantedCode = 0): Promise<string> {
     const { code, output } = await this.project.cdktfMesos(args, {
       env: {
-        CDKTF_MESOS_IMAGE_LOOKUP: "off",
         RESTIC_REPOSITORY: this.backups,
         RESTIC_PASSWORD: "canary-of-restic",
       },

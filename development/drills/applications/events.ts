@@ -53,7 +53,8 @@ async function update(stack: ApplicationStack): Promise<void> {
   const plan = await stack.run(["diff"]);
   const ended = await stack.cluster.endedBy(() => stack.deploy());
   for (const { conflict } of stack.sites.map(({ application }) => application))
-    if (conflict) requireText("the plan", plan, new RegExp(conflict.file));
+    if (conflict)
+      requireText("the plan", plan, new RegExp(`"./${conflict.file}" was changed both here and by a task`));
   const wanted = stack.sites.flatMap((site) => site.tasks(site.application.release.restarts));
   requireText(
     "the restarted tasks",

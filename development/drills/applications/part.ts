@@ -23,7 +23,7 @@ async function play(options: RunOptions): Promise<Run> {
   const { print } = options;
   const built = await buildImages(APPLICATIONS, print);
   installPackages(isOnPath("restic") ? [] : ["restic"], print);
-  return playInLab({ ...options, images: [built.layout] }, async (place) => {
+  return playInLab({ ...options, images: [built.layout], mesosDisk: true }, async (place) => {
     const { interrupt, outcomes, step, keepLogsOfFailure } = place;
     const stack = await ApplicationStack.start(place, APPLICATIONS, built, print);
     const dump = writeDump((stack.sites[APPLICATIONS.indexOf(WORDPRESS)] as Site).folder);

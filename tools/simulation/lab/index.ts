@@ -45,6 +45,12 @@ export interface LabOptions extends Downloads {
    * @default - they are containers
    */
   readonly accelerator?: Accelerator;
+  /**
+   * Whether /var/lib/mesos is a disk of its own in containers. Without one, Mesos copies a task's whole image at each start.
+   *
+   * @default false
+   */
+  readonly mesosDisk?: boolean;
 }
 
 /** A port in the network of a lab. */
@@ -100,7 +106,7 @@ async function openAccount(
   services: VpcServices,
   circumstances: CircumstancesByAddress,
 ): Promise<Lab> {
-  const { directory, tree, accelerator } = options;
+  const { directory, tree, accelerator, mesosDisk } = options;
   const key = keptKeyPair(directory, "lab");
   const mode = await namespaceMode();
   const network = await LoopbackNetwork.claim();
@@ -109,7 +115,7 @@ async function openAccount(
     services.register(object);
     return LabMachine.boot({
       ...{ directory: path.join(directory, MACHINES), group: controlGroupOf(directory) },
-      ...{ lab, tree, accelerator, id: object.id, place },
+      ...{ lab, tree, accelerator, mesosDisk, id: object.id, place },
       privateDns: String(object.private_dns),
       publicKey: key.publicKey,
       certificate: services.certificate,

@@ -3,8 +3,8 @@
 #
 # Runs in the lab's namespaces. Takes MACHINE_DIRECTORY, MACHINE_NAME, MACHINE_MAC, MACHINE_GATEWAY (address/bits), TREE,
 # CONTROL_GROUPS (directories), MACHINE_HIERARCHY (v1, v2 or hybrid), and MACHINE_IMAGE (the disk of another machine),
-# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY and MACHINE_VAR_MIB, which may be
-# empty, from its environment.
+# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY, MACHINE_VAR_MIB and
+# MACHINE_MESOS_DISK, which may be empty, from its environment.
 set -euo pipefail
 
 # Exit code of systemd-nspawn when the machine wants to reboot.
@@ -73,6 +73,15 @@ mount_var() {
   mkdir -p "$new"
   mount -t tmpfs -o "mode=0755,size=${MACHINE_VAR_MIB}m" tmpfs "$new"
   cp --archive "$MACHINE_DIRECTORY/root/var/." "$new"
+}
+
+# Gives Mesos a folder that is on no overlay, so that it can mount overlays for its containers.
+add_mesos_disk() {
+  local new=$MACHINE_DIRECTORY/disk/mesos
+  [[ -n ${MACHINE_MESOS_DISK-} && -z $MACHINE_VAR_MIB ]] || return 0
+  VAR=(--bind="$new:/var/lib/mesos")
+  if [[ ! -e $new && -n $MACHINE_IMAGE && -e $MACHINE_IMAGE/mesos ]]; then cp --archive "$MACHINE_IMAGE/mesos" "$new"; fi
+  mkdir -p "$new"
 }
 
 mount_overlay() {
@@ -153,6 +162,7 @@ main() {
   if [[ -n $MACHINE_ACCELERATOR ]]; then boot_virtual; fi
   mount_disk
   mount_var
+  add_mesos_disk
   while ((status == REBOOT)); do
     connect_network
     rename_disks

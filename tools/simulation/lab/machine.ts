@@ -41,6 +41,12 @@ export interface LabMachineOptions extends SeedOptions {
    * @default - a container with the host's kernel
    */
   readonly accelerator?: Accelerator;
+  /**
+   * Whether /var/lib/mesos is a disk of its own in containers. Without one, Mesos copies a task's whole image at each start.
+   *
+   * @default false
+   */
+  readonly mesosDisk?: boolean;
 }
 
 const SSH_PORT = 22;
@@ -248,6 +254,7 @@ export class LabMachine implements CloudMachine {
       MACHINE_ACCELERATOR: accelerator,
       LENT_NODE: hostNode() ?? "",
       MACHINE_PERSONALITY: image.personality ?? "",
+      MACHINE_MESOS_DISK: this.options.mesosDisk ? "true" : "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),
     };
   }

@@ -60,6 +60,12 @@ export interface LabOptions {
    * @default - only simulated images run
    */
   readonly images?: readonly string[];
+  /**
+   * Whether /var/lib/mesos is a disk of its own in containers. Without one, Mesos copies a task's whole image at each start.
+   *
+   * @default - true with `programs`
+   */
+  readonly mesosDisk?: boolean;
   /** Prints a line for people to read. */
   readonly print: (line: string) => void;
 }
@@ -122,7 +128,7 @@ export async function inLab(
 
 async function labUntil(
   interrupt: Interrupt,
-  { source, system, virtual, programs, images = [], print }: LabOptions,
+  { source, system, virtual, programs, images = [], mesosDisk = programs !== undefined, print }: LabOptions,
   use: (place: LabPlace) => Promise<boolean>,
 ): Promise<boolean> {
   prepareHost(print);
@@ -138,7 +144,13 @@ async function labUntil(
     const names: string[] = [];
     for (const archive of images) names.push(...(await addImageArchive(archive, standIns.artifacts)));
     if (names.length > 0) print(`images that run as they are: ${names.join(", ")}`);
-    const lab = await startLab({ directory, artifacts: standIns.artifacts, ...real.cached, ...machines });
+    const lab = await startLab({
+      directory,
+      mesosDisk,
+      artifacts: standIns.artifacts,
+      ...real.cached,
+      ...machines,
+    });
     ({ sshPort } = lab);
     succeeded = await useAndClose({ lab, standIns, directory, interrupt }, source, names, use);
   } finally {

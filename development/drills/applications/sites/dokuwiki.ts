@@ -7,7 +7,7 @@ const PASSWORD = "canary-of-dokuwiki";
 /** DokuWiki with nginx and PHP-FPM. An entry is a page. Its users are in a file that is mounted alone. */
 export const DOKUWIKI: Application = {
   name: "wiki",
-  url: "http://wiki.test",
+  url: "https://wiki.test",
   images: { "docker.io/example/dokuwiki:2022-fpm": "dokuwiki", "docker.io/library/nginx:1.22": "nginx" },
   servers: ["nginx", "php"],
   options: { nginx: { routes: [{ host: "wiki.test", port: 80 }] } },

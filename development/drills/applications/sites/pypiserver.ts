@@ -3,7 +3,7 @@ import type { Application } from "../application";
 /** pypiserver. An entry is a package, in a mounted folder that the project does not have. */
 export const PYPISERVER: Application = {
   name: "pypi",
-  url: "http://pypi.test",
+  url: "https://pypi.test",
   images: { "docker.io/example/pypiserver:2.4": "pypiserver" },
   servers: ["server"],
   options: { server: { routes: [{ host: "pypi.test", port: 8080 }] } },

@@ -7,7 +7,7 @@ const SETTINGS = "mysite/settings/local.py";
 /** Wagtail's template of a Django site, with PostgreSQL. An entry is a document, which the search finds once the worker has indexed it. */
 export const WAGTAIL: Application = {
   name: "cms",
-  url: "http://cms.test",
+  url: "https://cms.test",
   images: { "localhost/wagtail": "wagtail", "docker.io/library/postgres:15": "postgres" },
   servers: ["db", "web", "worker"],
   options: { web: { routes: [{ host: "cms.test", port: 8000 }] } },

@@ -1,3 +1,4 @@
+import { ComposeMount } from "../../../../lib/compose/planning/compose-service-options";
 import { requireText } from "../../require-text";
 import type { Application } from "../application";
 import type { Browser } from "../browser";
@@ -11,8 +12,12 @@ export const WORDPRESS: Application = {
   url: "https://blog.example.com",
   images: { "docker.io/library/wordpress:6.1": "wordpress", "docker.io/library/mariadb:10.11": "mariadb" },
   servers: ["db", "wordpress"],
-  // Apache runs on with a broken theme, so only this limit ends that update.
-  options: { wordpress: { startTimeoutSec: 180 } },
+  options: {
+    // the consent to a large dump
+    db: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } },
+    // Apache runs on with a broken theme, so only this limit ends that update.
+    wordpress: { startTimeoutSec: 180 },
+  },
   setUp,
   store,
   read: (browser) => browser.follow("/", /\/wp-content\/uploads\/[\w/]+\.txt/g),

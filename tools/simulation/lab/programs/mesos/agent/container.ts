@@ -12,6 +12,7 @@ import { AgentFlags, isolatorsOf, launcherDirOf } from "./agent-flags";
 import { Cgroup } from "./cgroup";
 import type { ImageStore } from "./image-store";
 import { ContainerNetwork, HOST_NETWORK, Networks } from "./network/container-network";
+import { removeProvisioned } from "./provisioner";
 
 /** A container to start. */
 export interface ContainerPlan {
@@ -110,7 +111,7 @@ export async function destroyContainer(
   cgroup.kill();
   await networks.leave(container);
   for (const folder of [rootOf(flags, container), imagesOf(flags, container)])
-    fs.rmSync(folder, { recursive: true, force: true });
+    await removeProvisioned(folder);
   removeConfig("", container);
   cgroup.remove();
 }

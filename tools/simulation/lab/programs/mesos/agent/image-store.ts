@@ -15,6 +15,7 @@ import { standInFor } from "../../../../mesos/task/container";
 import { createStandInRoot } from "../../../../aws/account/stand-in-root";
 import type { TaskInfo } from "../../../../mesos/task-info";
 import type { AgentFlags, ImageGcConfig } from "./agent-flags";
+import { Provisioner } from "./provisioner";
 
 /** An image that is there. */
 export interface StoredImage extends RunnableImage {
@@ -37,6 +38,7 @@ const DEFAULT_STORE = "/tmp/mesos/store/docker";
 export class ImageStore {
   private readonly directory: string;
   private readonly layers: LayerStore;
+  private readonly provisioner: Provisioner;
   private readonly fetcher: DockerFetcher;
   /** Images that are being pulled, which all tasks wait for. */
   private readonly pulling = new Map<string, Promise<ImageParts | undefined>>();
@@ -44,6 +46,7 @@ export class ImageStore {
   constructor({ docker_store_dir: directory = DEFAULT_STORE, fetcher_stall_timeout: stallSec }: AgentFlags) {
     this.directory = path.join(directory, "images");
     this.layers = new LayerStore(directory);
+    this.provisioner = new Provisioner(path.join(directory, "merged"), this.layers);
     this.fetcher = new DockerFetcher(runCurl, stallSec);
   }
 
@@ -59,7 +62,7 @@ export class ImageStore {
       const simulated = standInFor(image);
       return { ...simulated, provision: async (root, task) => createStandInRoot(simulated, root, task) };
     }
-    const provision = (root: string) => this.layers.provision(parts, root);
+    const provision = (root: string) => this.provisioner.provision(parts, root);
     return { manifest: this.layers.settings(parts), isWhole: true, provision };
   }
 
@@ -77,7 +80,8 @@ export class ImageStore {
       if (!spared.includes(name)) fs.rmSync(path.join(this.directory, name));
     }
     const left = fs.readdirSync(this.directory).map((name) => readParts(path.join(this.directory, name)));
-    this.layers.prune(left.filter((parts) => parts !== undefined));
+    for (const store of [this.layers, this.provisioner])
+      store.prune(left.filter((parts) => parts !== undefined));
   }
 
   private fileOf(image: string): string {
