@@ -1,0 +1,99 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { describeTerraform } from "../support/terraform";
+import { KeptProject, writeHostsProject } from "../tools/simulation/kept-project";
+import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
+import { boxImage } from "./containers/box-image";
+import { BOX } from "./containers/tasks";
+
+const PROGRAM = `import { NullProvider } from "@cdktf/provider-null/lib/provider";
+import { App, TerraformStack } from "cdktf";
+import { ComposeApplication, DefaultsVersion, HostCluster, MesosTask } from "cdktf-mesos";
+
+const app = new App();
+const stack = new TerraformStack(app, "my-app");
+new NullProvider(stack, "Null");
+const cluster = new HostCluster(stack, "Mesos", {
+  clusterName: "my-app",
+  masters: [{ host: "192.0.2.11" }, { host: "192.0.2.12" }, { host: "192.0.2.13" }], agents: [{ host: "192.0.2.14" }],
+  ssh: { privateKeyFile: "~/.ssh/id_ed25519", user: "me" }, router: { cidrs: ["0.0.0.0/0"] }, defaultsVersion: DefaultsVersion.V10,
+});
+new MesosTask(stack, "Once", { cluster, taskName: "once", image: "${BOX}", args: ["echo", "only once"], ports: [80], mayComplete: true });
+new ComposeApplication(stack, "App", {
+  cluster, applicationName: "app", defaultsVersion: DefaultsVersion.V9, services: { web: { routes: [{ port: 8080 }] } },
+});
+app.synth();
+`;
+
+const after = (name: string) => `{${name}: {condition: service_started, restart: true}}`;
+const COMPOSE = `services:
+  web: {image: "${BOX}", command: httpd -f -p 8080, depends_on: ${after("migrate")}}
+  migrate: {image: "${BOX}", command: echo migrated, depends_on: ${after("db")}}
+  db: {image: "${BOX}", command: sleep 100000}
+`;
+
+describeTerraform("a rehearsal of services that complete, and that restart with others", () => {
+  const [project, images] = [temporaryDirectory(), temporaryDirectory()];
+  let kept: KeptProject;
+  beforeAll(async () => {
+    writeHostsProject(project.directory);
+    writeFileSync(join(project.directory, "main.ts"), PROGRAM);
+    writeFileSync(join(project.directory, "compose.yaml"), COMPOSE);
+    kept = await KeptProject.start(
+      "rehearse",
+      project.directory,
+      "--image",
+      await boxImage(images.directory),
+    );
+  });
+  afterAll(async () => {
+    await kept.end();
+    project.remove();
+    images.remove();
+  });
+
+  async function command(line: string, code = 0): Promise<string> {
+    const run = await kept.shell(`node_modules/.bin/cdktf-mesos ${line}`);
+    expect({ code: run.code, output: run.output }).toMatchObject({ code });
+    return run.output;
+  }
+
+  async function deploy(name: string, text: string, replacement: string, code = 0): Promise<string> {
+    // A rehearsal runs a copy of the program, which reads the original Compose file.
+    const file = join(name === "main.ts" ? (await kept.shell("pwd")).output : project.directory, name);
+    writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
+    return command("deploy --auto-approve", code);
+  }
+
+  it("shows a completed task and its output, and all masters know of it", async () => {
+    expect(await command("status")).toMatch(/^once-1 +completed/m);
+    expect(await command("logs once")).toContain("only once");
+    for (const master of ["master-1", "master-2", "master-3"])
+      expect(
+        await command(`ssh ${master} -- sudo /opt/cdktf-mesos/launcher/bin/wait-service once 20`),
+      ).toContain("once-1 has completed");
+  });
+
+  it("turns a job by name into a task at the step to V10", async () => {
+    expect(await deploy("main.ts", "V9", "V10")).toContain("it was a job until now");
+    expect(await command("status")).toMatch(/^app-migrate-1 +completed/m);
+  });
+
+  it("restarts the followers in order, by the command and in a deploy", async () => {
+    expect(await command("restart app-db")).toMatch(
+      /app-db-1 was restarted[^]*app-migrate-1 was restarted and has completed[^]*app-web-1 was restarted and is healthy/,
+    );
+    expect(await deploy("compose.yaml", "100000", "200000")).toMatch(
+      /changes app-migrate \(restartWith\)[^]*app-migrate-1 has completed/,
+    );
+  });
+
+  it("undoes an update of a server with routes to a version that exits with 0", async () => {
+    expect(await deploy("compose.yaml", "httpd -f", "httpd", 1)).toContain(
+      "the new version has exited with 0",
+    );
+    expect(await command("status")).toMatch(/^app-web-1 +running/m);
+    expect((await command("events once")).match(/started/g)).toHaveLength(1);
+  });
+});
