@@ -3,13 +3,14 @@ import { statsOf } from "../../private/file-stats";
 import { reportAlteredValues } from "./altered-values";
 import { MOST_SERVICES } from "./budget";
 import { readEnvFile, readRawEnvFile } from "./env-file";
-import { completed, mapServices, parseFile, readFiles, withContexts } from "./files";
+import { completed, type FileReading, mapServices, parseFile, readFiles, withContexts } from "./files";
 import { Fatal, type Findings } from "./findings";
 import { locate, type ProjectSource } from "./location";
 import type { Service } from "./model";
 import { declaredName, NAME_VARIABLE, normalizedName, withName } from "./project-name";
 import { entriesOf, find, membersOf, plain, type Tree, withMember } from "./tree";
-import type { Lookup, Reading } from "./variables";
+import type { Lookup } from "./variables";
+import { withoutWrappedLines } from "./wrapped-values";
 
 export { filesIn, type ProjectSource } from "./location";
 
@@ -91,7 +92,7 @@ function isActive(service: Tree, active: readonly string[]): boolean {
 }
 
 /** Puts the variables of `env_file` into `environment`, and gives variables without a value that of `.env` or the shell. */
-function withVariables(service: Tree, name: string, reading: Reading): Tree {
+function withVariables(service: Tree, name: string, reading: FileReading): Tree {
   const own = allCompleted(find(service, "environment"), reading.lookup);
   const fromFiles = new Map<string, Tree>();
   const lookup: Lookup = (one) =>
@@ -103,7 +104,7 @@ function withVariables(service: Tree, name: string, reading: Reading): Tree {
       (format === "raw" ? readRawEnvFile : readEnvFile)(path, { ...reading, lookup }),
     );
     reading.budget.spend(entry.at, "values", found?.size ?? 0);
-    for (const [variable, value] of found ?? []) fromFiles.set(variable, value);
+    for (const [variable, value] of withoutWrappedLines(found ?? [], reading)) fromFiles.set(variable, value);
   });
   const at = find(service, "environment")?.at ?? service.at;
   const whole = withMember(service, "environment", { at, value: new Map([...fromFiles, ...own]) });
