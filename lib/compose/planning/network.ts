@@ -12,7 +12,7 @@ const MOST_PORTS = 32;
 const MAIL_SERVER = /smtp.{0,20}(?:host|server|url|uri|addr)|mail.{0,10}(?:host|server|dsn|url)/i;
 
 /** The names that Docker would give a service, also by the `links` of others. */
-export function namesOf(service: ComposeService, all: readonly ComposeService[]): Properties {
+export function aliasesOf(service: ComposeService, all: readonly ComposeService[]): string[] {
   const { container_name, hostname, networks = {} } = service.keys;
   const links = all.flatMap(({ keys }) => keys.links ?? []).map((link) => link.split(":"));
   const aliases = [
@@ -20,10 +20,15 @@ export function namesOf(service: ComposeService, all: readonly ComposeService[])
     ...Object.values(networks).flatMap((network) => network.aliases ?? []),
     ...links.map(([name, alias]) => (name === service.name ? alias : undefined)),
   ];
+  return [...new Set(aliases.flatMap((alias) => (alias ? alias.toLowerCase() : [])))];
+}
+
+/** The properties for a service's names and networks. */
+export function namesOf(service: ComposeService, all: readonly ComposeService[]): Properties {
   return {
-    aliases: [...new Set(aliases.flatMap((alias) => (alias ? alias.toLowerCase() : [])))],
+    aliases: aliasesOf(service, all),
     networks: networksOf(service),
-    localHostName: hostname || undefined,
+    localHostName: service.keys.hostname || undefined,
     extraHosts: extraHostsOf(service),
   };
 }

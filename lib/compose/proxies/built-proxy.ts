@@ -22,8 +22,11 @@ export function imageWithFiles(build: Build): ImageWithFiles | undefined {
   const given = Object.entries(build.args ?? {}).flatMap(([name, value]) =>
     value === null ? [] : [[name, value] as const],
   );
-  const { base, steps = [] } =
-    readDockerfile(text, { target: build.target, buildArgs: Object.fromEntries(given) }) ?? {};
+  const options = { target: build.target, buildArgs: Object.fromEntries(given) };
+  const base = readDockerfile(text, options)?.base;
+  // Traefik's image has no WORKDIR, so relative paths lead from its root.
+  const known = /(?:^|\/)traefik(?:[:@][^/]*)?$/.test(base ?? "") ? { env: {} } : undefined;
+  const steps = readDockerfile(text, { ...options, base: known })?.steps ?? [];
   const copies = [];
   for (const { sources, destination } of steps) {
     if (destination === undefined || sources.length === 0) return undefined;

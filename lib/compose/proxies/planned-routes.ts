@@ -56,6 +56,13 @@ export function plannedRoutes(
         origin,
         "the certificate for a wildcard needs router.dnsProvider of the cluster",
       );
+    if (/(?:^|\.)localhost$/.test(route.host ?? ""))
+      reporter.report(
+        "warning",
+        service,
+        origin,
+        "browsers look for this host on their own computer, so they will not reach the cluster; use a name that points to the cluster",
+      );
     for (const variable of isWritten(route.host ?? "", origin) ? [] : (origin.tree.variables ?? []))
       reporter.report(
         "decided",

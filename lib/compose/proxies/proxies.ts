@@ -11,6 +11,7 @@ import { MountedFiles } from "./mounted-files";
 import { readNginxProxy, virtualHostOf } from "./nginx/virtual-hosts";
 import { type PlannedRoute, plannedRoutes } from "./planned-routes";
 import type { ProxyRule, ReadProxy, Surroundings } from "./proxy-rule";
+import { reportProxyUsers } from "./proxy-users";
 import { mayBeProxy, mountsSocket, proxiesAmong, type Proxy, reaches } from "./recognition";
 import { isWritten, Refusal, type Setting, Settings, variablesOf } from "./settings";
 import { readTraefik, traefikRuleOf } from "./traefik/routers";
@@ -65,6 +66,10 @@ export class Proxies {
       if (this.replaced.has(service)) this.reportReplaced(service);
       else reportOtherLabels(service);
     }
+    reportProxyUsers(
+      [...this.replaced],
+      services.filter((one) => !this.replaced.has(one)),
+    );
     if (services.length > 0 && this.replaced.size === services.length)
       findings.add(
         "refused",

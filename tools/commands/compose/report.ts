@@ -71,7 +71,7 @@ function runs({ services }: Inspection): string[] {
   return rows.length === 0 ? [] : textTable(["NAME", "AS", "MEMORY", "IMAGE"], rows);
 }
 
-function ports({ services, web }: Inspection): string[] {
+function ports({ services, web, findings }: Inspection): string[] {
   const lines = services.flatMap(({ name, taskName, ports: all }) => [
     ...all.slice(0, MOST_PORTS).map(({ port, protocol }) => {
       const way =
@@ -82,7 +82,8 @@ function ports({ services, web }: Inspection): string[] {
     }),
     ...(all.length > MOST_PORTS ? [`${name}: ${all.length - MOST_PORTS} more`] : []),
   ]);
-  if (services.some(({ routes }) => routes.length > 0)) return lines;
+  // A refusal may be about a login, which the proposed route would lack.
+  if (findings.refused.length > 0 || services.some(({ routes }) => routes.length > 0)) return lines;
   if (web === undefined) return lines.length > 0 ? lines : ["the file publishes no port"];
   return [
     ...lines,

@@ -114,6 +114,11 @@ function refuseAfterChange(origin: Setting, { taskPath }: Answer): void {
 export function middlewareOf({ kind, origin }: Step): Middleware {
   const found = own(MIDDLEWARES, kind);
   if (found !== undefined) return found;
+  if (kind === "buffering")
+    throw new Refusal(
+      origin,
+      "the cluster's router streams requests of any size, and cannot limit them; if this middleware is only there to allow large uploads, remove it from its router",
+    );
   throw new Refusal(
     origin,
     /auth|plugin|cert/.test(kind)

@@ -1,0 +1,54 @@
+/** Warns of services that need more of a proxy than its routes. They start without it, and fail later. */
+import { isWithin } from "../planning/bind-mounts";
+import { aliasesOf } from "../planning/network";
+import type { ComposeService } from "../planning/service";
+import { own } from "../reading/tree";
+
+/** The paths at which proxies write their certificates and logs. */
+const OUTPUT = /cert|acme|letsencrypt|\/logs?(?:\/|$)/;
+
+/** The host of a URL or of `HOST:PORT`, or a whole value. */
+const HOST = /(?<=\/\/|@)[\w.-]+|(?<![\w.-])[\w.-]+(?=:\d)|^[\w.-]+$/g;
+
+/** @param proxies the proxies and their companions, which do not run */
+export function reportProxyUsers(
+  proxies: readonly ComposeService[],
+  running: readonly ComposeService[],
+): void {
+  if (proxies.length === 0) return;
+  const names = new Set(proxies.flatMap((proxy) => aliasesOf(proxy, running)));
+  const outputs = proxies
+    .flatMap(({ keys }) => keys.volumes ?? [])
+    .flatMap(({ source, target, read_only }) => (source && !read_only && OUTPUT.test(target) ? source : []));
+  for (const service of running) {
+    for (const { path, text } of textsOf(service)) {
+      if (text.match(HOST)?.some((host) => names.has(host.toLowerCase())))
+        service.report(
+          "warning",
+          path,
+          "has a name of the proxy, which does not run; if the service connects to it, use the name and port of the service behind it",
+        );
+    }
+    service.keys.volumes?.forEach(({ source = "", target }, index) => {
+      if (outputs.some((output) => isWithin(source, output)))
+        service.report(
+          "warning",
+          ["volumes", index],
+          `${target} gets no certificates or logs from the proxy, which does not run; if the service needs them, supply them yourself or skip it`,
+        );
+    });
+  }
+}
+
+/** A word alone in a command is more often a program than a host, and the variables for nginx-proxy only declare routes. */
+function textsOf({ keys, options }: ComposeService): { path: string[]; text: string }[] {
+  const variables = Object.entries(keys.environment ?? {})
+    .filter(([name]) => !/^(?:VIRTUAL|LETSENCRYPT)_/.test(name))
+    .filter(([name]) => (own(options.environment, name) ?? own(options.secrets, name)) === undefined)
+    .map(([name, value]) => ({ path: ["environment", name], text: value ?? "" }));
+  const commands = (["entrypoint", "command"] as const).map((key) => ({
+    path: [key],
+    text: JSON.stringify(keys[key] ?? []),
+  }));
+  return [...variables, ...commands];
+}
