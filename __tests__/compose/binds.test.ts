@@ -196,6 +196,10 @@ it.each([
   ["src:/a", "refused", "write ./src for a folder"],
   ["/srv/music:/a:ro, /srv/b:/b", "refused", "upload it from this computer with"],
   ["/etc/passwd:/etc/passwd", "refused", "belongs to the host"],
+  ["/dev/shm:/dev/shm", "refused", "set shm_size"],
+  ["/etc/ssl/certs:/etc/ssl/certs:ro", "refused", "certificates, or copy yours"],
+  ["/srv/blog/proxy:/etc/caddy/Caddyfile", "refused", "where agents do not have it"],
+  ["./.env:/app/.env", "warning", "is missing"],
 ] as const)("%s gets the level %s: %s", (mounts, level, text) => {
   const { findings } = inspect(web(`volumes: [${mounts}]`), { ".git/config": "", "src/a": "" });
 

@@ -88,6 +88,15 @@ export function looksLikeFile({ source, target }: Bind): boolean {
   );
 }
 
+/** Names that no folder has. */
+const FILE_NAME =
+  /\/\.(?:env(?:\.\w+)?|htaccess|htpasswd|npmrc)$|\/Caddyfile$|[^/]\.(?:conf|cnf|ini|json|toml|ya?ml|xml|pem|sql)$/;
+
+/** Whether a missing source should be a file. With a usual name of a file, the target alone shows that. */
+export function isMeantAsFile(bind: Bind): boolean {
+  return looksLikeFile(bind) || FILE_NAME.test(bind.target);
+}
+
 /** A folder that cannot be read was probably written by a container. */
 export function hasFiles(folder: string): boolean {
   try {

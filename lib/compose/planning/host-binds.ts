@@ -6,7 +6,7 @@ import {
   type Bind,
   isWithin,
   judgeSpecial,
-  looksLikeFile,
+  isMeantAsFile,
   refusal,
   SYSTEM,
   type Verdict,
@@ -19,12 +19,24 @@ const OF_APPLICATIONS = /^\/(?:etc|usr\/(?:share|local\/(?:etc|share)))\/([^/]+)
 const OF_SYSTEM =
   /^(?:passwd|group|g?shadow|sudoers.*|hosts|hostname|machine-id|os-release|[fm]s?tab|ssl|pki|ca-certificates|ssh|systemd|docker|cni|kubernetes|fonts|X11)$/;
 
+/** For these paths, a volume would be the wrong replacement. */
+const FIXES: readonly (readonly [RegExp, string])[] = [
+  [/^\/dev\/shm$/, "remove the mount, and set shm_size, such as 2g"],
+  [/^\/dev\/u?random$/, "remove the mount, as every task has this device"],
+  [/^\/dev\/null$/, "to hide a file, mount an empty one with :ro"],
+  [
+    /^\/etc\/(?:ssl\/certs|pki|ca-certificates)(?:\/|$)/,
+    "remove the mount to use the image's certificates, or copy yours beside the Compose file",
+  ],
+];
+
 /** The verdict about a path of the host's system, and none about other paths. */
 export function judgeSystem(bind: Bind): Verdict | undefined {
   const [, name] = OF_APPLICATIONS.exec(bind.source) ?? [];
   const isOfSystem = name === undefined ? SYSTEM.test(bind.source) : OF_SYSTEM.test(name);
-  const text =
-    "belongs to the host, of which a task gets nothing; use a named volume, or a path beside the Compose file";
+  const [, fix = "use a named volume, or a path beside the Compose file"] =
+    FIXES.find(([paths]) => paths.test(bind.source)) ?? [];
+  const text = `belongs to the host, of which a task gets nothing; ${fix}`;
   return judgeSpecial(bind) ?? (isOfSystem ? refusal(text) : undefined);
 }
 
@@ -36,7 +48,7 @@ export function judgeSystem(bind: Bind): Verdict | undefined {
 export function needsContent(bind: Bind, written: readonly string[]): boolean {
   const { source, isReadOnly } = bind;
   if (written.some((path) => path !== source && isWithin(source, path))) return false;
-  if (statsOf(source)?.isFile() ?? looksLikeFile(bind)) return true;
+  if (statsOf(source)?.isFile() ?? isMeantAsFile(bind)) return true;
   const parent = dirname(source);
   const isCommon = parent === homedir() || dirname(parent) === "/";
   return isReadOnly && !written.some((path) => isWithin(path, isCommon ? source : parent));

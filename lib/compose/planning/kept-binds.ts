@@ -8,7 +8,7 @@ import {
   type Bind,
   hasFiles,
   isWithin,
-  looksLikeFile,
+  isMeantAsFile,
   type PlannedUpload,
   refusal,
   type ServiceBind,
@@ -151,7 +151,7 @@ function innerVolumes({ service: { keys, options }, target }: ServiceBind): stri
 
 function describe(bind: ServiceBind, { isWritable }: PlannedUpload, { fill }: MountTraits): Message {
   if (statsOf(bind.source) === undefined)
-    return looksLikeFile(bind) || !isWritable
+    return isMeantAsFile(bind) || !isWritable
       ? {
           level: "warning",
           text: "is missing, so it becomes an empty folder as in Docker, unless the volume has it already; if the task needs a file or a content, create it",

@@ -9,7 +9,10 @@ const volume = object({
   name: carried(text, "the name of its folder"),
   driver: carried(text, "only `local`"),
   ...missed("external", "the volume starts empty; restore a backup into it"),
-  ...refused("driver_opts", "a volume is a folder on an agent; remove it, and copy the data into the volume"),
+  ...refused(
+    "driver_opts",
+    "a volume is a folder on an agent; remove it to start empty, or mount the folder itself, as in ./data:/data, to upload its files",
+  ),
   ...LABELS,
 });
 
