@@ -110,7 +110,7 @@ describe("images from folders", () => {
     expect(await prepare(options)).toEqual([
       `Your Dockerfiles are not built: ${reason}. Their images are simulated.`,
     ]);
-    expect((await call("docker", "save", "web")).stdout).toContain("CDKTF_MESOS_NOT_BUILT");
+    expect((await call("docker", "save", "web")).stdout).toContain("IMAGE_NOT_BUILT");
   });
 
   it("change nothing for stacks without any", async () => {

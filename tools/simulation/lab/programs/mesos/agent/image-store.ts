@@ -25,8 +25,8 @@ export interface StoredImage extends RunnableImage {
 /** The messages for an image that its registry does not have: the one of curl, and the one of our program. */
 const MISSING = /404 Not Found|has no such image/;
 
-/** Variable in the image that `simulated-builder` gives in place of one from a folder. */
-const NOT_BUILT = "CDKTF_MESOS_NOT_BUILT";
+/** Variable in the image that `simulated-builder` gives in place of one from a folder. Agents remove those with our own prefix. */
+const NOT_BUILT = "IMAGE_NOT_BUILT";
 
 const DEFAULT_STORE = "/tmp/mesos/store/docker";
 
