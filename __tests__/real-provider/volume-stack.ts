@@ -18,6 +18,8 @@ export interface VolumeStack {
   readonly replaceAgent: string;
   /** Terraform's option that replaces the disk of the volume `data`. */
   readonly replaceDisk: string;
+  /** The same for the record of its agent. */
+  readonly replaceRecord: string;
 }
 
 /**
@@ -33,7 +35,7 @@ export function volumeStack(project: string, volumes: Readonly<Record<string, Vo
   const cluster = new MesosCluster(stack, "Mesos", {
     clusterName: "small",
     network: new Network(stack, "Network", { networkName: "small" }),
-    agentCount: 1,
+    agentCount: Math.max(1, ...Object.values(volumes).map(({ agent = 1 }) => agent)),
     keyName: "my-key",
     ssh: { privateKeyFile: keptKeyPair(join(project, ".ssh"), "test").privateKeyFile },
     adminCidrs: ["203.0.113.7/32"],
@@ -66,6 +68,7 @@ function withoutLogins(folder: string): VolumeStack {
     folder,
     replaceAgent: replace("aws_instance", "_Agent1_"),
     replaceDisk: replace("aws_ebs_volume", "_data_"),
+    replaceRecord: replace("terraform_data", "_data_Record_"),
   };
 }
 

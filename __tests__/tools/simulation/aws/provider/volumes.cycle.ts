@@ -120,6 +120,17 @@ describeTerraform("volumes in the simulated cloud", () => {
     expect(succeeded(await terraform.plan())).toContain("No changes.");
   });
 
+  it("moves a disk to another zone only with the options of move-volume", async () => {
+    const [{ id }, { availability_zone: oldZone }] = [newest("aws_ebs_snapshot"), newest("aws_ebs_volume")];
+    declare({ data: { sizeGiB: 3, agent: 2 } });
+
+    expect(refused(await terraform.plan())).toContain("npx cdktf-mesos move-volume");
+    succeeded(await terraform.apply(stack.replaceDisk, stack.replaceRecord, source("data", id)));
+    expect(newest("aws_ebs_volume").snapshot_id).toBe(id);
+    expect(newest("aws_ebs_volume").availability_zone).not.toBe(oldZone);
+    expect(succeeded(await terraform.plan())).toContain("No changes.");
+  });
+
   it("destroys a cluster whose disk is lost", async () => {
     project.cloud.remove("aws_ebs_volume", newest("aws_ebs_volume").id);
     succeeded(await terraform.destroy());
