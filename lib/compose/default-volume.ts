@@ -8,7 +8,7 @@ import type { IVolume, VolumeProps } from "../mesos/volumes/volume";
 import type { ComposeApplicationProps } from "./compose-application-props";
 
 /** Size of the disk on AWS, in GiB. */
-const VOLUME_GIB = 20;
+export const VOLUME_GIB = 20;
 
 /**
  * The volume of an application: the given one, or else a new one if it keeps data.
