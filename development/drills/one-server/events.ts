@@ -2,6 +2,7 @@ import type { Listed } from "../part";
 import { requireText } from "../require-text";
 import { checkClosedMaster } from "./closed-master";
 import { addMasters, loseLeader, moveVolume } from "./growth";
+import { fillMemory, measureMemory } from "./memory";
 import { rebootForUpdates, renew } from "./reboots";
 import type { ServerStack } from "./server-stack";
 
@@ -13,6 +14,8 @@ export interface ServerEvent extends Listed {
 /** They share one cluster, so those that need a single host come first. */
 export const EVENTS: readonly ServerEvent[] = [
   { name: "server-commands", title: "status, ssh and logs find the host", play: useCommands },
+  { name: "server-memory", title: "our processes take at most 600 MiB", play: measureMemory },
+  { name: "server-filled", title: "a task fills the memory, and only it is killed", play: fillMemory },
   {
     name: "server-closed",
     title: "no task reaches the master's ports or sees its files",

@@ -65,6 +65,11 @@ function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared
     ...running(`test -e /proc/1 && echo "visible: [$(${LOOK})]"`),
     jobName: "look",
   });
+  new MesosJob(cluster, "Greedy", {
+    // It asks for more than the host has, and less than its own limit.
+    ...running("dd if=/dev/zero of=/dev/null bs=2000M count=1"),
+    ...{ jobName: "greedy", memoryLimitMiB: 4096, tries: 1 },
+  });
 }
 
 main();

@@ -23,6 +23,21 @@ export function controlGroups(name: string): string[] {
   return hierarchies(fs.readFileSync("/proc/self/mounts", "utf8")).map((root) => path.join(root, name));
 }
 
+/** The same, and one for memory if the host has that controller in version 1. */
+export function withMemoryGroup(name: string): string[] {
+  const read = (file: string) => fs.readFileSync(`/proc/self/${file}`, "utf8");
+  // Below our own, so that a limit on this process holds for its machines too.
+  const own = ownMemoryGroup(read("mountinfo"), read("cgroup"));
+  return [...controlGroups(name), ...(own === undefined ? [] : [path.join(own, name)])];
+}
+
+/** Directory of a process's memory group of version 1, from its files `mountinfo` and `cgroup`; undefined if it has none. */
+export function ownMemoryGroup(mountinfo: string, cgroup: string): string | undefined {
+  const [, root, directory] = /^(?:\S+ ){3}(\S+) (\S+) .* - cgroup \S+ \S*\bmemory\b/m.exec(mountinfo) ?? [];
+  const [, group] = /^\d+:memory:(.*)$/m.exec(cgroup) ?? [];
+  return root && directory && group && path.join(directory, path.relative(root, group));
+}
+
 /** Process ids in a group and its subgroups. */
 export function processesOf(group: string): number[] {
   return groupsBelow(group).flatMap((directory) =>

@@ -121,6 +121,7 @@ async function openAccount(
       certificate: services.certificate,
       userData: userDataOf(object),
       image: circumstancesOf(circumstances, place.address).image,
+      memoryMiB: object.memory_mib as number | undefined,
     });
   });
   const disks = new LoopDisks(lab, path.join(directory, DISKS));

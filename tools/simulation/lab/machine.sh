@@ -3,8 +3,8 @@
 #
 # Runs in the lab's namespaces. Takes MACHINE_DIRECTORY, MACHINE_NAME, MACHINE_MAC, MACHINE_GATEWAY (address/bits), TREE,
 # CONTROL_GROUPS (directories), MACHINE_HIERARCHY (v1, v2 or hybrid), and MACHINE_IMAGE (the disk of another machine),
-# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY, MACHINE_VAR_MIB and
-# MACHINE_MESOS_DISK, which may be empty, from its environment.
+# LENT_NODE (Node.js for the simulators), MACHINE_ACCELERATOR (for qemu), MACHINE_PERSONALITY, MACHINE_VAR_MIB,
+# MACHINE_MESOS_DISK and MACHINE_MEMORY_MIB, which may be empty, from its environment.
 set -euo pipefail
 
 # Exit code of systemd-nspawn when the machine wants to reboot.
@@ -42,6 +42,31 @@ join_control_groups() {
 share_controllers() {
   [[ -e $1/cgroup.controllers ]] || return 0
   sed 's/[^ ]\+/+&/g' "$1/cgroup.controllers" >"$1/cgroup.subtree_control"
+}
+
+# Limits a container to nine tenths of its size, as a real machine loses up to a tenth to its firmware and kernel. Its /proc/meminfo has
+# only the totals, because a file cannot follow the use.
+limit_memory() {
+  local group kib meminfo=/run/meminfo-$MACHINE_NAME
+  [[ -n $MACHINE_MEMORY_MIB ]] || return 0
+  kib=$((MACHINE_MEMORY_MIB * 1024 * 9 / 10))
+  for group in $CONTROL_GROUPS; do
+    if [[ -e $group/memory.max ]]; then
+      echo "${kib}K" >"$group/memory.max"
+      if [[ -e $group/memory.swap.max ]]; then echo 0 >"$group/memory.swap.max"; fi
+    elif [[ -e $group/memory.limit_in_bytes ]]; then
+      echo "${kib}K" >"$group/memory.limit_in_bytes"
+      echo 0 >"$group/memory.swappiness"
+    else
+      continue
+    fi
+    printf '%s: %s kB\n' MemTotal "$kib" SwapTotal 0 >"$meminfo"
+    # systemd-nspawn looks inside the machine for the source of a mount in /proc.
+    LENT+=("$meminfo:$meminfo" "$meminfo:/proc/meminfo")
+    return
+  done
+  echo "lab: a machine of $MACHINE_MEMORY_MIB MiB needs the memory controller of control groups, which this host lacks; use '--virtual'"
+  return 1
 }
 
 # Mounts the machine's disk: an overlay of its own changes over the shared tree. If the host's file system cannot hold the
@@ -160,6 +185,7 @@ main() {
   join_control_groups
   lend_programs
   if [[ -n $MACHINE_ACCELERATOR ]]; then boot_virtual; fi
+  limit_memory
   mount_disk
   mount_var
   add_mesos_disk

@@ -12,7 +12,7 @@ import { joinSockets } from "../project/forward-port";
 import type { OddImage } from "./circumstances";
 import { ContainerAccess, runOnHost } from "./container-access";
 import { hostNode } from "./host-node";
-import { controlGroups, processesOf, removeGroups } from "./control-groups";
+import { controlGroups, processesOf, removeGroups, withMemoryGroup } from "./control-groups";
 import type { LabNamespace } from "./lab-namespace";
 import { SeedOptions, seedFiles } from "./cloud-init-seed";
 import type { LabCommandResult, MachineAccess } from "./machine-access";
@@ -47,6 +47,12 @@ export interface LabMachineOptions extends SeedOptions {
    * @default false
    */
   readonly mesosDisk?: boolean;
+  /**
+   * Size of its memory, in MiB.
+   *
+   * @default - a container shares the host's, and a virtual machine has 3 GiB
+   */
+  readonly memoryMiB?: number;
 }
 
 const SSH_PORT = 22;
@@ -80,7 +86,8 @@ export class LabMachine implements CloudMachine {
 
   private constructor(private readonly options: LabMachineOptions) {
     this.folder = path.join(options.directory, options.id);
-    this.groups = controlGroups(path.join(options.group, options.id));
+    const name = path.join(options.group, options.id);
+    this.groups = options.memoryMiB === undefined ? controlGroups(name) : withMemoryGroup(name);
   }
 
   /** Id of its instance. */
@@ -256,6 +263,7 @@ export class LabMachine implements CloudMachine {
       MACHINE_PERSONALITY: image.personality ?? "",
       MACHINE_MESOS_DISK: this.options.mesosDisk ? "true" : "",
       MACHINE_VAR_MIB: String(image.varMiB ?? ""),
+      MACHINE_MEMORY_MIB: String(this.options.memoryMiB ?? ""),
     };
   }
 

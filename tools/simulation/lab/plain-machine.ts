@@ -29,6 +29,12 @@ export interface PlainMachine {
    * @default - its first address
    */
   readonly gateway?: string;
+  /**
+   * Size of its memory, in MiB.
+   *
+   * @default - a container shares the host's, and a virtual machine has 3 GiB
+   */
+  readonly memoryMiB?: number;
 }
 
 /**
@@ -37,13 +43,14 @@ export interface PlainMachine {
  * @throws Error with the errors of cloud-init, or when the boot takes too long
  */
 export async function bootPlainMachine(lab: MachineMaker, plain: PlainMachine): Promise<LabMachine> {
-  const { number, name, dnsName, address, cidr, gateway } = plain;
+  const { number, name, dnsName, address, cidr, gateway, memoryMiB } = plain;
   const digits = String(number).padStart(17, "0");
   const [id, subnet] = [`i-${digits}`, `subnet-${digits}`];
   await lab.hooks.created?.("aws_subnet", { id: subnet, cidr_block: cidr, ...(gateway && { gateway }) });
   await lab.hooks.created?.("aws_instance", {
     ...{ id, subnet_id: subnet, private_ip: address, private_dns: dnsName, tags: { Name: name } },
     associate_public_ip_address: true,
+    ...(memoryMiB && { memory_mib: memoryMiB }),
   });
   const machine = lab.machine(id) as LabMachine;
   await within(BOOT_SEC, address, async () => {

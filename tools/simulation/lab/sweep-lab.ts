@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { endProcessesOf } from "../aws/account/stale-processes";
-import { controlGroups, removeGroups } from "./control-groups";
+import { withMemoryGroup, removeGroups } from "./control-groups";
 import { groupOf } from "./control-group-name";
 
 /** Folder of the machines' disks in a lab's folder. */
@@ -13,7 +13,7 @@ export const NAMES = "names";
 
 /** Removes the files and control groups of a lab that has ended. */
 export async function sweepLab(directory: string): Promise<void> {
-  await Promise.all(controlGroups(groupOf(directory)).map(removeGroups));
+  await Promise.all(withMemoryGroup(groupOf(directory)).map(removeGroups));
   for (const entry of [MACHINES, DISKS, NAMES])
     fs.rmSync(path.join(directory, entry), { recursive: true, force: true });
 }

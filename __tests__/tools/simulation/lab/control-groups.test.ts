@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { hierarchies, processesOf } from "../../../../tools/simulation/lab/control-groups";
+import { hierarchies, ownMemoryGroup, processesOf } from "../../../../tools/simulation/lab/control-groups";
 
 describe("hierarchies", () => {
   it("of version 2 alone are one", () => {
@@ -25,6 +25,16 @@ describe("hierarchies", () => {
         ].join("\n"),
       ),
     ).toEqual(["/sys/fs/cgroup/systemd", "/sys/fs/cgroup/unified"]);
+  });
+});
+
+describe("ownMemoryGroup", () => {
+  it.each([
+    ["/ /groups rw shared:9 - cgroup cgroup rw,memory", "/groups/a/b"],
+    ["/a /groups rw - cgroup cgroup rw,memory", "/groups/b"],
+    ["/ /groups rw - cgroup2 cgroup2 rw,memory_recursiveprot", undefined],
+  ])("with the mount %s is %s", (mount, group) => {
+    expect(ownMemoryGroup(`30 25 0:26 ${mount}\n`, "4:memory:/a/b\n0::/\n")).toBe(group);
   });
 });
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Boots a machine in qemu. Sourced by machine.sh, with MACHINE_ACCELERATOR (kvm or tcg). Descriptor 3 leads to the guest agent.
 
-readonly DISK_FILE=$MACHINE_DIRECTORY/disk.img DISK_SIZE=20G MEMORY=3G
+readonly DISK_FILE=$MACHINE_DIRECTORY/disk.img DISK_SIZE=20G MEMORY=${MACHINE_MEMORY_MIB:-3072}M
 readonly KERNEL_OPTIONS='console=ttyS0 quiet systemd.show_status=1 net.ifnames=0 TERM=dumb SYSTEMD_COLORS=0'
 
 # Writes the files of the machine to a disk, at its first start.
