@@ -5,8 +5,9 @@
 : "${DIAL_PORT:?}"
 
 # shellcheck disable=SC2016 # expanded by the shell that ssh starts
-# Connects ssh to a port of a machine through the rehearsal. Ports that ssh forwards stay ports of the host.
-CONNECT='exec 3<>/dev/tcp/127.0.0.1/'$DIAL_PORT' 4<&0 || exit; echo "$0 $1" >&3; cat <&4 >&3 & cat <&3; kill "$!" 2>/dev/null'
+# Connects ssh to a port of a machine through the rehearsal. Ports that ssh forwards stay ports of the host. After a refused login, a cat
+# outlives ssh, and must not keep its caller waiting for errors.
+CONNECT='exec 3<>/dev/tcp/127.0.0.1/'$DIAL_PORT' 4<&0 || exit; exec 2>/dev/null; echo "$0 $1" >&3; cat <&4 >&3 & cat <&3; kill "$!"'
 
 # Whether ssh must connect through another host or program.
 has_proxy() {
