@@ -47,29 +47,10 @@ export function plannedRoutes(
     );
   const answered = answers(choices, reporter);
   const secured = new Set(answered.filter(({ rule }) => rule.hasTls).map(({ route }) => route.host));
-  return answered.map(({ rule: { service, origin }, route }) => {
+  return answered.map(({ rule, route }) => {
+    const { service, origin } = rule;
     const needsCertificate = secured.has(route.host) && hasPublicName(route);
-    if (needsCertificate && route.host?.startsWith("*"))
-      reporter.report(
-        "warning",
-        service,
-        origin,
-        "the certificate for a wildcard needs router.dnsProvider of the cluster",
-      );
-    if (/(?:^|\.)localhost$/.test(route.host ?? ""))
-      reporter.report(
-        "warning",
-        service,
-        origin,
-        "browsers look for this host on their own computer, so they will not reach the cluster; use a name that points to the cluster",
-      );
-    for (const variable of isWritten(route.host ?? "", origin) ? [] : (origin.tree.variables ?? []))
-      reporter.report(
-        "decided",
-        service,
-        origin,
-        `the value of ${variable} is in the Terraform configuration, as a route cannot be secret`,
-      );
+    reportHost(route.host ?? "", needsCertificate, rule, reporter);
     const show = (text: string, setting = origin) => shown(text, setting, lookup);
     const isPlain = route.host !== undefined && !secured.has(route.host);
     return {
@@ -80,6 +61,35 @@ export function plannedRoutes(
       needsCertificate,
     };
   });
+}
+
+function reportHost(
+  host: string,
+  needsCertificate: boolean,
+  { service, origin }: ProxyRule,
+  { report }: Reporter,
+): void {
+  if (needsCertificate && host.startsWith("*"))
+    report(
+      "warning",
+      service,
+      origin,
+      "the certificate for a wildcard needs router.dnsProvider of the cluster",
+    );
+  if (/(?:^|\.)localhost$/.test(host))
+    report(
+      "warning",
+      service,
+      origin,
+      "browsers look for this host on their own computer, so they will not reach the cluster; use a name that points to the cluster",
+    );
+  for (const variable of isWritten(host, origin) ? [] : (origin.tree.variables ?? []))
+    report(
+      "decided",
+      service,
+      origin,
+      `the value of ${variable} is in the Terraform configuration, as a route cannot be secret`,
+    );
 }
 
 function answers(choices: readonly Choice[], { attempt }: Reporter): Answered[] {
