@@ -170,7 +170,11 @@ describe("the VOLUME of an image", () => {
 
   it("is only a warning before V10, unless the user asks for it", () => {
     const before = { defaultsVersion: V9 };
-    const warnings = [expect.stringContaining("loses its data at each restart; DefaultsVersion.V10")];
+    const warnings = [
+      expect.stringContaining(
+        "loses its data at each restart, so export it before any update, also the one to V10",
+      ),
+    ];
 
     for (const image of [IMAGE, UNREAD])
       expect(planned(image, {}, before)).toMatchObject({ mounts: [], warnings });

@@ -145,7 +145,8 @@ function reportLoss(
       : unread && `${notRead(unread)}. One that the file does not mount`;
   if (!subject) return;
   const loss = `${subject} loses its data ${isJob ? "after each run" : "at each restart"}`;
-  if (obstacle === undefined) service.reportRisk([], loss);
+  if (obstacle === undefined)
+    service.reportRisk([], isJob ? loss : `${loss}, so export it before any update, also the one to V10`);
   else service.report("warning", [], `${loss}, because ${obstacle}, or ${DECLINE}`);
 }
 
