@@ -28,7 +28,7 @@ it("all refusals come together, each with its line and what to write instead", (
     'compose.yaml:5: web: port: Compose has no such key; did you mean "ports"?',
     expect.stringMatching(/^compose.yaml:6: web: user: 'user' must be a user like/),
     'compose.yaml:7: web: depends_on.dbb: "dbb" is no service; correct the name',
-    expect.stringMatching(/^compose.yaml:9: vpn: build: 'image' must be a folder/),
+    expect.stringMatching(/^compose.yaml:9: vpn: build: its context must be a folder/),
     expect.stringMatching(/^compose.yaml:10: vpn: network_mode: a task has a network of its own; remove it/),
     "compose.yaml:12: vpn: cap_add: a task cannot get NET_ADMIN; remove it, or run this service elsewhere",
     'compose.yaml:13: vpn: mem_limit: must be a size like 512m, got "lots"',

@@ -115,7 +115,8 @@ function attempt<Result>(service: ComposeService, step: () => Result): Result | 
     const text = error.message.slice(error.message.indexOf(": ") + 2);
     const [, property = ""] = /'(\w+)/.exec(text) ?? [];
     const key = [...(ORIGINS[property] ?? []), property].find((one) => find(service.tree, one) !== undefined);
-    service.report("refused", key === undefined || property in service.options ? [] : [key], text);
+    const path = key === undefined || property in service.options ? [] : [key];
+    service.report("refused", path, path[0] === "build" ? text.replace(/^'image'/, "its context") : text);
     return undefined;
   }
 }
