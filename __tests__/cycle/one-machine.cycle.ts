@@ -132,6 +132,26 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(code).not.toBe(0);
   });
 
+  it("moves both volumes to the other agent", async () => {
+    for (const option of ["sizeGiB: 1", "deleteOnRemoval: true"]) await edit(option, `${option}, agent: 1`);
+
+    expect(await run("npx cdktf-mesos move-volume --auto-approve")).toContain(
+      "follows its volume to agent-1",
+    );
+    expect(await run(`npx cdktf-mesos ssh agent-1 -- sudo cat ${note("disk")} ${note("folder")}`)).toContain(
+      "on disk\non folder",
+    );
+  });
+
+  it("gets two more masters without a restart of its task", async () => {
+    const before = [await machine(), await tasks()];
+    await edit("agentCount: 1", "agentCount: 1, masterCount: 3");
+    await run("npx cdktf-mesos add-masters --auto-approve");
+
+    expect([await machine(), await tasks()]).toEqual(before);
+    expect(await run(`${TERRAFORM} plan`)).toContain("No changes");
+  });
+
   it("destroys everything", async () => {
     const { code, output } = await kept.end();
 
