@@ -68,7 +68,7 @@ function addSmallTasks(cluster: HostCluster, image: string, { spread }: Declared
   new MesosJob(cluster, "Greedy", {
     // It asks for more than the host has, and less than its own limit.
     ...running("dd if=/dev/zero of=/dev/null bs=2000M count=1"),
-    ...{ jobName: "greedy", memoryLimitMiB: 4096, tries: 1 },
+    ...{ jobName: "greedy", memoryLimitMiB: 4096, tries: 1, runOnDeploy: false },
   });
 }
 
