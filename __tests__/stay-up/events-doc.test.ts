@@ -7,7 +7,7 @@ const DOC = readFileSync(join(__dirname, "../../docs/services.md"), "utf8");
 
 /** The document's rows in their order, each with the events it tells of. */
 const TOLD: Readonly<Record<string, readonly string[]>> = {
-  "a task crashes, or exits with 0": ["crash", "exit 0"],
+  "a task crashes, or exits with 0 without [`mayComplete`](#services-that-complete)": ["crash", "exit 0"],
   "its image cannot be pulled": ["failed pull twice", "pull of a shared layer", "pull never"],
   "it stays `staging`": ["staging for ever"],
   "it is unhealthy": ["unhealthy"],
@@ -55,7 +55,10 @@ const AFTER_ITS_LOSS = ["a master has missed an update, or is replaced"];
 const IN_SIMULATED_TIME = ["a master loses power", "a file of a master is damaged"];
 
 function rows(): string[] {
-  const section = DOC.slice(DOC.indexOf("| event |"), DOC.indexOf("While a single master is down"));
+  const section = DOC.slice(
+    DOC.indexOf("## What happens when"),
+    DOC.indexOf("While a single master is down"),
+  );
   return [...section.matchAll(/^\| (.+?) \| /gm)].map(([, event]) => event as string).slice(1);
 }
 

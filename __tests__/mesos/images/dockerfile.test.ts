@@ -32,6 +32,7 @@ describe("readDockerfile", () => {
     const text = "FROM a\nVOLUME $HOME/x\nCOPY . .";
     expect(readDockerfile(text)).toEqual({
       base: "a",
+      exposed: [],
       volumes: [],
       unknownVolumes: ["$HOME/x"],
       steps: [{ sources: ["."] }],

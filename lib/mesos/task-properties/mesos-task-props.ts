@@ -65,7 +65,7 @@ export interface MesosTaskProps extends ContainerOptions {
    *
    * Agents of earlier releases must be renewed first.
    *
-   * @default false
+   * @default - it starts again
    */
   readonly mayComplete?: boolean;
   /**

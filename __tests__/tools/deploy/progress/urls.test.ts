@@ -13,7 +13,7 @@ function linesFor(routes: TaskRoute[], { agents = 1, uncertified = [] as string[
   const stacks = [{ name: "test", template: synthesized(stack) }];
   const hosts = Array.from({ length: agents }, (_, index) => ({ host: `192.0.2.${index + 1}` }));
   const outputs = {
-    mesos_cluster_demo_0123abcd: { value: { path: "test/Cluster", agents: hosts, urls: [] } },
+    mesos_cluster_demo_0123abcd: { value: { path: "test/Cluster", masters: [], agents: hosts, urls: [] } },
   };
   return servingClusters(stacks, stacks).flatMap((one) => urlLines(one, outputs, new Set(uncertified)));
 }
