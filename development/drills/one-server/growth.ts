@@ -37,6 +37,9 @@ export async function moveVolume(stack: ServerStack): Promise<void> {
 
 /** Adds two hosts that are master and agent. The first try fails while the second master joins. No task may notice either. */
 export async function addMasters(stack: ServerStack): Promise<void> {
+  // With two agents, one replica of `hello` is certain to run on the master that `loseLeader` switches off.
+  if (stack.hosts.length === 1) await stack.addHost("agent");
+  await stack.deploy({ agents: stack.hosts.map(({ host }) => host), spread: true });
   const { cluster, declared } = stack;
   const [second, third] = [await stack.addHost("master-agent"), await stack.addHost("master-agent")];
   const added = [second.host, third.host];
@@ -73,16 +76,16 @@ export async function addMasters(stack: ServerStack): Promise<void> {
 export async function loseLeader(stack: ServerStack): Promise<void> {
   const { cluster } = stack;
   if (cluster.masters.length === 1) await addMasters(stack);
-  await stack.deploy({ spread: true });
   const { master } = await cluster.leading();
   const other = cluster.masters.find((one) => one !== master) as LabMachine;
   const certificate = await stack.certificateAt(other);
   const replicas = async () => (await cluster.tasks()).filter(({ name }) => name === "hello");
-  await within(300, "a replica on the leader", async () => {
-    if ((await replicas()).some(({ machine }) => machine === master)) return;
-    await stack.run(["restart", "hello"]);
-    throw new Error("both are on other hosts");
-  });
+  requireText("the leader", master.address, stack.server.machine.address);
+  requireText(
+    "its replicas",
+    `${(await replicas()).filter(({ machine }) => machine === master).length}`,
+    "1",
+  );
   // The request that is on its way to that replica may fail.
   await whileAnswering(stack, other, 1, async () => {
     await master.pullPlug();
