@@ -85,7 +85,7 @@ export class ApplicationStack {
 
   /** The same for a deploy, after which no password may be in the configuration or the state. */
   public async deploy(wantedCode = 0): Promise<string> {
-    const applications = this.sites.map(({ application: { name, options }, folder }) => ({
+    const applications = this.sites.map(({ application: { name }, options, folder }) => ({
       name,
       options,
       folder,

@@ -50,8 +50,9 @@ async function killAll({ cluster }: ApplicationStack): Promise<void> {
 
 async function update(stack: ApplicationStack): Promise<void> {
   for (const site of stack.sites) site.writeRelease();
-  const plan = await stack.run(["diff"]);
-  const ended = await stack.cluster.endedBy(() => stack.deploy());
+  let output = "";
+  const ended = await stack.cluster.endedBy(async () => (output = await stack.deploy()));
+  const [plan = ""] = /^mesos:\n(?: .*\n)+/m.exec(output) ?? [];
   for (const { conflict } of stack.sites.map(({ application }) => application))
     if (conflict)
       requireText("the plan", plan, new RegExp(`"./${conflict.file}" was changed both here and by a task`));
@@ -67,8 +68,9 @@ async function update(stack: ApplicationStack): Promise<void> {
 }
 
 async function failUpdate(stack: ApplicationStack): Promise<void> {
-  const corrections = stack.sites.map((site) => site.edit(site.application.mistake));
-  const output = await stack.deploy(1).finally(() => corrections.forEach((correct) => correct()));
+  for (const site of stack.sites) site.setMistake(true);
+  const output = await stack.deploy(1);
+  for (const site of stack.sites) site.setMistake(false);
   for (const task of stack.sites.flatMap((site) => site.tasks([site.application.mistake.service])))
     requireText("the failures of the deploy", output, new RegExp(`^${task}: `, "m"));
   await stack.use();

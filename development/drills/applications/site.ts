@@ -8,9 +8,13 @@ import type { Browser } from "./browser";
 /** How long an application whose tasks run may take to answer, in seconds. */
 const ANSWER_SEC = 150;
 
+/** Time after which an update with a mistake fails, in seconds. The default is 10 minutes. */
+const FAILURE_SEC = 120;
+
 /** A copy of an application's project, and the data and release that it must serve. */
 export class Site {
   public entries: readonly string[] = [];
+  private hasMistake = false;
   private stored = 0;
   private release = 1;
 
@@ -20,6 +24,13 @@ export class Site {
     public readonly folder: string,
     private readonly browser: Browser,
   ) {}
+
+  /** The property `services` of its `ComposeApplication`. */
+  public get options(): Application["options"] {
+    const { options, mistake } = this.application;
+    if (!this.hasMistake) return options;
+    return { ...options, [mistake.service]: { ...options?.[mistake.service], startTimeoutSec: FAILURE_SEC } };
+  }
 
   /** @param builderEnv of `buildImages` */
   public copyProject(builderEnv: NodeJS.ProcessEnv): void {
@@ -75,12 +86,17 @@ export class Site {
     if (conflict) this.edit({ file: conflict.file, from: "as-shipped", to: "as-shipped again" });
   }
 
-  /** @returns a function that undoes the edit */
-  public edit({ file, from, to }: Edit): () => void {
+  /** Writes the application's mistake into the project, or corrects it. */
+  public setMistake(hasMistake: boolean): void {
+    const { file, from, to } = this.application.mistake;
+    this.edit(hasMistake ? { file, from, to } : { file, from: to, to: from });
+    this.hasMistake = hasMistake;
+  }
+
+  private edit({ file, from, to }: Edit): void {
     const target = path.join(this.folder, file);
     const text = fs.readFileSync(target, "utf8");
     if (!text.includes(from)) throw new Error(`${target} must contain ${JSON.stringify(from)}`);
     fs.writeFileSync(target, text.replace(from, to));
-    return () => fs.writeFileSync(target, text);
   }
 }

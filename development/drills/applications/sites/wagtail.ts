@@ -22,7 +22,7 @@ export const WAGTAIL: Application = {
     ),
   read: (browser) => browser.follow("/admin/documents/?q=report", /\/documents\/\d+\/\w+\.txt/g),
   release: { file: SETTINGS, read: (browser) => browser.get("/admin/"), restarts: ["web", "worker"] },
-  mistake: { service: "migrate", file: SETTINGS, from: "import os", to: "import so" },
+  mistake: { service: "migrate", file: SETTINGS, from: "import os", to: "improt os" },
 };
 
 function generate(folder: string, env: NodeJS.ProcessEnv): void {

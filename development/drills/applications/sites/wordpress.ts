@@ -15,8 +15,6 @@ export const WORDPRESS: Application = {
   options: {
     // the consent to a large dump
     db: { mounts: { "/docker-entrypoint-initdb.d": ComposeMount.UPLOAD } },
-    // Apache runs on with a broken theme, so only this limit ends that update.
-    wordpress: { startTimeoutSec: 180 },
   },
   setUp,
   store,
