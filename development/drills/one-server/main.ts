@@ -17,7 +17,7 @@ import { AUTHORITY, AUTHORITY_PORT } from "../routes/declared";
 import { type Declared, HELLO_URL, PROBES } from "./declared";
 
 /** Prints the master's files and processes that root in a task can see. */
-const LOOK = `ls -d /etc/cdktf-mesos /run/cdktf-mesos /proc/*/root/etc/cdktf-mesos /proc/*/cwd/../../../../../../../../../../../../etc/cdktf-mesos 2>/dev/null
+const LOOK = `all=/proc/*; ls -d /etc/cdktf-mesos /run/cdktf-mesos $all/root/etc/cdktf-mesos $all/cwd/../../../../../../../../../../../../etc/cdktf-mesos 2>/dev/null
 grep -hE 'mesos-master|java|node' /proc/*/comm
 env | grep -E 'SECRET|PASSWORD' | cut -d = -f 1`;
 

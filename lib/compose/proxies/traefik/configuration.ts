@@ -18,7 +18,10 @@ export interface Configuration {
   readonly isV1?: boolean;
 }
 
-const USUAL_FILES = ["/etc/traefik", "/root/.config", ""].flatMap((folder) =>
+/** The home folder in Traefik's image. */
+const HOME = "/root";
+
+const USUAL_FILES = ["/etc/traefik", `${HOME}/.config`, ""].flatMap((folder) =>
   ["toml", "yaml", "yml"].map((end) => `${folder}/traefik.${end}`),
 );
 
