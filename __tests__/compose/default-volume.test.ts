@@ -44,6 +44,6 @@ describe("the default volume of an application", () => {
     expect(() => agentOf(onHosts(2), "agent-1")).toThrow(`agents, like "192.168.1.2", got "agent-1"`);
     expect(() =>
       volumeOf(cluster, { cluster, volume: cluster.addVolume("a"), volumeHost: "b" }, PLAN),
-    ).toThrow("must be left out with 'volume'");
+    ).toThrow(/must be left out with 'volume'.*; set 'host' in the options of addVolume/);
   });
 });

@@ -21,7 +21,12 @@ export function volumeOf(
   { applicationName, keepsData }: { readonly applicationName: string; readonly keepsData: boolean },
 ): IVolume | undefined {
   if (volume !== undefined && volumeHost !== undefined)
-    throw refusal(scope, "be left out with 'volume', which has its own agent", volumeHost);
+    throw refusal(
+      scope,
+      "be left out with 'volume', which has its own agent",
+      volumeHost,
+      `; set ${cluster instanceof HostCluster ? "'host'" : "'agent' or 'master'"} in the options of addVolume instead`,
+    );
   if (volume !== undefined || !keepsData) return volume;
   const name = `${applicationName}-data`;
   if (cluster instanceof MesosCluster)

@@ -312,7 +312,16 @@ describe("HostCluster", () => {
       { masters: [{ host: "a" }, { host: "b" }] },
       "'masters' must name 1, 3 or 5 hosts so that ZooKeeper can form a majority, got 2",
     ],
-    ["no agent", { agents: [] }, "'agents' must name 1 to 1000 hosts, got 0"],
+    [
+      "no agent",
+      { agents: [] },
+      "'agents' must name 1 to 1000 hosts, got 0; for one server, list it in both",
+    ],
+    [
+      "an address in place of a host",
+      { agents: ["192.168.1.2" as never] },
+      `'agents' must be a list like [{ host: "192.168.1.12" }], got ["192.168.1.2"]`,
+    ],
     [
       "a master that is twice among the agents",
       { agents: [{ host: "192.168.1.11" }, { host: "192.168.1.11" }] },

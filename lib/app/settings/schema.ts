@@ -67,7 +67,7 @@ const SETTINGS = {
     name: "master_count",
     kind: COUNT,
     default: 1,
-    description: "Number of masters: 1, 3 or 5; cannot change on a live cluster",
+    description: "Number of masters: 1, 3 or 5; a live cluster can only go from 1 to 3",
     excludesHosts: true,
   },
   masterType: {

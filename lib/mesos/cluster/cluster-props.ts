@@ -41,7 +41,7 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    */
   readonly outbound?: OutboundRule[];
   /**
-   * Number of masters: 1, or 3 or 5 in a network with at least 2 zones. It cannot change on a live cluster.
+   * Number of masters: 1, or 3 or 5 in a network with at least 2 zones. A live cluster can only go from 1 to 3, with `cdktf-mesos add-masters`.
    *
    * @default 1
    */

@@ -9,7 +9,7 @@ import type { ClusterHost } from "./cluster-host";
 export interface HostClusterProps extends LauncherOptions, NodeOptions {
   /** Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter. */
   readonly clusterName: string;
-  /** Hosts that become masters: 1, 3 or 5. Their number and order cannot change on a live cluster. */
+  /** Hosts that become masters: 1, 3 or 5. A live cluster keeps their order, and can only go from 1 to 3, with `cdktf-mesos add-masters`. */
   readonly masters: ClusterHost[];
   /** Hosts that become agents, which run the tasks. They may change at any time. A host that is also in `masters` has both roles, so one host is enough. */
   readonly agents: ClusterHost[];

@@ -176,6 +176,13 @@ function isKnown(host: string): boolean {
 }
 
 function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, weave: Cidr): void {
+  for (const [property, hosts] of Object.entries({ masters, agents })) {
+    if (Array.isArray(hosts) && hosts.every((one) => one?.host !== undefined)) continue;
+    throw new ValidationError(
+      scope,
+      `'${property}' must be a list like [{ host: "192.168.1.12" }], got ${JSON.stringify(hosts)}`,
+    );
+  }
   if (![1, 3, 5].includes(masters.length)) {
     throw new ValidationError(
       scope,
@@ -183,7 +190,8 @@ function validateHosts(scope: Construct, { masters, agents }: HostClusterProps, 
     );
   }
   if (agents.length === 0 || agents.length > 1000) {
-    throw new ValidationError(scope, `'agents' must name 1 to 1000 hosts, got ${agents.length}`);
+    const fix = agents.length === 0 ? "; for one server, list it in both 'masters' and 'agents'" : "";
+    throw new ValidationError(scope, `'agents' must name 1 to 1000 hosts, got ${agents.length}${fix}`);
   }
   for (const [property, hosts] of Object.entries({ masters, agents })) {
     for (const { host, address, instanceId } of hosts) {

@@ -7,6 +7,7 @@ import { refuseUnknown, validateKind } from "../../private/property-kinds";
 import { validateSecret } from "../../private/secret-check";
 import type { RouterOptions } from "../node/router-options";
 import { validateVariableNames } from "../task-properties/text-checks";
+import { cloudflareWarnings } from "./cloudflare-warnings";
 import { dnsProviderProblem } from "./dns-providers";
 
 const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
@@ -46,6 +47,7 @@ export function validateRouter(scope: Construct, router: RouterOptions): void {
   validateDnsEnvironment(scope, router);
   const problem = dnsProviderProblem(router);
   if (problem !== undefined) Annotations.of(scope).addWarning(problem);
+  for (const warning of cloudflareWarnings(router)) Annotations.of(scope).addWarning(warning);
 }
 
 function validateDnsEnvironment(scope: Construct, { dnsEnvironment, dnsProvider }: RouterOptions): void {

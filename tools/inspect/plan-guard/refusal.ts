@@ -67,7 +67,7 @@ const BY_LOSS: Readonly<Record<Loss, (some: readonly LostMaster[]) => string[]>>
       "it cannot be made one master at a time. If you need it, create a new cluster beside this one.",
   ],
   destroyed: () => [
-    "Put them back into the configuration: masterCount cannot change on a live cluster. For a smaller one, create a new cluster.",
+    "Put them back into the configuration: masterCount cannot shrink on a live cluster. For a smaller one, create a new cluster.",
   ],
 };
 

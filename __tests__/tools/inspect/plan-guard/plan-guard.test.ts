@@ -142,7 +142,7 @@ describe("a plan", () => {
       "Undo the change that replaces them (key_name): it cannot be made one master at a time. If you need it, create a new cluster beside this one.",
     );
     expect(refusals(plan(3, { 2: DESTROY, 3: DESTROY })).at(-1)).toBe(
-      "Put them back into the configuration: masterCount cannot change on a live cluster. For a smaller one, create a new cluster.",
+      "Put them back into the configuration: masterCount cannot shrink on a live cluster. For a smaller one, create a new cluster.",
     );
   });
 
