@@ -18,6 +18,9 @@ import { scriptCause, scriptOutputs } from "./script-cause";
 /** Number of failed scripts whose output is shown. The others get one line each. */
 const DETAILED = 5;
 
+/** The last line of a refusal that names a command to run instead of the deploy. */
+const INSTEAD = /^\s*(npx cdktf-mesos (?:move-volume|add-masters))$/;
+
 /** The command line that has failed, and its project. */
 interface Invocation {
   readonly project: string;
@@ -97,6 +100,7 @@ function otherCause(error: Diagnostic, roles: Roles): Cause {
     );
     const variable = summary.endsWith("variable") ? /^var\.([\w-]+)/.exec(values[0] ?? "")?.[1] : undefined;
     return {
+      only: INSTEAD.exec(details.at(-1) ?? "")?.slice(1),
       text: variable === undefined || text.includes(variable) ? text : `${variable}: ${text}`,
       details,
     };

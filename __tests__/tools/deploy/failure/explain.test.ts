@@ -214,3 +214,12 @@ describe("the explanation of another error", () => {
     expect(text).toMatch(/Next:\n.* -chdir=out\/test state push errored\.tfstate\n {2}deploy$/);
   });
 });
+
+it.each(["move-volume", "add-masters"])(
+  "a refusal that names %s does not propose the deploy again",
+  (name) => {
+    const text = explanation(error("Resource precondition failed", `Run:\n  npx cdktf-mesos ${name}`));
+
+    expect(text.split("Next:\n")[1]).toBe(`  npx cdktf-mesos ${name}`);
+  },
+);
