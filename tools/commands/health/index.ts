@@ -37,10 +37,20 @@ export const command: Command = new Command("health")
   .addHelpText("after", HELP)
   .action(async ({ timeout }: { timeout: number }) => health(await cluster(), timeout));
 
+/** The services whose replicas have all completed. The others can be checked even if no master reports that. */
+function completedServices(cluster: DeployedCluster): ReadonlySet<string> {
+  try {
+    const replicas = declaredReplicas(cluster);
+    const completed = new Set(replicas.map(({ service }) => service));
+    for (const replica of replicas) if (!hasCompleted(replica)) completed.delete(replica.service);
+    return completed;
+  } catch {
+    return new Set();
+  }
+}
+
 async function health(cluster: DeployedCluster, timeoutSec: number): Promise<void> {
-  const replicas = declaredReplicas(cluster);
-  const completed = new Set(replicas.map(({ service }) => service));
-  for (const replica of replicas) if (!hasCompleted(replica)) completed.delete(replica.service);
+  const completed = completedServices(cluster);
   const addresses = healthAddresses(onMaster(cluster, DEFINITIONS).stdout).filter(
     ({ service }) => !completed.has(service),
   );
