@@ -1,7 +1,7 @@
 import { NodeSandbox } from "./node-sandbox";
 
 const OURS = "1=10.0.0.4 2=10.0.0.20 3=10.0.0.36";
-const WAY_OUT = "'masterCount' is not changed on a live cluster, make a new one";
+const WAY_OUT = "'masterCount' changes only by add-masters";
 
 /** What ZooKeeper answers to `conf`. */
 function conf(serverId: number, ...servers: string[]): string {

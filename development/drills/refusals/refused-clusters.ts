@@ -58,7 +58,7 @@ const OTHER_LIST: Refusal = {
       await expectReady(alone, SECRET);
       await expectJoined(second, SECRET);
       expectRefusal(second, await second.status(IN_VAIN_SEC), [
-        /^failed +ensemble +.*says ZooKeeper is on itself, this machine was told 1=.*'masterCount' is not changed on a live cluster/m,
+        /^failed +ensemble +.*says ZooKeeper is on itself, this machine was told 1=.*'masterCount' changes only by add-masters/m,
       ]);
       const running = await second.services();
       if (running.some((unit) => ["zookeeper", "mesos-master"].includes(unit))) {

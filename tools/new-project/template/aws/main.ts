@@ -16,7 +16,7 @@ const myAddresses = ["203.0.113.7/32"];
 const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: myAddresses,
   router: { cidrs: ["0.0.0.0/0"] },
-  mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, add agents
+  mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, raise it and choose an agentType
   clusterName: "my-app", network: new Network(stack, "Network", { networkName: "my-app" }), defaultsVersion: DefaultsVersion.V10,
 });
 

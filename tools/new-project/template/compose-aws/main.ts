@@ -21,7 +21,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   network: new Network(stack, "Network", { networkName: "my-app" }),
   mastersRunTasks: true,
   masterType: "t3.small",
-  agentCount: 0, // one machine; to grow, add agents
+  agentCount: 0, // one machine; to grow, raise it and choose an agentType
   defaultsVersion: DefaultsVersion.V10,
 });
 
