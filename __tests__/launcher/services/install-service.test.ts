@@ -314,6 +314,17 @@ describe("an update", () => {
     ]);
   });
 
+  it.each<[string, () => unknown]>([
+    ["made the old task unhealthy", () => master.runs({ ...old, healthy: false })],
+    ["ended the old task", () => master.runs()],
+  ])("can be undone if its uploaded files have already %s", async (_, arrange) => {
+    arrange();
+    const labels = { labels: [{ key: "cdktf-mesos:uploads", value: "abcdef" }] };
+    await master.deploy(SECOND, JSON.stringify({ ...JSON.parse(V1), labels }));
+
+    expect(await previous(SECOND)).toBe(before);
+  });
+
   it("that fails twice can be undone only by the last deploy, to the version that served", async () => {
     await master.deploy(SECOND, V2);
     await master.deploy(THIRD, V3);

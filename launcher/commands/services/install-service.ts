@@ -58,7 +58,8 @@ async function install(
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
   const wishes = await wishesOf(context, service, upload, amendment, generation);
   const routes = await prepareRoutes(context, name, upload);
-  installFiles(context, name, parseJson(upload.definition.split("\n", 1)[0]), upload);
+  const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
+  installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   await dropAmendment(context, name, options);
   dropFormerSharers(context, name, () =>
@@ -67,7 +68,7 @@ async function install(
     ),
   );
   if (isUpdate(service, wishes)) {
-    keepPrevious(context, service, await context.launcher.view(0, name));
+    keepPrevious(context, service, await context.launcher.view(0, name), first);
     const [served] = readPrevious(context, name);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }

@@ -5,22 +5,28 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { isDamaged } from "../../model/damage";
-import { hasCompleted, type Service } from "../../model/declared";
-import { parseJson, type TaskInfo } from "../../model/definition";
+import { hasCompleted, readDefinition, type Service } from "../../model/declared";
+import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
 import type { Host } from "../../system/ports";
 import { definitionFile, previousFile } from "./service-files";
 
-/** Keeps the wanted version before another one is installed, unless none of its replicas serves. */
-export function keepPrevious(host: Host, service: Service, view: View): void {
+/** Keeps the wanted version before the next one is installed, unless none of its replicas served when the deploy began. */
+export function keepPrevious(host: Host, service: Service, view: View, next: TaskInfo | undefined): void {
   // A return to a version that has completed would run it again.
   if (service.installed.length > 0 && service.installed.every(hasCompleted))
     return host.files.remove(previousFile(host, service.name));
   // A deploy counts a checked task as started after this time.
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
   const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);
-  const mayServe = view.leader?.lacking !== 0 || [...stages.values()].includes("done");
+  // New files reach the running tasks first, and may have broken them by now.
+  const hasNewFiles =
+    !service.isPaused &&
+    service.wanted
+      .slice(0, 1)
+      .some(({ id }) => labelOf(readDefinition(host, id), "uploads") !== labelOf(next, "uploads"));
+  const mayServe = hasNewFiles || view.leader?.lacking !== 0 || [...stages.values()].includes("done");
   const hasPrevious = service.hasPrevious && !isDamaged(host, previousFile(host, service.name));
   if (!(hasPrevious ? areAllDone(stages) : mayServe)) return;
   // This master has missed a deploy and given up a replica. To return to what it has left would remove that replica.

@@ -158,6 +158,8 @@ export const LABELS = {
   concurrent: "cdktf-mesos:concurrent",
   /** Of a job: its tries, time limit, start timeout, time zone and schedule. */
   job: "cdktf-mesos:job",
+  /** The version of the uploaded files that a task sees in its volumes. */
+  uploads: "cdktf-mesos:uploads",
   /** The hash of the uploaded definition. The launcher adds this label and those below. */
   definition: "cdktf-mesos:definition",
   /** The services that restart each time this one has started. */
