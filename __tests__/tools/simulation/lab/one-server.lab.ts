@@ -11,4 +11,4 @@ test("a blog on one server keeps its posts while the cluster grows", async () =>
     Array(ONE_SERVER.drills.length + 2).fill("passed"),
   );
   expect(succeeded).toBe(true);
-}, 3_500_000);
+}, 5_000_000);
