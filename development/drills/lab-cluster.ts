@@ -26,10 +26,12 @@ const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mes
 /**
  * Sets `pid` to a process of the task whose id is the first argument, and drops that argument.
  *
- * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id.
+ * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id; a
+ * simulated one has it in its working folder.
  */
 const FIND_TASK = `
 pid=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n | tail -n 1 | cut -d / -f 3)
+[ -n "$pid" ] || pid=$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "*/executors/$1/runs/*" 2>/dev/null | cut -d / -f 3 | sort -n | head -n 1)
 [ -n "$pid" ] || { echo "no process of $1" >&2; exit 99; }
 while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$child; done
 shift`;
