@@ -26,12 +26,10 @@ const ASK = `curl -sf --max-time 10 -w '\\n%{http_code}' --config /etc/cdktf-mes
 /**
  * Sets `pid` to a process of the task whose id is the first argument, and drops that argument.
  *
- * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id; a
- * simulated one has it in its working folder.
+ * Some servers overwrite their variables with a title, such as Redis. Then only the executor above them still has the task's id.
  */
 const FIND_TASK = `
 pid=$(grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | sort -t / -k 3n | tail -n 1 | cut -d / -f 3)
-[ -n "$pid" ] || pid=$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "*/executors/$1/runs/*" 2>/dev/null | cut -d / -f 3 | sort -n | head -n 1)
 [ -n "$pid" ] || { echo "no process of $1" >&2; exit 99; }
 while child=$(pgrep --parent "$pid" | head -n 1) && [ -n "$child" ]; do pid=$child; done
 shift`;
@@ -45,11 +43,21 @@ echo $$ >"/sys/fs/cgroup$group/cgroup.procs" || exit 99`;
 const ENTER = `
 exec nsenter --target "$pid" "$@"`;
 
-/** Kills all processes that have the same root folder as that process. */
+/**
+ * Kills the processes below the executor of a task that have another root folder than the machine. A real executor has the task's id in
+ * its variables, and a simulated one in its working folder.
+ */
 const KILL_CONTAINER = `
-[ -e "/proc/$pid/root" ] && ! [ "/proc/$pid/root" -ef / ] || { echo "$pid is in no container" >&2; exit 1; }
-for other in /proc/[0-9]*; do [ "$other/root" -ef "/proc/$pid/root" ] && all+=("\${other#/proc/}"); done
-kill -KILL "\${all[@]}"`;
+pids=$({
+  grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ
+  find /proc/[0-9]*/cwd -maxdepth 0 -lname "*/executors/$1/runs/*"
+} 2>/dev/null | cut -d / -f 3 | paste -s -d ,)
+while [ -n "$pids" ]; do
+  for pid in \${pids//,/ }; do [ -e "/proc/$pid/root" ] && ! [ "/proc/$pid/root" -ef / ] && inside[pid]=$pid; done
+  pids=$(pgrep --delimiter , --parent "$pids")
+done
+[ -n "\${inside[*]}" ] || { echo "no process of $1" >&2; exit 99; }
+kill -KILL "\${inside[@]}"`;
 
 const CONTAINER = ["--mount", "--net", "--root", "--wd", "--"];
 
@@ -261,8 +269,8 @@ export function inNetworkOf(
 
 /** Kills all processes in the container of a task, as `docker kill` does. */
 export async function killContainer({ machine, id }: PlacedTask): Promise<void> {
-  // the process that is found may be a health check, which ends
-  await within(30, `the kill of ${id}`, () => runScript(machine, FIND_TASK + KILL_CONTAINER, id));
+  // a task counts as running before it has entered its container
+  await within(30, `the kill of ${id}`, () => runScript(machine, KILL_CONTAINER, id));
 }
 
 /** Runs a script after {@link FIND_TASK}, and again if that chose a short-lived process that ended before the command began. */
