@@ -111,9 +111,19 @@ class Addresses implements Follower {
       const { filters, deletions, lingers } = staleFlows(output, services);
       if (lingers) this.lingering.add(network);
       else this.lingering.delete(network);
-      for (const filter of filters) await runIn(this.machine, network, END_SOCKETS, filter);
+      if (filters.length > 0) await this.endSockets(network, filters, services);
       for (const command of deletions) await runIn(this.machine, network, command);
     }
+  }
+
+  /** The kernel's lists of flows and sockets are no snapshots, so this looks a second time. */
+  private async endSockets(network: Network, filters: readonly string[], services: Services): Promise<void> {
+    const end = async (some: readonly string[]): Promise<void> => {
+      for (const filter of some) await runIn(this.machine, network, END_SOCKETS, filter);
+    };
+    await end(filters);
+    for (const { output } of await runInEach(this.machine, [network], LIST_FLOWS))
+      await end(staleFlows(output, services).filters);
   }
 
   private async hasOwnTable(): Promise<boolean> {
