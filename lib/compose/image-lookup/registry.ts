@@ -27,7 +27,7 @@ const REFUSALS: Readonly<Record<number, string>> = {
 
 const NO_IMAGE = "the registry's answer is no image for linux/amd64";
 
-/** URLs to which a login travels unseen. */
+/** URLs to which it is safe to send a login: HTTPS, or loopback. */
 const PRIVATE = /^(?:https:\/\/|http:\/\/(?:localhost|127\.0\.0\.1):\d+\/)/;
 
 /** @param loginFor gives `USER:PASSWORD` in base64. It may open a keychain, so it is only called after a refusal */

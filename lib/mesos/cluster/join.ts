@@ -151,14 +151,11 @@ export class Join extends Construct {
     after: readonly ITerraformDependable[],
     group = "",
   ): NullResource[] {
-    const { agents, agentAddresses, ssh, startTimeoutSec } = this.props;
+    const { ssh, startTimeoutSec } = this.props;
+    const asked = role === "master" ? this.askedAgents() : [];
     const fresh = hosts.flatMap((machine, index) => (this.joined.has(machine) ? [] : { machine, index }));
     return fresh.map(({ machine, index }, number) => {
       const roles = role === "master" ? rolesOf(machine, this.props) : [role];
-      const asked =
-        role === "master"
-          ? agentAddresses.filter((_, at) => !this.props.masters.includes(agents[at] as MesosHost))
-          : [];
       const id = this.props.agentIds?.[index] ?? `Agent${number + 1}`;
       const resource = new NullResource(this, role === "master" ? `Master${index + 1}` : `${group}${id}`, {
         triggers: { instance_id: machine.instanceId as string, ...this.loginTriggers(roles) },
@@ -172,7 +169,7 @@ export class Join extends Construct {
             type: "remote-exec",
             inline: [
               "set -eu",
-              receiveFiles(asked.slice(0, ASKED_AGENTS)),
+              receiveFiles(asked),
               `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
               `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
             ],
@@ -182,6 +179,14 @@ export class Join extends Construct {
       this.joined.set(machine, resource);
       return resource;
     });
+  }
+
+  /** Addresses of the agents that a new master asks for its network. Masters that run tasks are left out. */
+  private askedAgents(): string[] {
+    const { masters, agents, agentAddresses } = this.props;
+    return agentAddresses
+      .filter((_, at) => !masters.includes(agents[at] as MesosHost))
+      .slice(0, ASKED_AGENTS);
   }
 
   private loginTriggers(roles: readonly NodeRole[]): Record<string, string> {

@@ -237,6 +237,7 @@ export class HostCluster extends Construct implements IMesosCluster {
       );
     }
     const removalProps = { ssh, forget, gone, dependsOn };
+    const isAlone = nodesOf(this.#plan).length === 1;
     const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
       const roles = rolesOf(host, this.#plan);
       const { files, archive, rules } = shared.of(roles);
@@ -247,7 +248,7 @@ export class HostCluster extends Construct implements IMesosCluster {
             hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),
         }),
         settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
-        isAlone: masters.length === 1 && agents.every((one) => one === host) && masters[0] === host,
+        isAlone,
       }).done;
     };
     const others = agents.filter((host) => !masters.includes(host));
