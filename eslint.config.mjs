@@ -42,10 +42,13 @@ const LAYERS = {
     "app",
     "legacy",
   ],
-  "lib/mesos": [
-    ...["node", "ssh", "volumes", "placement", "task-properties", "task-definitions", "images"],
-    ...["live-cluster-rules", "cluster", "routes", ".", "hosts"],
+  "lib/mesos": ["node", "ssh", "workloads", "access", "cluster"],
+  "lib/mesos/workloads": [
+    ...["volumes", "placement", "task-properties", "task-definitions", "images"],
+    ...["deployment", "jobs", "."],
   ],
+  "lib/mesos/access": ["firewall", "routes", "balancers"],
+  "lib/mesos/cluster": ["live-cluster-rules", "common", "imported", "aws", "hosts"],
   "lib/compose": ["reading", "image-lookup", "planning", "."],
   "lib/app": ["settings", "variables", "state", "live-cluster-rules", "."],
   tools: [
@@ -91,6 +94,9 @@ const layers = (root) =>
     const later = LAYERS[root].slice(index + 1);
     const parent = LAYERS[root.split("/")[0]];
     const above = root.includes("/") ? parent.slice(parent.indexOf(root.split("/")[1]) + 1) : [];
+    const [top, middle, last] = root.split("/");
+    const siblings = last === undefined ? [] : LAYERS[`${top}/${middle}`];
+    const besideRoot = siblings.slice(siblings.indexOf(last) + 1);
     const beside = later.filter((name) => name !== ".");
     const outside = [...above, ...USERS[root.split("/")[0]]];
     const names = folder === "." ? outside : [...beside, ...outside];
@@ -98,6 +104,9 @@ const layers = (root) =>
     const patterns = [
       ...deepProviderImports.patterns,
       ...(names.length > 0 ? [{ regex: `^(?:\\.\\./)+(?:${names.join("|")})(?:/|$)`, message }] : []),
+      ...(besideRoot.length > 0
+        ? [{ regex: `^(?:\\.\\./)+(?:${besideRoot.join("|")})/`, allowTypeImports: true, message }]
+        : []),
       ...(folder === "." && beside.length > 0
         ? [{ regex: `^\\./(?:${beside.join("|")})(?:/|$)`, message }]
         : []),
@@ -122,7 +131,7 @@ const launcherImports = (...patterns) => ({
       patterns: [
         {
           regex:
-            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:task-definitions/(?:(?:address|definition)-format|task-domain|policy-(?:advice|format))|volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
+            "^(?:\\.\\./)+(?:lib/(?!mesos/(?:workloads/task-definitions/(?:(?:address|definition)-format|task-domain|policy-(?:advice|format))|workloads/volumes/uploads/(?:databases|file-digest|upload-format)|node/ports)$)|tools/|development/)",
           message: "the launcher shares only formats, advice and ports with the library",
         },
         { regex: "^node:", message: "Node 12 has no such prefix" },

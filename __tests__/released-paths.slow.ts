@@ -16,7 +16,7 @@ import type { ImportRoutes } from "../tools/new-project/released-paths";
 import { stageLibrary } from "../tools/new-project/stage";
 
 const REPOSITORY = join(__dirname, "..");
-/** The last commit of `main` before `lib/legacy` and `lib/mesos/placement`. People may have installed it from git. */
+/** The last commit of `main` before `lib/legacy` and `lib/mesos/workloads/placement`. People may have installed it from git. */
 const BEFORE_LEGACY_FOLDER = "300c2799";
 const RELEASES = [FIRST_RELEASE, SECOND_RELEASE, THIRD_RELEASE, BEFORE_LEGACY_FOLDER, LAST_RELEASE];
 

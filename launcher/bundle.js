@@ -17,15 +17,15 @@ const PROGRAMS = {
 };
 /** The files of the library that the programs may import. */
 const SHARED = [
-  "task-definitions/address-format",
-  "task-definitions/definition-format",
-  "task-definitions/policy-advice",
-  "task-definitions/policy-format",
-  "task-definitions/task-domain",
+  "workloads/task-definitions/address-format",
+  "workloads/task-definitions/definition-format",
+  "workloads/task-definitions/policy-advice",
+  "workloads/task-definitions/policy-format",
+  "workloads/task-definitions/task-domain",
   "node/ports",
-  "volumes/uploads/databases",
-  "volumes/uploads/file-digest",
-  "volumes/uploads/upload-format",
+  "workloads/volumes/uploads/databases",
+  "workloads/volumes/uploads/file-digest",
+  "workloads/volumes/uploads/upload-format",
 ].map((file) => `lib/mesos/${file}.ts`);
 const SOURCES = ["launcher", "agent", SCRIPTS, ...SHARED, "tsconfig.json"];
 const ESBUILD_MANIFEST = require.resolve("esbuild/package.json");

@@ -7,7 +7,7 @@ import { readSettings } from "../../lib/app/settings/read-settings";
 import { StateLocation } from "../../lib/app/index";
 import { clusterDefaults, withShopDefaults } from "../../lib/app/live-cluster-rules/cluster-defaults";
 import { recordSettings } from "../../lib/app/live-cluster-rules/settings-check";
-import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
+import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 
 const MACHINE = { mode: "managed", type: "aws_instance", name: "master" };
 

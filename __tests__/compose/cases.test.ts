@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdktf";
 import { ComposeApplication, DefaultsVersion } from "../../lib";
-import { Launcher } from "../../lib/mesos/launcher";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 import { testCluster, testStack } from "../support/stacks";
 
 const FOLDER = join(__dirname, "cases");

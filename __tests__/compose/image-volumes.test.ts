@@ -8,7 +8,7 @@ import {
   DefaultsVersion,
   UpdateStrategy,
 } from "../../lib";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { importedCluster, testStack } from "../support/stacks";
 import { declare, inspect } from "./application";
 import { type Files, writeProject } from "./projects";

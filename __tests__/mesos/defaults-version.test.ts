@@ -1,6 +1,6 @@
 import type { TerraformStack } from "cdktf";
 import { DefaultsVersion, HostCluster, type IMesosCluster, MesosTask, type MesosTaskProps } from "../../lib";
-import type { LauncherOptions } from "../../lib/mesos/launcher";
+import type { LauncherOptions } from "../../lib/mesos/workloads/deployment/launcher";
 import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import type { Block } from "../support/template";

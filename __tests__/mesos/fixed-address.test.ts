@@ -1,10 +1,10 @@
 import { Testing } from "cdktf";
-import { MesosJob } from "../../lib/mesos/jobs/mesos-job";
-import { Launcher } from "../../lib/mesos/launcher";
-import { MesosTask } from "../../lib/mesos/mesos-task";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import { DefaultsVersion } from "../../lib/mesos/task-properties/defaults-version";
-import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
+import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { DefaultsVersion } from "../../lib/mesos/workloads/task-properties/defaults-version";
+import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import { WeaveNetwork } from "../../lib/weave/weave-network";
 import { ADDRESS_RANGE } from "../../launcher/addresses/table";

@@ -1,6 +1,6 @@
 import { TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
+import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
 import { connectingById, connectionOf, keyOf } from "../support/connecting";
 import { testCluster, testStack } from "../support/stacks";
 import { type Block } from "../support/template";

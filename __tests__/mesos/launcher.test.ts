@@ -2,15 +2,15 @@ import { type TerraformStack, TerraformVariable } from "cdktf";
 
 import { NODE_JS_DOWNLOADS } from "../../lib/machine/artifacts";
 import { directoryHash } from "../../lib/machine/script-directory";
-import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { launcherFolder } from "../../lib/mesos/launcher-folder";
-import { MesosTask } from "../../lib/mesos/mesos-task";
+import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { sha256 } from "../../lib/private/hash";
 import { connectingById, connectionTo } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { allResources, type Block, configurationOf } from "../support/template";
 import { readTemplate } from "../support/terraform-template";
-import { Launcher } from "../../lib/mesos/launcher";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
 
 const FILES = directoryHash(launcherFolder());
 const NODE = "https://nodejs.org/dist/v22.22.0/node-v22.22.0-linux";

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import type { TerraformStack } from "cdktf";
 
 import { type LimitOptions, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { AGENT_LEVEL } from "../../lib/mesos/placement/level";
-import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import { DEFAULT_CAPABILITIES } from "../../lib/mesos/task-properties/limit-checks";
-import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
+import { AGENT_LEVEL } from "../../lib/mesos/workloads/placement/level";
+import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { DEFAULT_CAPABILITIES } from "../../lib/mesos/workloads/task-properties/limit-checks";
+import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { targetsBesideAgentCheck } from "../../tools/terraform/agent-check";
 import { allResourcesOf, blocksOf, type Template } from "../../tools/stacks/template";
 import type { Plan } from "../../tools/terraform/plan";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 
-import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/mesos/cluster/master-addresses";
+import { masterPlaces, quorum, zooKeeperUrl } from "../../lib/mesos/cluster/common/master-addresses";
 import { type Cidr, cidrContains, cidrSize, formatCidr, parseCidr, subnetAt } from "../../lib/network/cidr";
 import { cidrs } from "../network/arbitrary-cidr";
 

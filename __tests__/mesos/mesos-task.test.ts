@@ -1,11 +1,11 @@
 import { TerraformVariable, Token } from "cdktf";
 
 import type { IMesosCluster } from "../../lib";
-import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { MesosTask } from "../../lib/mesos/mesos-task";
-import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
-import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
-import { UpdateStrategy } from "../../lib/mesos/task-properties/update-strategy";
+import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
+import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
+import { UpdateStrategy } from "../../lib/mesos/workloads/task-properties/update-strategy";
 import { sha256 } from "../../lib/private/hash";
 import { connectingById, connectionTo, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack, warningsOf } from "../support/stacks";

@@ -1,7 +1,7 @@
 import { DefaultsVersion, HealthCheck, MesosJob, MesosTask, type MesosTaskProps } from "../../lib";
-import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
+import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack } from "../support/stacks";
 
 const { V6, V7 } = DefaultsVersion;

@@ -9,7 +9,7 @@ import {
   type MesosTaskProps,
   Protection,
 } from "../../lib";
-import { NOT_ISOLATED } from "../../lib/mesos/protection-warning";
+import { NOT_ISOLATED } from "../../lib/mesos/workloads/deployment/protection-warning";
 import { appStacks } from "../support/app";
 import { allWarningsOf, importedCluster, testCluster, testStack } from "../support/stacks";
 

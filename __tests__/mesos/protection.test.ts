@@ -1,11 +1,11 @@
 import { Testing } from "cdktf";
-import { Launcher } from "../../lib/mesos/launcher";
-import { MesosTask } from "../../lib/mesos/mesos-task";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import { DefaultsVersion } from "../../lib/mesos/task-properties/defaults-version";
-import type { MesosTaskProps } from "../../lib/mesos/task-properties/mesos-task-props";
-import { ClusterAccess, Protection } from "../../lib/mesos/task-properties/protection-options";
-import { PortProtocol } from "../../lib/mesos/task-properties/published-port";
+import { Launcher } from "../../lib/mesos/workloads/deployment/launcher";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { DefaultsVersion } from "../../lib/mesos/workloads/task-properties/defaults-version";
+import type { MesosTaskProps } from "../../lib/mesos/workloads/task-properties/mesos-task-props";
+import { ClusterAccess, Protection } from "../../lib/mesos/workloads/task-properties/protection-options";
+import { PortProtocol } from "../../lib/mesos/workloads/task-properties/published-port";
 import { importedCluster, testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";
 

@@ -2,8 +2,8 @@ import { IamRolePolicy } from "@cdktf/provider-aws/lib/iam-role-policy";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { TerraformVariable } from "cdktf";
 
-import { MesosTask } from "../../lib/mesos/mesos-task";
-import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { connectingById, definitionsOf } from "../support/connecting";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, resourcesById } from "../support/template";

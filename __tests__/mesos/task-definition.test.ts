@@ -2,8 +2,8 @@ import fc from "fast-check";
 
 import { Fn, TerraformOutput, type TerraformStack, TerraformVariable } from "cdktf";
 
-import { definitionText, definitionTokens } from "../../lib/mesos/task-definitions/task-definition";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { definitionText, definitionTokens } from "../../lib/mesos/workloads/task-definitions/task-definition";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { anyText } from "../support/any-text";
 import { testStack } from "../support/stacks";
 import { testTask } from "../support/task-spec";

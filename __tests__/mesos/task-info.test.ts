@@ -1,6 +1,6 @@
 import { HealthCheck, UpdateStrategy } from "../../lib";
-import { replicaNames, taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import type { TaskSpec } from "../../lib/mesos/task-properties/task-rules";
+import { replicaNames, taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import type { TaskSpec } from "../../lib/mesos/workloads/task-properties/task-rules";
 import { testTask } from "../support/task-spec";
 
 const SPEC = testTask({ image: "nginx:1.27", cpus: 0.5, memoryMiB: 64 });

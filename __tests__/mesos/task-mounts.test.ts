@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { App, TerraformVariable } from "cdktf";
 import { MesosJob, MesosTask, type MesosTaskProps, TaskFile, TaskSecret, Volume } from "../../lib";
-import { agentNeeds } from "../../lib/mesos/task-definitions/agent-needs";
-import { withMounts } from "../../lib/mesos/task-definitions/mount-info";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
-import { FILE_LIMITS } from "../../lib/mesos/task-properties/file-source";
-import { taskSpec } from "../../lib/mesos/task-properties/task-spec";
+import { agentNeeds } from "../../lib/mesos/workloads/task-definitions/agent-needs";
+import { withMounts } from "../../lib/mesos/workloads/task-definitions/mount-info";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
+import { FILE_LIMITS } from "../../lib/mesos/workloads/task-properties/file-source";
+import { taskSpec } from "../../lib/mesos/workloads/task-properties/task-spec";
 import { importedCluster, testStack } from "../support/stacks";
 
 const MASTER_ROLE = "arn:aws:iam::123456789012:role/masters";

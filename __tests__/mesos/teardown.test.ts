@@ -4,9 +4,9 @@ import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { directoryHash } from "../../lib/machine/script-directory";
-import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { MesosJob } from "../../lib/mesos/jobs/mesos-job";
-import { MesosTask } from "../../lib/mesos/mesos-task";
+import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { MesosJob } from "../../lib/mesos/workloads/jobs/mesos-job";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
 import { importedCluster, testCluster, testStack } from "../support/stacks";
 import { type Block, configurationOf } from "../support/template";
 

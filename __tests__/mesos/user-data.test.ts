@@ -6,7 +6,7 @@ import { Instance } from "@cdktf/provider-aws/lib/instance";
 
 import { ArtifactSource } from "../../lib/machine/artifact-source";
 import { USER_DATA_LIMIT_BYTES } from "../../lib/machine/user-data-base64";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
+import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
 import { isBootFile, nodeFiles } from "../../lib/mesos/node/node-files";
 import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { WeaveNetwork } from "../../lib/weave/weave-network";

@@ -4,9 +4,9 @@ import { dirname, join } from "node:path";
 import { TerraformStack, Testing } from "cdktf";
 
 import { HostCluster, MesosJob, MesosTask } from "../../lib";
-import { cachedDigests } from "../../lib/mesos/volumes/uploads/digest-cache";
-import { listSource } from "../../lib/mesos/volumes/uploads/source-files";
-import { VolumeUpload } from "../../lib/mesos/volumes/uploads/volume-upload";
+import { cachedDigests } from "../../lib/mesos/workloads/volumes/uploads/digest-cache";
+import { listSource } from "../../lib/mesos/workloads/volumes/uploads/source-files";
+import { VolumeUpload } from "../../lib/mesos/workloads/volumes/uploads/volume-upload";
 import { sha256 } from "../../lib/private/hash";
 import { testStack } from "../support/stacks";
 

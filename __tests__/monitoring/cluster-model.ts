@@ -1,4 +1,4 @@
-import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
+import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { watchedOwnTasks } from "../../lib/monitoring/own-tasks";
 import { type WatchedTask, watchedTasks } from "../../lib/monitoring/watched-tasks";

@@ -4,8 +4,8 @@ import type { TerraformStack } from "cdktf";
 
 import { RouteCertificate, TaskSecret } from "../../lib";
 import { HostsStack, MesosStack, readContext, SockShopStack, StateLocation } from "../../lib/app";
-import { MesosTask } from "../../lib/mesos/mesos-task";
-import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
+import { MesosTask } from "../../lib/mesos/workloads/mesos-task";
+import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
 import { Monitoring } from "../../lib/monitoring/monitoring";
 import type { MonitoringProps } from "../../lib/monitoring/monitoring-props";
 import { sha256 } from "../../lib/private/hash";

@@ -23,7 +23,7 @@ beforeEach(async () => {
     MESOS_SANDBOX: box.directory,
     RESTIC_CACHE_DIR: box.path("cache"),
   };
-  cpSync(shipped("mesos/volumes/backups/bin"), box.path(BIN), { recursive: true });
+  cpSync(shipped("mesos/workloads/volumes/backups/bin"), box.path(BIN), { recursive: true });
   for (const script of ["back-up-volume", "volume-data"])
     box.relocate(`${BIN}/${script}`, "/opt/cdktf-mesos");
   box.relocate(`${BIN}/back-up-volume`, "/run/");

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { archiveParts, SECRET_CHARACTERS } from "../../lib/mesos/cluster/group-files";
+import { archiveParts, SECRET_CHARACTERS } from "../../lib/mesos/cluster/aws/group-files";
 import { archiveOf } from "../../lib/mesos/node/node-files";
 import { NodeSandbox } from "./node-sandbox";
 import { shipped } from "./sandbox";
@@ -27,7 +27,7 @@ describe("fetch-files", () => {
   beforeEach(() => {
     sandbox = new NodeSandbox("agent");
     sandbox.settings({ JOIN_SECRET: "demo/agent-burst" });
-    sandbox.write(JOIN_NODE, readFileSync(shipped("mesos/cluster/node/bin/fetch-files"), "utf8"));
+    sandbox.write(JOIN_NODE, readFileSync(shipped("mesos/cluster/aws/node/bin/fetch-files"), "utf8"));
     sandbox.relocate(JOIN_NODE, "/run/");
     sandbox.write("opt/cdktf-mesos/lib/aws.sh", 'aws_json() { cat ~/"$(jq --raw-output .SecretId)"; }');
   });

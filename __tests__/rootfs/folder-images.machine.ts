@@ -4,8 +4,8 @@ import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 
-import { launcherFolder } from "../../lib/mesos/launcher-folder";
-import { spreadNeeded } from "../../lib/mesos/task-definitions/task-info";
+import { launcherFolder } from "../../lib/mesos/workloads/deployment/launcher-folder";
+import { spreadNeeded } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { makeKeyPair } from "../../tools/simulation/aws/account/key-pair";
 import { assetAnswer, WEBUI_DIR } from "../../tools/simulation/mesos/http/assets";
 import { NodeSandbox } from "./node-sandbox";

@@ -34,13 +34,13 @@ describe("scripts", () => {
         const [role, ...folder] = part.split("/");
         return ["lib/machine/rootfs", role, "opt/cdktf-mesos", ...folder].join("/");
       }),
-      "lib/mesos/cluster/node",
-      "lib/mesos/hosts/node",
+      "lib/mesos/cluster/aws/node",
+      "lib/mesos/cluster/hosts/node",
       "lib/mesos/launcher",
-      "lib/mesos/routes/node",
+      "lib/mesos/access/routes/node",
       "lib/mesos/ssh/local-scripts",
-      "lib/mesos/volumes/agent",
-      "lib/mesos/volumes/backups",
+      "lib/mesos/workloads/volumes/agent",
+      "lib/mesos/workloads/volumes/backups",
     ]);
   });
 

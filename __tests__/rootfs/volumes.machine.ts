@@ -24,11 +24,11 @@ describe("volumes", () => {
   beforeEach(() => {
     sandbox = new NodeSandbox("agent", "host");
     sandbox.settings();
-    sandbox.write(SCRIPT, readFileSync(shipped("mesos/volumes/agent/bin/volumes"), "utf8"), 0o755);
+    sandbox.write(SCRIPT, readFileSync(shipped("mesos/workloads/volumes/agent/bin/volumes"), "utf8"), 0o755);
     for (const library of ["lib/volume-disks.sh", "lib/volume-status.sh"]) {
       sandbox.write(
         `opt/cdktf-mesos/${library}`,
-        readFileSync(shipped(`mesos/volumes/agent/${library}`), "utf8"),
+        readFileSync(shipped(`mesos/workloads/volumes/agent/${library}`), "utf8"),
       );
     }
     sandbox.relocate("opt/cdktf-mesos/lib/volume-disks.sh", "/dev/disk");

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
 import { Fn, Testing } from "cdktf";
 
-import type { MesosClusterAttributes } from "../../lib/mesos/imported-cluster";
-import { DefaultsVersion, NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
-import { TaskSecret } from "../../lib/mesos/task-properties/task-secret";
+import type { MesosClusterAttributes } from "../../lib/mesos/cluster/imported/imported-cluster";
+import { DefaultsVersion, NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
+import { TaskSecret } from "../../lib/mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { SockShop, type SockShopProps } from "../../lib/sock-shop/sock-shop";
 import { definitionsOf } from "../support/connecting";

@@ -6,10 +6,10 @@ import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { type App, TerraformStack, Testing } from "cdktf";
 
-import type { IMesosCluster } from "../../lib/mesos/i-mesos-cluster";
-import { MesosCluster } from "../../lib/mesos/mesos-cluster";
-import type { MesosClusterProps } from "../../lib/mesos/cluster/cluster-props";
-import { NOT_ISOLATED } from "../../lib/mesos/protection-warning";
+import type { IMesosCluster } from "../../lib/mesos/workloads/i-mesos-cluster";
+import { MesosCluster } from "../../lib/mesos/cluster/aws/mesos-cluster";
+import type { MesosClusterProps } from "../../lib/mesos/cluster/aws/cluster-props";
+import { NOT_ISOLATED } from "../../lib/mesos/workloads/deployment/protection-warning";
 import type { INetwork } from "../../lib/network/i-network";
 import { Network, type NetworkProps } from "../../lib/network/network";
 

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { MesosTask } from "../../lib";
 import { readSettings } from "../../lib/app/settings/read-settings";
 import { SockShopStack, StateLocation } from "../../lib/app/index";
-import type { IMesosCluster } from "../../lib/mesos/i-mesos-cluster";
-import { NEWEST_DEFAULTS } from "../../lib/mesos/task-properties/defaults-version";
+import type { IMesosCluster } from "../../lib/mesos/workloads/i-mesos-cluster";
+import { NEWEST_DEFAULTS } from "../../lib/mesos/workloads/task-properties/defaults-version";
 import { testCluster } from "../support/stacks";
 import { describeTerraform, type TerraformProject, terraformProject } from "../support/terraform";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { MesosTask, type MesosTaskProps } from "../../lib";
-import { taskInfo } from "../../lib/mesos/task-definitions/task-info";
+import { taskInfo } from "../../lib/mesos/workloads/task-definitions/task-info";
 import { anyText } from "../support/any-text";
 import { testTask } from "../support/task-spec";
 import { describeTerraform, type TerraformRun } from "../support/terraform";

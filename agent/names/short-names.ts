@@ -1,6 +1,6 @@
 /** The names that a task in an application has besides those of its agent. */
 import type { Application, NamedTask } from "../../launcher/names/tables";
-import { TASK_DOMAIN } from "../../lib/mesos/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-domain";
 import type { Fixed } from "./cluster";
 import { addHost, type Hosts } from "./hosts";
 

@@ -1,5 +1,9 @@
 /** The words in which plans and uploads report changes and conflicts. */
-import { sizeOf, sizeText, type UploadManifest } from "../../lib/mesos/volumes/uploads/upload-format";
+import {
+  sizeOf,
+  sizeText,
+  type UploadManifest,
+} from "../../lib/mesos/workloads/volumes/uploads/upload-format";
 import type { Merge, Reason, Step } from "./three-way";
 
 const REASONS: Readonly<Record<Reason, string>> = {

@@ -122,7 +122,7 @@ function declareTasks(directory: string, count: number): void {
     cpus: 0.05, memoryMiB: 32, startTimeoutSec: variables.taskTimeoutSec,
   }).taskName) }`;
   const changed = code
-    .replace(stackImport, 'import { MesosTask } from "../mesos/mesos-task";')
+    .replace(stackImport, 'import { MesosTask } from "../mesos/workloads/mesos-task";')
     .replace(shop, tasks);
   writeFileSync(file, changed);
 }

@@ -1,4 +1,4 @@
-import { archiveParts } from "../../lib/mesos/cluster/group-files";
+import { archiveParts } from "../../lib/mesos/cluster/aws/group-files";
 import { nodeArchive, type NodeRole } from "../../lib/mesos/node/node-files";
 
 /** Shell commands that install files on a machine that has booted, as `Join` does. The script's arguments after the first have them. */

@@ -7,7 +7,7 @@
 import { parseJson } from "../model/definition";
 import type { Host } from "../system/ports";
 
-/** A stack, from a word like `ID/STACK`. `lib/mesos/cluster/teardown.ts` makes it. */
+/** A stack, from a word like `ID/STACK`. `lib/mesos/workloads/deployment/teardown.ts` makes it. */
 export interface Owner {
   /** Identifies its Terraform state, also after the stack is renamed. Empty if an earlier release has written that state. */
   readonly id: string;

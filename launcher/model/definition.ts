@@ -3,9 +3,9 @@ import {
   LABELS,
   type Label,
   type TaskInfo,
-} from "../../lib/mesos/task-definitions/definition-format";
+} from "../../lib/mesos/workloads/task-definitions/definition-format";
 
-export * from "../../lib/mesos/task-definitions/definition-format";
+export * from "../../lib/mesos/workloads/task-definitions/definition-format";
 
 /** Undefined for a text that is missing or damaged. */
 export function parseJson<T>(text: string | undefined): T | undefined {

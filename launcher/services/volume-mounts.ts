@@ -13,7 +13,7 @@ import type { Agent } from "../model/view";
 import { isOfVolume, type VolumeUse, withShares } from "../model/volume-use";
 import type { Host } from "../system/ports";
 
-/** Agents whose wrapper mounts volumes offer this resource; see `lib/mesos/placement/level.ts`. */
+/** Agents whose wrapper mounts volumes offer this resource; see `lib/mesos/workloads/placement/level.ts`. */
 const RENEWED = "level-1";
 
 /** Paths that are symbolic links in most images. */

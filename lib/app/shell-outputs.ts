@@ -1,4 +1,4 @@
-import type { HostCluster } from "../mesos/hosts/host-cluster";
+import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import type { JumpHost } from "./settings/context-objects";
 
 /** The machines of a cluster, and their user. */

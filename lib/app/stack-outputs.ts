@@ -1,6 +1,6 @@
 import { TerraformOutput, type TerraformStack } from "cdktf";
-import type { HostCluster } from "../mesos/hosts/host-cluster";
-import type { MesosCluster } from "../mesos/mesos-cluster";
+import type { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import type { RouterOptions } from "../mesos/node/router-options";
 import { RECORDED_DEFAULTS } from "./live-cluster-rules/cluster-defaults";
 import type { JumpHost } from "./settings/context-objects";

@@ -3,9 +3,9 @@ import type { Construct } from "constructs";
 import { statsOf } from "../private/file-stats";
 import { ValidationError } from "../errors";
 import { validateKnown, validateKnownList } from "../private/known-at-synth";
-import { validateDefaultsVersion } from "../mesos/task-properties/defaults-version";
-import { validateProtection } from "../mesos/task-properties/protection-checks";
-import { TASK_RULES } from "../mesos/task-properties/task-rules";
+import { validateDefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import { validateProtection } from "../mesos/workloads/task-properties/protection-checks";
+import { TASK_RULES } from "../mesos/workloads/task-properties/task-rules";
 import {
   type PropertyKind,
   type PropertyKinds,

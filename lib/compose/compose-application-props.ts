@@ -1,7 +1,7 @@
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import type { DefaultsVersion } from "../mesos/task-properties/defaults-version";
-import type { Protection } from "../mesos/task-properties/protection-options";
-import type { IVolume } from "../mesos/volumes/volume";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import type { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import type { Protection } from "../mesos/workloads/task-properties/protection-options";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { ComposeServiceOptions } from "./planning/compose-service-options";
 
 /** Properties for `ComposeApplication`. */

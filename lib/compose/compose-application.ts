@@ -1,9 +1,9 @@
 import { Annotations } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { MesosJob } from "../mesos/jobs/mesos-job";
-import { MesosTask } from "../mesos/mesos-task";
-import type { IVolume } from "../mesos/volumes/volume";
+import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
+import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { counted } from "../private/counted";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";

@@ -1,14 +1,14 @@
 /** Declares the tasks and jobs of an application. What they refuse becomes a finding about the file, so that a user sees all at once. */
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import { MesosJob } from "../mesos/jobs/mesos-job";
-import type { MesosJobProps } from "../mesos/jobs/mesos-job-props";
-import { Launcher } from "../mesos/launcher";
-import { MesosTask } from "../mesos/mesos-task";
-import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
-import { TASK_RULES, type TaskRule } from "../mesos/task-properties/task-rules";
-import type { IVolume } from "../mesos/volumes/volume";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { MesosJob } from "../mesos/workloads/jobs/mesos-job";
+import type { MesosJobProps } from "../mesos/workloads/jobs/mesos-job-props";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
+import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import { TASK_RULES, type TaskRule } from "../mesos/workloads/task-properties/task-rules";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { ApplicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { volumeOf } from "./default-volume";

@@ -1,10 +1,10 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/hosts/host-cluster";
-import { MesosCluster } from "../mesos/mesos-cluster";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { nameOf } from "../mesos/ssh/mesos-host";
-import type { IVolume, VolumeProps } from "../mesos/volumes/volume";
+import type { IVolume, VolumeProps } from "../mesos/workloads/volumes/volume";
 import type { ComposeApplicationProps } from "./compose-application-props";
 
 /** Size of the disk on AWS, in GiB. */

@@ -1,9 +1,9 @@
 /** Tells what would become of a Compose file, without a project. The commands `compose` and `new` use it. */
 import { App, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import { HostCluster } from "../mesos/hosts/host-cluster";
-import { NEWEST_DEFAULTS } from "../mesos/task-properties/defaults-version";
-import { UpdateStrategy } from "../mesos/task-properties/update-strategy";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import { NEWEST_DEFAULTS } from "../mesos/workloads/task-properties/defaults-version";
+import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import { type ApplicationPlan, applicationPlan } from "./application-plan";
 import type { ComposeApplicationProps } from "./compose-application-props";
 import { ComposeMount } from "./planning/compose-service-options";

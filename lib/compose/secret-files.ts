@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { App, Aspects, TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import { TaskSecret } from "../mesos/task-properties/task-secret";
+import { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { sha256 } from "../private/hash";
 import type { PlannedService } from "./planning/plan";
 import type { ComposeService } from "./planning/service";

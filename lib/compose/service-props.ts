@@ -1,9 +1,9 @@
-import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/task-definitions/definition-format";
-import { TRAITS } from "../mesos/task-definitions/volume-info";
-import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
-import { TaskFile } from "../mesos/task-properties/task-file";
-import type { TaskVolume } from "../mesos/task-properties/task-volume";
-import type { IVolume } from "../mesos/volumes/volume";
+import { IMAGE_VOLUMES_PATH, UNKEPT_VARIABLE } from "../mesos/workloads/task-definitions/definition-format";
+import { TRAITS } from "../mesos/workloads/task-definitions/volume-info";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import { TaskFile } from "../mesos/workloads/task-properties/task-file";
+import type { TaskVolume } from "../mesos/workloads/task-properties/task-volume";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";

@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
-import { VolumeUpload } from "../mesos/volumes/uploads/volume-upload";
-import type { IVolume } from "../mesos/volumes/volume";
+import { VolumeUpload } from "../mesos/workloads/volumes/uploads/volume-upload";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { sha256 } from "../private/hash";
 import type { PlannedService } from "./planning/plan";
 

@@ -1,6 +1,6 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 import type { IConstruct } from "constructs";
-import { MesosTask } from "../mesos/mesos-task";
+import { MesosTask } from "../mesos/workloads/mesos-task";
 import { resolve } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 import { isEverybody } from "./open-ports";

@@ -1,6 +1,6 @@
 import { parseCidr } from "../network/cidr";
 import { DNS_PORT, LOCAL_PORTS, RESERVED_RULES, SSH_PORT } from "../mesos/node/ports";
-import { PUBLISHED_RULE } from "../mesos/routes/published-ports";
+import { PUBLISHED_RULE } from "../mesos/access/routes/published-ports";
 import { type Block, blocksOf, type Configuration, type Resource, resourcesOf } from "./configuration";
 import { type Finding, SecurityCheck } from "./finding";
 

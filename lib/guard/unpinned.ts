@@ -2,8 +2,8 @@ import { Token } from "cdktf";
 import type { IConstruct } from "constructs";
 import type { ArtifactRoute } from "../machine/artifact-route";
 import type { NodeArtifacts } from "../mesos/node/node-artifacts";
-import { MesosCluster } from "../mesos/mesos-cluster";
-import { MesosTask } from "../mesos/mesos-task";
+import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
+import { MesosTask } from "../mesos/workloads/mesos-task";
 import { type Finding, SecurityCheck } from "./finding";
 
 /**

@@ -1,2 +1,2 @@
 // Needed by releases up to 300c2799, which exported these under other names.
-export { replicaNames as copyNames } from "../mesos/task-definitions/task-info";
+export { replicaNames as copyNames } from "../mesos/workloads/task-definitions/task-info";

@@ -1,4 +1,4 @@
-import type { TaskSecret } from "../mesos/task-properties/task-secret";
+import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import {
   type AlertOptions,
   DEFAULT_MAIL_PORT,

@@ -1,12 +1,12 @@
 import type { Construct } from "constructs";
-import { HostCluster } from "../mesos/hosts/host-cluster";
-import type { MesosCluster } from "../mesos/mesos-cluster";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { sshEnvironment } from "../mesos/ssh/host-keys";
 import { localScript } from "../mesos/ssh/local-scripts";
-import type { IVolume } from "../mesos/volumes/volume";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { TerraformData } from "../private/terraform-data";
 import { PAGE_TASK } from "./names";
-import { Launcher } from "../mesos/launcher";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 
 /** Name of the volume with the data of Prometheus. */
 export const HISTORY_VOLUME = "monitoring-history";

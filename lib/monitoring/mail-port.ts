@@ -1,4 +1,4 @@
-import type { MesosCluster } from "../mesos/mesos-cluster";
+import type { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { DEFAULT_MAIL_PORT, type MailOptions } from "./alert-options";
 import { ALLOW_OUTBOUND } from "../private/added-members";
 

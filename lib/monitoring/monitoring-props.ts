@@ -1,6 +1,6 @@
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import type { TaskRoute } from "../mesos/task-properties/task-route";
-import type { IVolume } from "../mesos/volumes/volume";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import type { AlertOptions } from "./alert-options";
 import type { MonitoredTask } from "./monitored-task";
 import type { MonitoringChart } from "./monitoring-chart";

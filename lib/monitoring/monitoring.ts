@@ -9,12 +9,12 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/hosts/host-cluster";
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import { MesosCluster } from "../mesos/mesos-cluster";
-import { MesosTask } from "../mesos/mesos-task";
-import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
-import { defaultFixedAddress } from "../mesos/task-properties/task-rules";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
+import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import { defaultFixedAddress } from "../mesos/workloads/task-properties/task-rules";
 import { REDEFINE } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateWholeNumber } from "../private/whole-number";
@@ -40,7 +40,7 @@ import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
 import { fitSize, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
-import { Launcher } from "../mesos/launcher";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 
 /**
  * Prometheus as a task of the cluster, with a page that shows what is wrong and what to do, and optionally alerts by mail or chat.

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
 import { shippedText } from "./shipped-text";
 
 /**

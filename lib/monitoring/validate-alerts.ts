@@ -1,7 +1,7 @@
 import { Token } from "cdktf";
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { TaskSecret, validateTaskSecret } from "../mesos/task-properties/task-secret";
+import { TaskSecret, validateTaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
 import { type AlertOptions, type MailOptions, URL_CHANNELS } from "./alert-options";

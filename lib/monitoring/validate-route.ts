@@ -1,6 +1,6 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { TaskRoute } from "../mesos/task-properties/task-route";
+import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import { refuseUnknown, validateKind } from "../private/property-kinds";
 
 /**

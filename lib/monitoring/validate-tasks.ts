@@ -1,7 +1,7 @@
 import type { IConstruct } from "constructs";
 import { ValidationError } from "../errors";
 import { deterministicGzip } from "../machine/cloud-config";
-import { validateTaskName } from "../mesos/task-properties/text-checks";
+import { validateTaskName } from "../mesos/workloads/task-properties/text-checks";
 import { shellWord } from "../private/shell-word";
 import { validateWholeNumber } from "../private/whole-number";
 import type { MonitoredTask } from "./monitored-task";

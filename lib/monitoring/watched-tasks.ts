@@ -1,4 +1,4 @@
-import type { TaskSpec } from "../mesos/task-properties/task-rules";
+import type { TaskSpec } from "../mesos/workloads/task-properties/task-rules";
 import type { MonitoredTask } from "./monitored-task";
 
 /** A task with all that the rules need to know about it. */

@@ -1,8 +1,8 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { ClusterAccess } from "../mesos/task-properties/protection-options";
-import type { TaskLink } from "../mesos/task-properties/task-link";
-import type { TaskSecret } from "../mesos/task-properties/task-secret";
+import type { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
+import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
+import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "./services";
 
 /** Settings for one service of Sock Shop. By default a service runs as its authors built it. */

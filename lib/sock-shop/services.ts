@@ -1,6 +1,6 @@
-import { HealthCheck, type HealthCheckOptions } from "../mesos/task-properties/health-check";
-import { TASK_DOMAIN } from "../mesos/task-definitions/task-domain";
-import { UpdateStrategy } from "../mesos/task-properties/update-strategy";
+import { HealthCheck, type HealthCheckOptions } from "../mesos/workloads/task-properties/health-check";
+import { TASK_DOMAIN } from "../mesos/workloads/task-definitions/task-domain";
+import { UpdateStrategy } from "../mesos/workloads/task-properties/update-strategy";
 import type { SockShopService } from "./sock-shop-service";
 
 /**

@@ -1,11 +1,11 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
-import type { TaskRoute } from "../mesos/task-properties/task-route";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import { validateKind } from "../private/property-kinds";
 import type { SockShopServiceOptions } from "./service-options";
-import { Launcher } from "../mesos/launcher";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 
 /** The first version of the defaults in which the shop has routes instead of its edge router. */
 export const SHOP_ROUTES_VERSION = DefaultsVersion.V4;

@@ -1,10 +1,10 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import { HostCluster } from "../mesos/hosts/host-cluster";
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import { MesosCluster } from "../mesos/mesos-cluster";
-import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
-import type { IVolume } from "../mesos/volumes/volume";
+import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { SOCK_SHOP_SERVICES } from "./services";
 
 /** Names of the services that keep data of customers. Their volumes have the same names. */

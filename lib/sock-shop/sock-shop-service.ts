@@ -1,5 +1,5 @@
-import type { HealthCheck } from "../mesos/task-properties/health-check";
-import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
+import type { HealthCheck } from "../mesos/workloads/task-properties/health-check";
+import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 
 /** Properties of a task that the shop chooses, not the service. */
 type ChosenByShop = "cluster" | "taskName" | "image" | "replicas" | "spread" | "volumes" | "routes";

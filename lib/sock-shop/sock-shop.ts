@@ -1,12 +1,12 @@
 import { Construct } from "constructs";
 import { ValidationError } from "../errors";
-import type { IMesosCluster } from "../mesos/i-mesos-cluster";
-import { MesosTask } from "../mesos/mesos-task";
-import type { MesosTaskProps } from "../mesos/task-properties/mesos-task-props";
+import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
+import { MesosTask } from "../mesos/workloads/mesos-task";
+import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
 import { ROUTER_PORTS } from "../mesos/node/ports";
-import { DefaultsVersion } from "../mesos/task-properties/defaults-version";
-import type { TaskRoute } from "../mesos/task-properties/task-route";
-import type { IVolume } from "../mesos/volumes/volume";
+import { DefaultsVersion } from "../mesos/workloads/task-properties/defaults-version";
+import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
 import { validateRegistry } from "../private/docker-registry";
@@ -21,7 +21,7 @@ import { SOCK_SHOP_SERVICES } from "./services";
 import type { SockShopService } from "./sock-shop-service";
 import { EDGE_ROUTER, FRONT_END, shopRoutes } from "./shop-routes";
 import { shopVolumes } from "./shop-volumes";
-import { Launcher } from "../mesos/launcher";
+import { Launcher } from "../mesos/workloads/deployment/launcher";
 
 /** Properties for `SockShop`. */
 export interface SockShopProps {

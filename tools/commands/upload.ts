@@ -1,6 +1,6 @@
 import * as path from "node:path";
 import { Command } from "commander";
-import type { UploadManifest } from "../../lib/mesos/volumes/uploads/upload-format";
+import type { UploadManifest } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { deployedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
 import { StackFolder } from "../cluster-client/stack-folder";

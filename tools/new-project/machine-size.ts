@@ -11,11 +11,11 @@ const { instanceSize } = fromLibrary(
   "./lib/machine/instance-type",
 ) as typeof import("../../lib/machine/instance-type");
 const { masterResourcesOf } = fromLibrary(
-  "./lib/mesos/cluster/agent-size",
-) as typeof import("../../lib/mesos/cluster/agent-size");
+  "./lib/mesos/cluster/common/agent-size",
+) as typeof import("../../lib/mesos/cluster/common/agent-size");
 const { EXECUTOR, thousandths } = fromLibrary(
-  "./lib/mesos/placement/demand",
-) as typeof import("../../lib/mesos/placement/demand");
+  "./lib/mesos/workloads/placement/demand",
+) as typeof import("../../lib/mesos/workloads/placement/demand");
 
 /** The region of a project whose user names none. */
 export const DEFAULT_REGION = "eu-west-1";

@@ -69,7 +69,7 @@ export type Values = Readonly<Record<string, unknown>>;
 /** Tag of every resource of a cluster, with the cluster's name. */
 export const CLUSTER_TAG = "cdktf-mesos:cluster";
 
-/** Whether an instance is a master that is an agent too, by the tag of `lib/mesos/live-cluster-rules/kept-machine-roles.ts`. */
+/** Whether an instance is a master that is an agent too, by the tag of `lib/mesos/cluster/live-cluster-rules/kept-machine-roles.ts`. */
 export function isCombined({ tags }: Values): boolean {
   return tagOf({ tags }, "cdktf-mesos:runs-tasks") !== undefined;
 }

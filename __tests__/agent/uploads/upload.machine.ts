@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loaderArguments, type Part } from "../../../agent/uploads/request";
 import { bundledLibrary } from "../../../lib/machine/programs";
-import { cachedDigests } from "../../../lib/mesos/volumes/uploads/digest-cache";
-import { listSource } from "../../../lib/mesos/volumes/uploads/source-files";
-import { uploadEntries, versionOf } from "../../../lib/mesos/volumes/uploads/upload-entries";
-import type { UploadEntry } from "../../../lib/mesos/volumes/uploads/upload-format";
+import { cachedDigests } from "../../../lib/mesos/workloads/volumes/uploads/digest-cache";
+import { listSource } from "../../../lib/mesos/workloads/volumes/uploads/source-files";
+import { uploadEntries, versionOf } from "../../../lib/mesos/workloads/volumes/uploads/upload-entries";
+import type { UploadEntry } from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 
 const DATA = "volume/data/folders/app";
 

@@ -4,13 +4,17 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { bundledLibrary, programText } from "../../../lib/machine/programs";
 import { directoryHash } from "../../../lib/machine/script-directory";
-import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { stageLibrary } from "../../../tools/new-project/stage";
 import { Sandbox } from "../../rootfs/sandbox";
 
 const REPOSITORY = join(__dirname, "../../..");
-const FORMAT = "lib/mesos/task-definitions/definition-format.ts";
-const SHARED = ["lib/mesos/task-definitions", "lib/mesos/volumes/uploads", "lib/mesos/node/ports.ts"];
+const FORMAT = "lib/mesos/workloads/task-definitions/definition-format.ts";
+const SHARED = [
+  "lib/mesos/workloads/task-definitions",
+  "lib/mesos/workloads/volumes/uploads",
+  "lib/mesos/node/ports.ts",
+];
 
 describe("the launcher's bundle", () => {
   let clone: Sandbox;

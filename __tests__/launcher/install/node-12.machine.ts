@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { FrameworkJson, MasterState } from "../../../launcher/model/mesos-json";
-import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { eventually, Sandbox } from "../../rootfs/sandbox";
 import { testWith } from "../../rootfs/test-with";
 import { fromConda } from "../../support/conda";

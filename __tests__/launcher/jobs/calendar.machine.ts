@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import fc from "fast-check";
 import { checkSchedule, localText, nextTime } from "../../../launcher/jobs/calendar";
 import { nodeProcesses } from "../../../launcher/system/node-processes";
-import { calendarFault } from "../../../lib/mesos/jobs/calendar-event";
+import { calendarFault } from "../../../lib/mesos/workloads/jobs/calendar-event";
 
 const YEAR = 2027;
 

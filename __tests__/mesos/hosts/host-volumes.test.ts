@@ -10,8 +10,8 @@ import {
   SockShop,
   UpdateStrategy,
 } from "../../../lib";
-import { Launcher } from "../../../lib/mesos/launcher";
-import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
+import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
+import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import { definitionsOf } from "../../support/connecting";
 import { testApp } from "../../support/stacks";
 

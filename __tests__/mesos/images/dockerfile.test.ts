@@ -1,4 +1,4 @@
-import { readDockerfile } from "../../../lib/mesos/images/dockerfile";
+import { readDockerfile } from "../../../lib/mesos/workloads/images/dockerfile";
 
 describe("readDockerfile", () => {
   const STAGES =

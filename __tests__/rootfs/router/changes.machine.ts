@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { Token } from "cdktf";
-import { PathMatch, type TaskRoute } from "../../../lib/mesos/task-properties/task-route";
+import { PathMatch, type TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
 import { isLoggedIn, redirectOf, taskUrl } from "../../../tools/simulation/rehearsal/router/changes";
 import { findRoute, parseRoutes, type Route } from "../../../tools/simulation/rehearsal/router/routes";
 import { PrivateNetwork } from "./private-network";

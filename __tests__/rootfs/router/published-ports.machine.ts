@@ -4,9 +4,12 @@ import * as http from "node:http";
 import * as net from "node:net";
 import { encrypt, idOf } from "../../../launcher/routes/router";
 import { programText } from "../../../lib/machine/programs";
-import { routeUpload } from "../../../lib/mesos/task-definitions/route-upload";
-import { PortProtocol, type PublishedPort } from "../../../lib/mesos/task-properties/published-port";
-import type { TaskSpec } from "../../../lib/mesos/task-properties/task-rules";
+import { routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
+import {
+  PortProtocol,
+  type PublishedPort,
+} from "../../../lib/mesos/workloads/task-properties/published-port";
+import type { TaskSpec } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { PrivateNetwork } from "./private-network";
 import { becomes, RouterMachine } from "./router-machine";
 

@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync } from "node:fs";
-import { routeSecrets, routeUpload } from "../../../lib/mesos/task-definitions/route-upload";
-import type { TaskRoute } from "../../../lib/mesos/task-properties/task-route";
-import type { TaskSpec } from "../../../lib/mesos/task-properties/task-rules";
+import { routeSecrets, routeUpload } from "../../../lib/mesos/workloads/task-definitions/route-upload";
+import type { TaskRoute } from "../../../lib/mesos/workloads/task-properties/task-route";
+import type { TaskSpec } from "../../../lib/mesos/workloads/task-properties/task-rules";
 import { type Run, type Running, Sandbox, shipped } from "../sandbox";
 import type { PrivateNetwork } from "./private-network";
 
@@ -25,7 +25,7 @@ export class RouterMachine extends Sandbox {
     super();
     // HAProxy runs as a user of its own.
     chmodSync(this.directory, 0o755);
-    cpSync(shipped("mesos/routes/node"), this.path(ROOT), { recursive: true });
+    cpSync(shipped("mesos/access/routes/node"), this.path(ROOT), { recursive: true });
     cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), this.path(NODE_LIBRARY));
     const files = ["bin", "lib"].flatMap((folder) =>
       readdirSync(this.path(ROOT, folder)).map((name) => `${ROOT}/${folder}/${name}`),

@@ -16,7 +16,7 @@ describe("set-up-router on an agent with the router of an earlier release", () =
 
   beforeEach(() => {
     box = new Sandbox();
-    cpSync(shipped("mesos/routes/node"), box.path("upload"), { recursive: true });
+    cpSync(shipped("mesos/access/routes/node"), box.path("upload"), { recursive: true });
     cpSync(shipped(`machine/rootfs/common/${NODE_LIBRARY}`), box.path(NODE_LIBRARY));
     for (const file of ["upload/bin/set-up-router", "upload/lib/router.sh", NODE_LIBRARY])
       box.write(file, box.read(file).replace(PATHS, `${box.directory}$&`), 0o755);

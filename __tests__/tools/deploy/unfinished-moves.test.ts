@@ -1,9 +1,9 @@
 import { TerraformStack } from "cdktf";
 
 import { type Claim, writeClaims } from "../../../launcher/commands/owners";
-import { MesosJob } from "../../../lib/mesos/jobs/mesos-job";
-import { Launcher } from "../../../lib/mesos/launcher";
-import { MesosTask } from "../../../lib/mesos/mesos-task";
+import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
+import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
+import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { leftRemarks } from "../../../tools/cluster-client/left-tasks";
 import { applyLine } from "../../../tools/deploy/progress/apply-line";
 import { Tracker } from "../../../tools/deploy/progress/tracker";

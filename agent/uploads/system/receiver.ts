@@ -1,7 +1,7 @@
 /** The end of an upload that runs on the agent, as root. It prints answers to its output, and messages for people to its error output. */
 import * as fs from "fs";
 import { basename } from "path";
-import { digestOf } from "../../../lib/mesos/volumes/uploads/file-digest";
+import { digestOf } from "../../../lib/mesos/workloads/volumes/uploads/file-digest";
 import {
   lineage,
   parentOf,
@@ -9,7 +9,7 @@ import {
   sizeText,
   type UploadEntry,
   type UploadPreview,
-} from "../../../lib/mesos/volumes/uploads/upload-format";
+} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
 import { type Merge, merge, plain, type Uploaded } from "../three-way";

@@ -1,7 +1,11 @@
 import * as fs from "fs";
 import { basename, dirname } from "path";
-import { digestOf } from "../../../lib/mesos/volumes/uploads/file-digest";
-import { type Content, parentOf, type UploadEntry } from "../../../lib/mesos/volumes/uploads/upload-format";
+import { digestOf } from "../../../lib/mesos/workloads/volumes/uploads/file-digest";
+import {
+  type Content,
+  parentOf,
+  type UploadEntry,
+} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { type Access, accessOfNew, accessOfReplaced } from "../modes";
 import { plain, type Remote, type Step } from "../three-way";
 

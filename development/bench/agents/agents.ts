@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { launcherFolder } from "../../../lib/mesos/launcher-folder";
+import { launcherFolder } from "../../../lib/mesos/workloads/deployment/launcher-folder";
 import { isOnPath } from "../../../tools/terminal/find-program";
 import { checkOutRelease } from "../../package/extract-commit";
 import type { Findings } from "../goal";

@@ -1,4 +1,4 @@
-import { TASK_DOMAIN } from "../../../lib/mesos/task-definitions/task-domain";
+import { TASK_DOMAIN } from "../../../lib/mesos/workloads/task-definitions/task-domain";
 import type { Lab } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { SKIP_SYNTH } from "../../../tools/simulation/project/narrated-run";

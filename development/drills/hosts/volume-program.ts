@@ -1,10 +1,10 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { App } from "cdktf";
-import { HostCluster } from "../../../lib/mesos/hosts/host-cluster";
-import type { MesosCluster } from "../../../lib/mesos/mesos-cluster";
-import { MesosTask } from "../../../lib/mesos/mesos-task";
-import type { IVolume } from "../../../lib/mesos/volumes/volume";
+import { HostCluster } from "../../../lib/mesos/cluster/hosts/host-cluster";
+import type { MesosCluster } from "../../../lib/mesos/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
+import type { IVolume } from "../../../lib/mesos/workloads/volumes/volume";
 
 /** `context.labWriter` in the cdktf.json of the lab's copy of the project. */
 export interface WriterContext {

@@ -7,7 +7,7 @@ import { isChangedAfter } from "../services/wanted";
 import { sha256 } from "../upload";
 import { isFolderImage } from "./versions";
 
-/** Size of the range of the resource `spread` that an agent offers, as in lib/mesos/placement/spread.ts. */
+/** Size of the range of the resource `spread` that an agent offers, as in lib/mesos/workloads/placement/spread.ts. */
 const SPREAD_NUMBERS = 1_000_000;
 
 /**

@@ -1,6 +1,6 @@
 import { Lazy, type TerraformStack } from "cdktf";
-import type { IMesosCluster } from "../../mesos/i-mesos-cluster";
-import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/task-properties/defaults-version";
+import type { IMesosCluster } from "../../mesos/workloads/i-mesos-cluster";
+import { DefaultsVersion, NEWEST_DEFAULTS } from "../../mesos/workloads/task-properties/defaults-version";
 import type { TerraformData } from "../../private/terraform-data";
 import { SHOP_ROUTES_VERSION } from "../../sock-shop/shop-routes";
 import { SHOP_VOLUMES_VERSION } from "../../sock-shop/shop-volumes";
@@ -8,7 +8,7 @@ import type { Settings } from "../settings/settings";
 import type { StateLocation } from "../state/state-location";
 import { type DeployedCluster, readDeployedCluster, SETTINGS_RECORD } from "./deployed-settings";
 import { keepLine } from "./settings-check";
-import { Launcher } from "../../mesos/launcher";
+import { Launcher } from "../../mesos/workloads/deployment/launcher";
 
 /** Expression for the version that the stack `mesos` records, for its output about the cluster. An older state has none. */
 export const RECORDED_DEFAULTS = `\${try(terraform_data.${SETTINGS_RECORD}.input.defaultsVersion, ${DefaultsVersion.V1})}`;

@@ -1,6 +1,6 @@
 import type { TerraformStack } from "cdktf";
 import { Construct } from "constructs";
-import { namesakes } from "../../mesos/live-cluster-rules/same-name";
+import { namesakes } from "../../mesos/cluster/live-cluster-rules/same-name";
 import { waitFor } from "../../mesos/ssh/private-key";
 import { CLUSTER_TAG } from "../../private/tags";
 import { TerraformData } from "../../private/terraform-data";

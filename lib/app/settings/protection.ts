@@ -1,8 +1,8 @@
 import { Annotations } from "cdktf";
-import type { IMesosCluster } from "../../mesos/i-mesos-cluster";
-import { NOT_ISOLATED } from "../../mesos/protection-warning";
-import { DefaultsVersion } from "../../mesos/task-properties/defaults-version";
-import { Protection } from "../../mesos/task-properties/protection-options";
+import type { IMesosCluster } from "../../mesos/workloads/i-mesos-cluster";
+import { NOT_ISOLATED } from "../../mesos/workloads/deployment/protection-warning";
+import { DefaultsVersion } from "../../mesos/workloads/task-properties/defaults-version";
+import { Protection } from "../../mesos/workloads/task-properties/protection-options";
 import { oneOf } from "./kinds";
 
 /** The property for each value of the setting `protection`. */

@@ -1,6 +1,6 @@
 import { Fn, propertyAccess, type TerraformRemoteState, Token } from "cdktf";
-import type { HostCluster } from "../../mesos/hosts/host-cluster";
-import type { MesosCluster } from "../../mesos/mesos-cluster";
+import type { HostCluster } from "../../mesos/cluster/hosts/host-cluster";
+import type { MesosCluster } from "../../mesos/cluster/aws/mesos-cluster";
 import { machineOutput, type MesosHost } from "../../mesos/ssh/mesos-host";
 import type { Settings } from "../settings/settings";
 

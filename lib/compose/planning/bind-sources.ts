@@ -3,8 +3,13 @@ import * as fs from "node:fs";
 import { homedir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
-import { secretRules, withoutPlans } from "../../mesos/images/secret-files";
-import { exceedsLimits, FILE_LIMITS, listSource, sizeOf } from "../../mesos/task-properties/file-source";
+import { secretRules, withoutPlans } from "../../mesos/workloads/images/secret-files";
+import {
+  exceedsLimits,
+  FILE_LIMITS,
+  listSource,
+  sizeOf,
+} from "../../mesos/workloads/task-properties/file-source";
 import { statsOf } from "../../private/file-stats";
 
 const WITHHELD = [

@@ -1,7 +1,7 @@
 /** Decides where each bind goes. Only the Compose file decides what is kept, so no computer can hide data that another has deployed. */
 import { join } from "node:path";
-import { TaskFile } from "../../mesos/task-properties/task-file";
-import { listSource } from "../../mesos/volumes/uploads/source-files";
+import { TaskFile } from "../../mesos/workloads/task-properties/task-file";
+import { listSource } from "../../mesos/workloads/volumes/uploads/source-files";
 import type { Project, Service } from "../reading/model";
 import { own } from "../reading/tree";
 import { isWithin, refusal, type ServiceBind, type Verdict } from "./bind-mounts";

@@ -1,14 +1,14 @@
-import type { HealthCheck } from "../../mesos/task-properties/health-check";
-import type { LimitOptions } from "../../mesos/task-properties/limit-options";
-import type { MountOptions } from "../../mesos/task-properties/mount-options";
-import type { ProcessOptions } from "../../mesos/task-properties/process-options";
-import type { ClusterAccess, Protection } from "../../mesos/task-properties/protection-options";
-import type { PublishedPort } from "../../mesos/task-properties/published-port";
-import type { TaskLink } from "../../mesos/task-properties/task-link";
-import type { TaskRoute } from "../../mesos/task-properties/task-route";
-import type { TaskSecret } from "../../mesos/task-properties/task-secret";
-import type { TaskVolume } from "../../mesos/task-properties/task-volume";
-import type { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
+import type { HealthCheck } from "../../mesos/workloads/task-properties/health-check";
+import type { LimitOptions } from "../../mesos/workloads/task-properties/limit-options";
+import type { MountOptions } from "../../mesos/workloads/task-properties/mount-options";
+import type { ProcessOptions } from "../../mesos/workloads/task-properties/process-options";
+import type { ClusterAccess, Protection } from "../../mesos/workloads/task-properties/protection-options";
+import type { PublishedPort } from "../../mesos/workloads/task-properties/published-port";
+import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
+import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
+import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
+import type { TaskVolume } from "../../mesos/workloads/task-properties/task-volume";
+import type { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
 
 /** How a mount of a Compose file is provided. */
 export enum ComposeMount {

@@ -1,7 +1,7 @@
 /** The `secrets` and `configs` of a service, which become files. */
 import { posix } from "node:path";
 import { statsOf } from "../../private/file-stats";
-import type { TaskFileOptions } from "../../mesos/task-properties/task-file";
+import type { TaskFileOptions } from "../../mesos/workloads/task-properties/task-file";
 import { LARGEST_FILE_KIB, readBytes } from "../reading/budget";
 import { Unreadable } from "../reading/findings";
 import type { Content, Grant } from "../reading/model";

@@ -1,5 +1,5 @@
 /** The variables that a Compose file gives to a service, and their limits. */
-import { VARIABLE_NAME } from "../../mesos/task-properties/text-checks";
+import { VARIABLE_NAME } from "../../mesos/workloads/task-properties/text-checks";
 import { Unreadable } from "../reading/findings";
 import { find, membersOf, own, type Tree } from "../reading/tree";
 import type { ComposeService } from "./service";

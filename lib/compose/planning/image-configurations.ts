@@ -1,7 +1,7 @@
 /** The configuration of each service's image, also of one that is yet to be built. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type DockerfileImage, readDockerfile } from "../../mesos/images/dockerfile";
+import { type DockerfileImage, readDockerfile } from "../../mesos/workloads/images/dockerfile";
 import { statsOf } from "../../private/file-stats";
 import { decodeText } from "../../private/text-file";
 import type { ImageCatalog } from "../image-lookup/image-catalog";

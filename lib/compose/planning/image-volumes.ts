@@ -3,8 +3,8 @@
  * too. No obstacle depends on a lookup: one that fails can add a folder, but never takes a service's own away.
  */
 import { posix } from "node:path";
-import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
-import type { IVolume } from "../../mesos/volumes/volume";
+import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
+import type { IVolume } from "../../mesos/workloads/volumes/volume";
 import { ComposeMount } from "./compose-service-options";
 import type { ImageConfigurations } from "./image-configurations";
 import type { PlannedMount } from "./mounts";

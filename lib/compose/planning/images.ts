@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import { TaskImage } from "../../mesos/images/task-image";
+import { TaskImage } from "../../mesos/workloads/images/task-image";
 import { find, membersOf } from "../reading/tree";
 import { hasPassword, isSecretName } from "./passwords";
 import type { ComposeService } from "./service";

@@ -1,7 +1,7 @@
 /** The volumes, files and folders in memory of services. */
 import { homedir } from "node:os";
 import { posix, relative } from "node:path";
-import type { TaskTmpfs } from "../../mesos/task-properties/mount-options";
+import type { TaskTmpfs } from "../../mesos/workloads/task-properties/mount-options";
 import { statsOf } from "../../private/file-stats";
 import { ComposeMount } from "./compose-service-options";
 import { pathFrom } from "../reading/findings";

@@ -1,5 +1,5 @@
 /** Which services are jobs, what each waits for, and when it starts again. */
-import type { TaskLink } from "../../mesos/task-properties/task-link";
+import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
 import { isJobByName, reportEndlessRestarts } from "../guesses/jobs-by-name";
 import { find, own, plain, type Path } from "../reading/tree";
 import { listeningPorts, networksOf } from "./network";

@@ -1,4 +1,4 @@
-import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/task-properties/task-rules";
+import { DEFAULT_START_TIMEOUT_SEC } from "../../mesos/workloads/task-properties/task-rules";
 import { sha256 } from "../../private/hash";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import { Proxies, type ServiceRoutes } from "../proxies/proxies";

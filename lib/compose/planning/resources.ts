@@ -1,7 +1,7 @@
 /** The size of a service, and its rights. */
-import { neededMiB } from "../../mesos/task-properties/image-memory";
-import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/task-properties/limit-checks";
-import { UpdateStrategy } from "../../mesos/task-properties/update-strategy";
+import { neededMiB } from "../../mesos/workloads/task-properties/image-memory";
+import { capabilityName, DEFAULT_CAPABILITIES } from "../../mesos/workloads/task-properties/limit-checks";
+import { UpdateStrategy } from "../../mesos/workloads/task-properties/update-strategy";
 import { javaHeapMiB } from "../guesses/java-heap";
 import type { ComposeService, Properties } from "./service";
 import { type StatedMemory, statedMemory } from "./stated-memory";

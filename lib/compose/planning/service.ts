@@ -1,5 +1,5 @@
-import type { MesosJobProps } from "../../mesos/jobs/mesos-job-props";
-import type { MesosTaskProps } from "../../mesos/task-properties/mesos-task-props";
+import type { MesosJobProps } from "../../mesos/workloads/jobs/mesos-job-props";
+import type { MesosTaskProps } from "../../mesos/workloads/task-properties/mesos-task-props";
 import type { ComposeServiceOptions } from "./compose-service-options";
 import type { Findings, Level } from "../reading/findings";
 import type { Service } from "../reading/model";

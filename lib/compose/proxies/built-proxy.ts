@@ -1,6 +1,6 @@
 import { basename, join, posix, resolve } from "node:path";
-import { readDockerfile } from "../../mesos/images/dockerfile";
-import { instructionsOf } from "../../mesos/images/dockerfile-syntax";
+import { readDockerfile } from "../../mesos/workloads/images/dockerfile";
+import { instructionsOf } from "../../mesos/workloads/images/dockerfile-syntax";
 import { statsOf } from "../../private/file-stats";
 import { Budget } from "../reading/budget";
 import { Unreadable } from "../reading/findings";

@@ -1,6 +1,6 @@
 /** Turns the rules of proxies into the routes of services. */
-import { RouteCertificate } from "../../mesos/task-properties/route-certificate";
-import { hasPublicName, PathMatch, titleOf } from "../../mesos/task-properties/task-route";
+import { RouteCertificate } from "../../mesos/workloads/task-properties/route-certificate";
+import { hasPublicName, PathMatch, titleOf } from "../../mesos/workloads/task-properties/task-route";
 import type { ComposeService } from "../planning/service";
 import type { Lookup } from "../reading/variables";
 import { type Choice, choicesOf } from "./precedence";

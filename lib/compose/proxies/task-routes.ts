@@ -1,6 +1,6 @@
 import { Fn } from "cdktf";
-import type { TaskRoute } from "../../mesos/task-properties/task-route";
-import type { TaskSecret } from "../../mesos/task-properties/task-secret";
+import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
+import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
 import { defined } from "../planning/service";
 import type { PlannedRoute } from "./planned-routes";
 

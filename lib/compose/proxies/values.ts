@@ -1,6 +1,6 @@
 /** Reads the values that all proxies have. Each function throws a `Refusal` for one that a route cannot take. */
 import { isIPv6 } from "node:net";
-import { brokenRule } from "../../mesos/task-properties/route-checks";
+import { brokenRule } from "../../mesos/workloads/task-properties/route-checks";
 import { type Cidr, cidrContains, cidrSize, formatCidr, parseCidr } from "../../network/cidr";
 import { OWN_ROUTES, Refusal, type Setting } from "./settings";
 

@@ -15,7 +15,7 @@ export interface MachineOutput {
   readonly instance_id?: string;
 }
 
-/** A cluster as `lib/mesos/cluster/cluster-output.ts` writes it. */
+/** A cluster as `lib/mesos/workloads/deployment/cluster-output.ts` writes it. */
 export interface ClusterOutput {
   /** Absent for a cluster that only the outputs `DECLARED` describe. */
   readonly name?: string;

@@ -37,7 +37,7 @@ interface WithVolumes {
   readonly volumes?: readonly DeployedVolume[];
 }
 
-/** Beginning of the output that lists the volumes of a cluster, the same as in `lib/mesos/volumes/volumes.ts`. */
+/** Beginning of the output that lists the volumes of a cluster, the same as in `lib/mesos/workloads/volumes/volumes.ts`. */
 const OUTPUT = "mesos_volumes_";
 
 /** The volumes in the outputs of a stack. If several of its clusters have some, those of the one with these agents. */
@@ -50,7 +50,7 @@ export function volumesIn(outputs: object, agents: readonly string[]): DeployedV
     .flat();
 }
 
-/** The `uploads` of a volume, from the outputs of `lib/mesos/volumes/uploads/volume-upload.ts`. */
+/** The `uploads` of a volume, from the outputs of `lib/mesos/workloads/volumes/uploads/volume-upload.ts`. */
 export function uploadsIn(
   outputs: object,
   { folder }: DeployedVolume,
@@ -83,7 +83,7 @@ export function foldersOnAws({ volumes = [] }: WithVolumes): DeployedVolume[] {
   return volumes.filter(({ machine, disk }) => machine !== undefined && disk === undefined);
 }
 
-/** Names of the volumes that a plan removes. The resource `Kept` of `lib/mesos/volumes/volumes.ts` has a key for each. */
+/** Names of the volumes that a plan removes. The resource `Kept` of `lib/mesos/workloads/volumes/volumes.ts` has a key for each. */
 export function removedVolumes({ resource_changes: changes = [] }: Plan): string[] {
   return changes
     .filter(({ change }) => change.actions.join() === "delete")
@@ -91,7 +91,7 @@ export function removedVolumes({ resource_changes: changes = [] }: Plan): string
 }
 
 /**
- * Environment in which Terraform may give volumes another machine or disk. The variable is declared in `lib/mesos/volumes/cloud-volumes.ts`.
+ * Environment in which Terraform may give volumes another machine or disk. The variable is declared in `lib/mesos/workloads/volumes/cloud-volumes.ts`.
  *
  * @param snapshot the data of a new disk
  */

@@ -4,7 +4,7 @@ import { CLUSTER_TAG } from "../../terraform/plan";
 import { aws } from "../aws-cli";
 import type { DeployedVolume } from "./deployed-volumes";
 
-/** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/volumes/disk.ts`. */
+/** Tag of a disk and its snapshots with the name of the volume, the same as in `lib/mesos/workloads/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
 const POLL_MS = 5_000;
 /** Failed requests in a row after which we stop waiting. AWS may not know a new snapshot at first, and networks fail. */

@@ -5,7 +5,10 @@ import * as path from "node:path";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { UploadManifest, UploadPreview } from "../../../lib/mesos/volumes/uploads/upload-format";
+import type {
+  UploadManifest,
+  UploadPreview,
+} from "../../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { progress, warn } from "../../terminal/print";
@@ -14,7 +17,7 @@ import type { DeployedCluster } from "../deployed-cluster";
 import { feed, outputOf, streamOf, streamOn } from "../ssh/stream";
 import type { DeployedVolume } from "./deployed-volumes";
 
-/** An upload of `lib/mesos/volumes/uploads/volume-upload.ts`. */
+/** An upload of `lib/mesos/workloads/volumes/uploads/volume-upload.ts`. */
 export interface DeclaredUpload {
   /** Address of the resource that uploads it. */
   readonly address: string;

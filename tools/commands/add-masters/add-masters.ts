@@ -35,7 +35,7 @@ export function addMasters(options: ApplyOptions): Promise<void> {
       progress("the cluster has three masters already; deploying what is left");
       await steps.deployAll();
     } else {
-      // declared in lib/mesos/live-cluster-rules/master-count.ts
+      // declared in lib/mesos/cluster/live-cluster-rules/master-count.ts
       process.env.TF_VAR_mesos_growing_cluster = steps.cluster.name;
       await review(steps);
       await grow(steps, growth);

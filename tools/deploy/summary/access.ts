@@ -1,5 +1,5 @@
 /** Finds changes to the protection of tasks, and to what they may reach. */
-import type { Policy } from "../../../lib/mesos/task-definitions/policy-format";
+import type { Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
 import { type Amendment, uploadsAmendments } from "./amendments";
 import { byName, type Change, isTainted, type Texts, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
@@ -15,7 +15,7 @@ export function accessItems(changes: readonly Change[], tasks: Tasks): Summary["
 }
 
 function itemsOf(cluster: string | undefined, changes: readonly Change[], tasks: Tasks): Summary["access"] {
-  // The resource from `lib/mesos/task-policies.ts` exists only in a stack that uses policies. Once it has left the code, it has no cluster.
+  // The resource from `lib/mesos/workloads/deployment/task-policies.ts` exists only in a stack that uses policies. Once it has left the code, it has no cluster.
   const records = changes.filter((one) => triggersOf(one).some((side) => "policies" in side));
   const record =
     records.find((one) => one.cluster === cluster) ?? records.find((one) => one.cluster === undefined);

@@ -1,4 +1,4 @@
-/** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/hosts/host-removal.ts`. */
+/** Hosts of your own. Each has a resource that cleans it when it is destroyed, from `lib/mesos/cluster/hosts/host-removal.ts`. */
 import type { Values } from "../../terraform/plan";
 import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
 import type { Item, MachineAction } from "./summary";

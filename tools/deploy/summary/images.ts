@@ -2,7 +2,7 @@ import { type Change, isTainted, scriptCall } from "./changes";
 import type { Summary } from "./summary";
 import { changedTriggers, whyChecked } from "./tasks";
 
-/** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/folder-images.ts`. */
+/** Finds the images from folders that a deploy builds, or looks for in their store. Their resources are in `lib/mesos/workloads/deployment/folder-images.ts`. */
 export function imageItems(changes: readonly Change[]): Summary["images"] {
   return changes.flatMap((change) => {
     const { action, address, cluster } = change;

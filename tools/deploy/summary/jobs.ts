@@ -6,7 +6,7 @@ import { addressesOf, changedTriggers, isInstalled, type Job, type Tasks, whyChe
 
 type JobItem = Summary["jobs"][number];
 
-/** Finds what a plan does to each job. Their resources are in `lib/mesos/jobs/install-job.ts`. */
+/** Finds what a plan does to each job. Their resources are in `lib/mesos/workloads/jobs/install-job.ts`. */
 export function jobItems(tasks: Tasks): JobItem[] {
   const addressesOfJob = (job?: Job) => addressesOf(job?.version, job?.resource, job?.run);
   const staying = tasks.jobs.flatMap((job): JobItem[] => {

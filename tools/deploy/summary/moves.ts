@@ -2,7 +2,7 @@
 import { type Change, inputOf, scriptCall, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
 
-/** Another stack of the program that declares a task, from `lib/mesos/cluster/moved-tasks.ts`. */
+/** Another stack of the program that declares a task, from `lib/mesos/workloads/deployment/moved-tasks.ts`. */
 export function declaredElsewhere(
   name: string,
   teardown: Change,

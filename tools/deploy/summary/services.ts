@@ -1,4 +1,4 @@
-import type { TaskInfo } from "../../../lib/mesos/task-definitions/definition-format";
+import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { plural } from "../../terminal/plural";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";

@@ -1,5 +1,9 @@
 /** Turns definitions and routes back into the properties that a program has set. */
-import type { Mount, TaskInfo, Variable } from "../../../lib/mesos/task-definitions/definition-format";
+import type {
+  Mount,
+  TaskInfo,
+  Variable,
+} from "../../../lib/mesos/workloads/task-definitions/definition-format";
 
 /**
  * - `number`: it cannot be a secret
@@ -13,7 +17,7 @@ export type Kind = "number" | "name" | "text" | "hidden" | "member";
 /** Values by the names of their properties. */
 export type Settings = ReadonlyMap<string, { readonly kind: Kind; readonly value: string }>;
 
-/** The routes and published ports of a service, from `lib/mesos/task-definitions/route-upload.ts` or from the masters. */
+/** The routes and published ports of a service, from `lib/mesos/workloads/task-definitions/route-upload.ts` or from the masters. */
 export interface Routes {
   readonly routes?: readonly {
     readonly host?: string;
@@ -39,7 +43,7 @@ export interface Routes {
 /** A property without a value is left out. */
 type Entry = readonly [name: string, kind: Kind, value: string | number | undefined];
 
-/** Beginnings of our own labels and variables, as in `lib/mesos/task-definitions/definition-format.ts`. */
+/** Beginnings of our own labels and variables, as in `lib/mesos/workloads/task-definitions/definition-format.ts`. */
 const [LABEL, FOLLOWS, VARIABLE] = ["cdktf-mesos:", "cdktf-mesos:follows:", "CDKTF_MESOS_"];
 
 /** Stands for the values of a service from a Compose file. They share one hash, so a plan cannot tell which has changed. */

@@ -11,7 +11,7 @@ export interface Task {
   readonly name: string;
   readonly definition: Definition;
   readonly amendment: Amendment;
-  /** The resource that installs it, from `lib/mesos/mesos-task.ts` or `lib/mesos/jobs/install-job.ts`. */
+  /** The resource that installs it, from `lib/mesos/workloads/mesos-task.ts` or `lib/mesos/workloads/jobs/install-job.ts`. */
   readonly resource: Change;
   /** The resource in whose triggers the state has its last definition. That may have another construct id. */
   readonly old?: Change;
@@ -38,7 +38,7 @@ export interface Leaving {
 export interface Tasks {
   readonly services: readonly Task[];
   readonly jobs: readonly Job[];
-  /** The resource that stops a service or job when it is destroyed, from `lib/mesos/cluster/teardown.ts`. */
+  /** The resource that stops a service or job when it is destroyed, from `lib/mesos/workloads/deployment/teardown.ts`. */
   readonly teardownOf: (name: string, cluster: string | undefined) => Change | undefined;
   /** Services and jobs that go, by their names. */
   readonly leaving: readonly Leaving[];

@@ -17,10 +17,10 @@ export interface Volume extends Omit<Item, "action"> {
 
 type Effect = Pick<Volume, "action" | "detail">;
 
-/** Tag of a disk with the name of its volume, the same as in `lib/mesos/volumes/disk.ts`. */
+/** Tag of a disk with the name of its volume, the same as in `lib/mesos/workloads/volumes/disk.ts`. */
 const VOLUME_TAG = "cdktf-mesos:volume";
 
-/** The deployed volumes of a plan. Each has a resource that releases it, from `lib/mesos/volumes/volumes.ts`, and may have a disk. */
+/** The deployed volumes of a plan. Each has a resource that releases it, from `lib/mesos/workloads/volumes/volumes.ts`, and may have a disk. */
 export function volumesOf(changes: readonly Change[], machines: readonly Machine[]): Volume[] {
   const disks = new Map<string, Change>();
   const removals = new Map<string, Change>();

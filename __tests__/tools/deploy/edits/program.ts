@@ -2,17 +2,17 @@
 import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { TerraformStack, TerraformVariable, Testing } from "cdktf";
 
-import { HostCluster } from "../../../../lib/mesos/hosts/host-cluster";
-import type { IMesosCluster } from "../../../../lib/mesos/i-mesos-cluster";
-import { Volume } from "../../../../lib/mesos/imported-volume";
-import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
-import { MesosCluster } from "../../../../lib/mesos/mesos-cluster";
-import { MesosTask } from "../../../../lib/mesos/mesos-task";
-import { HealthCheck } from "../../../../lib/mesos/task-properties/health-check";
-import type { Protection } from "../../../../lib/mesos/task-properties/protection-options";
-import { TaskSecret } from "../../../../lib/mesos/task-properties/task-secret";
-import { UpdateStrategy } from "../../../../lib/mesos/task-properties/update-strategy";
-import type { IVolume } from "../../../../lib/mesos/volumes/volume";
+import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
+import type { IMesosCluster } from "../../../../lib/mesos/workloads/i-mesos-cluster";
+import { Volume } from "../../../../lib/mesos/cluster/imported/imported-volume";
+import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
+import { MesosCluster } from "../../../../lib/mesos/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
+import { HealthCheck } from "../../../../lib/mesos/workloads/task-properties/health-check";
+import type { Protection } from "../../../../lib/mesos/workloads/task-properties/protection-options";
+import { TaskSecret } from "../../../../lib/mesos/workloads/task-properties/task-secret";
+import { UpdateStrategy } from "../../../../lib/mesos/workloads/task-properties/update-strategy";
+import type { IVolume } from "../../../../lib/mesos/workloads/volumes/volume";
 import type { Template } from "../../../../tools/stacks/template";
 import { testApp } from "../../../support/stacks";
 

@@ -1,8 +1,11 @@
-import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
-import { MesosTask } from "../../../../lib/mesos/mesos-task";
-import type { MesosTaskProps } from "../../../../lib/mesos/task-properties/mesos-task-props";
-import { ClusterAccess, Protection } from "../../../../lib/mesos/task-properties/protection-options";
-import { PortProtocol } from "../../../../lib/mesos/task-properties/published-port";
+import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
+import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
+import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
+import {
+  ClusterAccess,
+  Protection,
+} from "../../../../lib/mesos/workloads/task-properties/protection-options";
+import { PortProtocol } from "../../../../lib/mesos/workloads/task-properties/published-port";
 import { importedCluster } from "../../../support/stacks";
 import { itemsOf, planFrom, planOf, synthesized, textOf, valuesOf } from "./plans";
 import { TestMaster } from "./test-master";

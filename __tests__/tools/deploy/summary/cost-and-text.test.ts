@@ -5,7 +5,7 @@ import type { Configuration } from "../../../../lib/guard/configuration";
 import { costsIn } from "../../../../lib/guard/costs";
 import { plannedCosts } from "../../../../lib/guard/planned-costs";
 import { usageOf } from "../../../../lib/guard/usage";
-import { LoadBalancer } from "../../../../lib/mesos/load-balancer";
+import { LoadBalancer } from "../../../../lib/mesos/access/balancers/load-balancer";
 import { summaryLines } from "../../../../tools/deploy/summary";
 import { changesOf } from "../../../../tools/deploy/summary/changes";
 import { costOf, type PlannedCosts } from "../../../../tools/deploy/summary/cost";

@@ -1,10 +1,10 @@
 import { TerraformVariable } from "cdktf";
 
-import type { MesosClusterProps } from "../../../../lib/mesos/cluster/cluster-props";
-import { HostCluster } from "../../../../lib/mesos/hosts/host-cluster";
-import type { HostClusterProps } from "../../../../lib/mesos/hosts/host-cluster-props";
-import type { MesosCluster } from "../../../../lib/mesos/mesos-cluster";
-import { MesosTask } from "../../../../lib/mesos/mesos-task";
+import type { MesosClusterProps } from "../../../../lib/mesos/cluster/aws/cluster-props";
+import { HostCluster } from "../../../../lib/mesos/cluster/hosts/host-cluster";
+import type { HostClusterProps } from "../../../../lib/mesos/cluster/hosts/host-cluster-props";
+import type { MesosCluster } from "../../../../lib/mesos/cluster/aws/mesos-cluster";
+import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
 import { testCluster } from "../../../support/stacks";
 import { itemsOf, planOf, summaryOf, synthesized, textOf } from "./plans";
 

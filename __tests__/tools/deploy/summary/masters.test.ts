@@ -1,14 +1,14 @@
 import { TerraformStack, TerraformVariable } from "cdktf";
 
 import { takeOver } from "../../../../launcher/commands/owners";
-import { MesosJob } from "../../../../lib/mesos/jobs/mesos-job";
-import type { MesosJobProps } from "../../../../lib/mesos/jobs/mesos-job-props";
-import { Volume } from "../../../../lib/mesos/imported-volume";
-import { MesosTask } from "../../../../lib/mesos/mesos-task";
-import { HealthCheck } from "../../../../lib/mesos/task-properties/health-check";
-import type { MesosTaskProps } from "../../../../lib/mesos/task-properties/mesos-task-props";
-import { TaskFile } from "../../../../lib/mesos/task-properties/task-file";
-import { TaskSecret } from "../../../../lib/mesos/task-properties/task-secret";
+import { MesosJob } from "../../../../lib/mesos/workloads/jobs/mesos-job";
+import type { MesosJobProps } from "../../../../lib/mesos/workloads/jobs/mesos-job-props";
+import { Volume } from "../../../../lib/mesos/cluster/imported/imported-volume";
+import { MesosTask } from "../../../../lib/mesos/workloads/mesos-task";
+import { HealthCheck } from "../../../../lib/mesos/workloads/task-properties/health-check";
+import type { MesosTaskProps } from "../../../../lib/mesos/workloads/task-properties/mesos-task-props";
+import { TaskFile } from "../../../../lib/mesos/workloads/task-properties/task-file";
+import { TaskSecret } from "../../../../lib/mesos/workloads/task-properties/task-secret";
 import { agreed } from "../../../../tools/deploy/summary/declarations";
 import { clustersToAsk } from "../../../../tools/deploy/summary/masters";
 import type { Template } from "../../../../tools/stacks/template";

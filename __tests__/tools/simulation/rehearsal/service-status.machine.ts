@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
 import { NEW_RECORD } from "../../../../launcher/model/record";
-import { launcherFolder } from "../../../../lib/mesos/launcher-folder";
+import { launcherFolder } from "../../../../lib/mesos/workloads/deployment/launcher-folder";
 import { type Rehearsal, startRehearsal } from "../../../../tools/simulation/rehearsal";
 import type { Machine } from "../../../../tools/simulation/rehearsal/machine";
 import { hostPath } from "../../../../tools/simulation/rehearsal/machine-path";

@@ -1,6 +1,6 @@
 /** Reads the pieces of nginx's configuration that people mount into nginx-proxy. */
-import { headersProblem } from "../../../mesos/task-properties/route-changes";
-import { brokenRule } from "../../../mesos/task-properties/route-checks";
+import { headersProblem } from "../../../mesos/workloads/task-properties/route-changes";
+import { brokenRule } from "../../../mesos/workloads/task-properties/route-checks";
 import type { MountedFile } from "../mounted-files";
 import type { Answer } from "../proxy-rule";
 import { OWN_LOGIN, Refusal, type Setting, settingOf } from "../settings";

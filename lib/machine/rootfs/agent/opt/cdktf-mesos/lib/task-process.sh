@@ -2,7 +2,7 @@
 # shellcheck disable=SC2016,SC2154 # jq expands its own variables; those of bash are shared with the other steps
 # Decides which program a task runs and where, and how it is stopped and checked. Sourced by mesos-containerizer; holds functions.
 #
-# The settings come from lib/mesos/task-definitions/process-info.ts, and those named IMAGE_… from image-settings.jq.
+# The settings come from process-info.ts in the library, and those named IMAGE_… from image-settings.jq.
 
 # A file system in memory that only this task's executor sees. check-task reads it.
 readonly TASK_STATE=/run/cdktf-mesos-task

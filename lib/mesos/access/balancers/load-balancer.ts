@@ -1,0 +1,241 @@
+import type { Lb as AwsLb } from "@cdktf/provider-aws/lib/lb";
+import { LbListener as AwsListener } from "@cdktf/provider-aws/lib/lb-listener";
+import { LbTargetGroup as AwsTargetGroup } from "@cdktf/provider-aws/lib/lb-target-group";
+import { LbTargetGroupAttachment as AwsTargetGroupAttachment } from "@cdktf/provider-aws/lib/lb-target-group-attachment";
+import { Route53Record as AwsRoute53Record } from "@cdktf/provider-aws/lib/route53-record";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateCidrs } from "../../../network/cidr-checks";
+import { EACH_AGENT, ROUTERS } from "../../../private/added-members";
+import { requireAwsProvider } from "../../../private/aws-provider-version";
+import { validateIdentifier } from "../../../private/identifier";
+import { tags } from "../../../private/tags";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { aliasOf, BalancerParts, DOMAIN_NAME, healthCheck, validateText } from "./balancer-parts";
+import { validateOpenPort } from "../firewall/firewall";
+import type { MesosCluster } from "../../cluster/aws/mesos-cluster";
+import { ROUTER_PORTS, SSH_PORT } from "../../node/ports";
+import { ROUTER_HEALTH_PATH } from "../routes/routers";
+
+/** Properties for `LoadBalancer`. */
+export interface LoadBalancerProps {
+  /** The cluster whose agents get the requests. Its network needs public subnets in at least 2 zones. */
+  readonly cluster: MesosCluster;
+  /**
+   * Port at which every agent serves HTTP. It must not be one that the machines use among themselves.
+   *
+   * On a cluster with `router`, 80 forwards to the routers. They then order no certificates, and `router.cidrs` opens no port.
+   */
+  readonly port: number;
+  /** Networks that may connect to the load balancer, like `["203.0.113.0/24"]`. */
+  readonly cidrs: string[];
+  /**
+   * Path for health checks. An agent gets requests as long as it answers this path with status 200.
+   *
+   * @default - that of the routers if `port` forwards to them, else "/"
+   */
+  readonly healthCheckPath?: string;
+  /**
+   * Domain name of the load balancer, like `shop.example.com`.
+   *
+   * @default - the name AWS gives it
+   */
+  readonly domainName?: string;
+  /**
+   * Id of the public Route 53 zone that gets a record for `domainName`.
+   *
+   * @default - no record; point `domainName` to `dnsName` yourself
+   */
+  readonly hostedZoneId?: string;
+  /**
+   * ARN of the ACM certificate for `domainName`, in the region of the cluster. With it, the load balancer serves HTTPS
+   * on port 443, and port 80 redirects there.
+   *
+   * @default - no certificate: HTTP on port 80
+   */
+  readonly certificateArn?: string;
+  /**
+   * Name of the S3 bucket for access logs. Its policy must allow the load balancer to write.
+   *
+   * @default - no access logs
+   * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/application/enable-access-logging.html
+   */
+  readonly accessLogBucket?: string;
+}
+
+/**
+ * Security policy that the AWS console suggests: TLS 1.3 and 1.2, only with ciphers that have forward secrecy.
+ *
+ * @see https://docs.aws.amazon.com/elasticloadbalancing/latest/application/describe-ssl-policies.html
+ */
+const TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-Res-2021-06";
+
+/**
+ * An application load balancer that forwards requests to one port of all agents of a cluster. It costs about $26 a month.
+ *
+ * An agent gets no requests after 2 failed checks, 10 seconds apart. If all fail, all get requests. HTTPS uses TLS 1.2 and 1.3.
+ *
+ * Creating or deleting it takes some minutes. Your certificate, zone and log bucket stay. It has no web firewall, and no deletion
+ * protection, so that one destroy removes everything.
+ */
+export class LoadBalancer extends Construct {
+  /** URL of the load balancer, like `https://shop.example.com`. */
+  public readonly url: string;
+  /** DNS name that AWS gives the load balancer. */
+  public readonly dnsName: string;
+  private readonly owner: string;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: LoadBalancerProps,
+  ) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "LoadBalancerProps", props);
+    validateLoadBalancer(this, props);
+    requireAwsProvider(this);
+    const { cluster, port, accessLogBucket } = props;
+    this.owner = cluster.clusterName;
+    cluster._launcher.servedPorts.add(port);
+    if (leadsToRouters(props)) {
+      const { vpcCidr, secondaryCidrs = [] } = cluster.network;
+      const isPlain = props.certificateArn === undefined;
+      cluster[ROUTERS].putBehind(this, { proxies: [vpcCidr, ...secondaryCidrs], isPlain });
+    }
+    const parts = new BalancerParts(this, cluster, { name: "balancer", title: "load balancer" });
+    this.allowFromNetworks(parts);
+    parts.allowToAgents("", port);
+    const balancer = parts.createBalancer({
+      loadBalancerType: "application",
+      dropInvalidHeaderFields: true,
+      accessLogs: accessLogBucket === undefined ? undefined : { bucket: accessLogBucket, enabled: true },
+    });
+    const targets = this.createTargets();
+    this.listen(balancer, targets);
+    this.nameIt(balancer);
+    this.dnsName = balancer.dnsName;
+    const scheme = props.certificateArn === undefined ? "http" : "https";
+    this.url = `${scheme}://${props.domainName ?? this.dnsName}`;
+    cluster._launcher.output.addUrl(this, this.url);
+  }
+
+  private allowFromNetworks(parts: BalancerParts): void {
+    const { cidrs, certificateArn } = this.props;
+    const tls = certificateArn !== undefined;
+    parts.allowFromCidrs("Http", 80, cidrs, tls ? "HTTP, which is redirected to HTTPS" : "HTTP");
+    if (tls) parts.allowFromCidrs("Https", 443, cidrs, "HTTPS");
+  }
+
+  private createTargets(): string {
+    const { cluster, port, healthCheckPath } = this.props;
+    const { arn } = new AwsTargetGroup(this, "Targets", {
+      vpcId: cluster.network.vpcId,
+      port,
+      protocol: "HTTP",
+      targetType: "instance",
+      healthCheck: healthCheck(healthCheckPath ?? (leadsToRouters(this.props) ? ROUTER_HEALTH_PATH : "/")),
+      tags: tags(this.owner, "balancer"),
+      // A changed port replaces the group, and the old one is in use until the listener has moved.
+      lifecycle: { createBeforeDestroy: true },
+    });
+    // More masters must not give the other agents new numbers.
+    const masters = cluster._launcher.agents.masters?.count ?? 0;
+    cluster[EACH_AGENT](
+      ({ instanceId }, number, key) =>
+        new AwsTargetGroupAttachment(this, number > masters ? `Agent${number - masters}` : key, {
+          targetGroupArn: arn,
+          targetId: instanceId as string,
+          port,
+        }),
+    );
+    return arn;
+  }
+
+  private listen(balancer: AwsLb, targetGroupArn: string): void {
+    const { certificateArn } = this.props;
+    const forward = [{ type: "forward", targetGroupArn }];
+    const redirect = [
+      { type: "redirect", redirect: { protocol: "HTTPS", port: "443", statusCode: "HTTP_301" } },
+    ];
+    new AwsListener(this, "Http", {
+      loadBalancerArn: balancer.arn,
+      port: 80,
+      protocol: "HTTP",
+      defaultAction: certificateArn === undefined ? forward : redirect,
+      tags: tags(this.owner, "balancer-80"),
+    });
+    if (certificateArn === undefined) return;
+    new AwsListener(this, "Https", {
+      loadBalancerArn: balancer.arn,
+      port: 443,
+      protocol: "HTTPS",
+      sslPolicy: TLS_POLICY,
+      certificateArn,
+      defaultAction: forward,
+      tags: tags(this.owner, "balancer-443"),
+    });
+  }
+
+  private nameIt(balancer: AwsLb): void {
+    const { domainName, hostedZoneId } = this.props;
+    if (domainName === undefined || hostedZoneId === undefined) return;
+    new AwsRoute53Record(this, "Record", { zoneId: hostedZoneId, name: domainName, ...aliasOf(balancer) });
+  }
+}
+
+const [{ port: ROUTER_HTTP }, { port: ROUTER_HTTPS }] = ROUTER_PORTS;
+
+function leadsToRouters({ cluster, port }: LoadBalancerProps): boolean {
+  return cluster[ROUTERS].options !== undefined && port === ROUTER_HTTP;
+}
+
+const CERTIFICATE_ARN = /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/;
+
+/**
+ * Refuses values that AWS would refuse only once the cluster is up.
+ *
+ * @throws ValidationError naming the property and the value
+ */
+function validateLoadBalancer(scope: Construct, props: LoadBalancerProps): void {
+  const { cluster, domainName, hostedZoneId, certificateArn, healthCheckPath, accessLogBucket } = props;
+  const zones = cluster.network.publicSubnetIds.length;
+  if (zones < 2) {
+    throw new ValidationError(
+      scope,
+      `'cluster' must be in a network with public subnets in two zones or more, got ${zones}; give its network another zone`,
+    );
+  }
+  validateOpenPort(scope, props.port, SSH_PORT, props.cluster._launcher.mastersRunTasks);
+  if (cluster[ROUTERS].options !== undefined && props.port === ROUTER_HTTPS) {
+    throw new ValidationError(
+      scope,
+      `'port' must serve HTTP, got ${props.port}, at which the routers serve HTTPS; use ${ROUTER_HTTP}, or a NetworkLoadBalancer`,
+    );
+  }
+  validateCidrs(scope, "cidrs", props.cidrs);
+  validateText(
+    scope,
+    "healthCheckPath",
+    healthCheckPath,
+    /^\/[\w./?=&~+-]{0,1023}$/,
+    'a path like "/health"',
+  );
+  validateText(scope, "domainName", domainName, DOMAIN_NAME, 'a name like "shop.example.com"');
+  validateText(
+    scope,
+    "certificateArn",
+    certificateArn,
+    CERTIFICATE_ARN,
+    "the ARN of an ACM certificate, like arn:aws:acm:eu-west-1:…",
+  );
+  if (hostedZoneId !== undefined) validateIdentifier(scope, "hostedZoneId", hostedZoneId);
+  if (accessLogBucket !== undefined) validateIdentifier(scope, "accessLogBucket", accessLogBucket);
+  if (domainName !== undefined) return;
+  for (const [property, value] of Object.entries({ hostedZoneId, certificateArn })) {
+    if (value === undefined) continue;
+    throw new ValidationError(
+      scope,
+      `'${property}' must come with 'domainName', got ${JSON.stringify(value)} alone; give the name it is for`,
+    );
+  }
+}

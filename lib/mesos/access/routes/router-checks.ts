@@ -1,0 +1,65 @@
+import { Annotations, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { parseCidr } from "../../../network/cidr";
+import { validateCidrs, validateNetworks } from "../../../network/cidr-checks";
+import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateSecret } from "../../../private/secret-check";
+import type { RouterOptions } from "../../node/router-options";
+import { validateVariableNames } from "../../workloads/task-properties/text-checks";
+import { cloudflareWarnings } from "./cloudflare-warnings";
+import { dnsProviderProblem } from "./dns-providers";
+
+const VERSION = { form: /^[\w.-]{1,64}$/, rule: "at most 64 letters, digits and ._-" };
+
+const TEXTS = {
+  acmeEmail: {
+    form: /^[\w.+-]{1,64}@[A-Za-z0-9.-]{1,253}$/,
+    rule: 'a mail address like "admin@example.org"',
+  },
+  acmeServer: {
+    form: /^https:\/\/[\w.:-]{1,255}\/[\w./~-]{0,255}$/,
+    rule: "a URL that begins with https://",
+  },
+  dnsProvider: { form: /^[a-z0-9-]{1,32}$/, rule: 'the code of a provider in lego, like "route53"' },
+  dnsVersion: VERSION,
+  keyVersion: VERSION,
+  sharedAddress: { form: /^[\d.]+$/, rule: 'an IPv4 address like "192.168.1.100"' },
+} as const;
+
+const PROPERTIES = ["cidrs", "trustedProxies", "behindCloudflare", "dnsEnvironment", ...Object.keys(TEXTS)];
+
+/** @throws ValidationError naming the property, the value and the rule */
+export function validateRouter(scope: Construct, router: RouterOptions): void {
+  validateKind(scope, "router", router, { kind: "object" });
+  refuseUnknown(scope, "router", router, PROPERTIES);
+  validateKind(scope, "router.cidrs", router.cidrs, { kind: "texts", isRequired: true });
+  validateCidrs(scope, "router.cidrs", router.cidrs);
+  validateNetworks(scope, "router.trustedProxies", router.trustedProxies);
+  validateKind(scope, "router.behindCloudflare", router.behindCloudflare, { kind: "flag" });
+  for (const [name, { form, rule }] of Object.entries(TEXTS)) {
+    const text = router[name as keyof typeof TEXTS];
+    validateKind(scope, `router.${name}`, text, { kind: "text" });
+    if (text === undefined || Token.isUnresolved(text)) continue;
+    if (form.test(text) && (name !== "sharedAddress" || parseCidr(`${text}/32`) !== undefined)) continue;
+    throw new ValidationError(scope, `'router.${name}' must be ${rule}, got ${JSON.stringify(text)}`);
+  }
+  validateDnsEnvironment(scope, router);
+  const problem = dnsProviderProblem(router);
+  if (problem !== undefined) Annotations.of(scope).addWarning(problem);
+  for (const warning of cloudflareWarnings(router)) Annotations.of(scope).addWarning(warning);
+}
+
+function validateDnsEnvironment(scope: Construct, { dnsEnvironment, dnsProvider }: RouterOptions): void {
+  const property = "router.dnsEnvironment";
+  validateKind(scope, property, dnsEnvironment, { kind: "object" });
+  if (dnsEnvironment === undefined) return;
+  if (dnsProvider === undefined) {
+    throw new ValidationError(scope, `'${property}' must come with 'dnsProvider', got it alone`);
+  }
+  validateVariableNames(scope, property, dnsEnvironment);
+  for (const [name, value] of Object.entries(dnsEnvironment)) {
+    if (/(?:TOKEN|SECRET|KEY|PASSWORD)$/.test(name)) validateSecret(scope, `${property}.${name}`, value);
+    validateKind(scope, `${property}.${name}`, value, { kind: "text", isRequired: true });
+  }
+}

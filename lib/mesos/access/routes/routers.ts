@@ -1,0 +1,310 @@
+import { join } from "node:path";
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import {
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  Lazy,
+  type RemoteExecProvisioner,
+  type TerraformAsset,
+  Token,
+} from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { bundledLibrary } from "../../../machine/programs";
+import { scriptDirectory } from "../../../machine/script-directory";
+import { resolvedOnce } from "../../../private/resolved-once";
+import { TerraformData } from "../../../private/terraform-data";
+import type { Join } from "../../cluster/common/join";
+import { nodeJsArguments } from "../../node/node-artifacts";
+import { BALANCED_DNS_PORT, DNS_PORT } from "../../node/ports";
+import type { RouterOptions } from "../../node/router-options";
+import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { machineList, sshEnvironment } from "../../ssh/host-keys";
+import { localScript } from "../../ssh/local-scripts";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { onDestroy } from "../../ssh/on-destroy";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { definitionText } from "../../workloads/task-definitions/task-definition";
+import { CLOUDFLARE_NETWORKS } from "./cloudflare-networks";
+import { dnsProviderProblem } from "./dns-providers";
+import { PublishedPorts } from "./published-ports";
+import { validateRouter } from "./router-checks";
+
+/** Properties for `Routers`. */
+export interface RoutersProps {
+  readonly clusterName: string;
+  /** Without them, the cluster has no routers. */
+  readonly options?: RouterOptions;
+  readonly ssh: ResolvedSshAccess;
+  readonly masters: readonly MesosHost[];
+  readonly join: Join;
+  /** Whether the machines are gone for good. If so, a destroy does not contact them. */
+  readonly forget: boolean;
+  /** More variables for the script `on-router`. */
+  readonly environment: { readonly GONE_HOSTS: string } | { readonly ON_AWS: string };
+  /**
+   * Whether the machines boot a plain image, and so can only have the lego of their distribution.
+   *
+   * @default false
+   */
+  readonly hasPlainImage?: boolean;
+  /** The `artifactMirror` of the cluster, for machines that must download Node. */
+  readonly mirror?: string;
+  /** Addresses at which hosts of your own reach each agent, to share an address. */
+  readonly peers?: readonly string[];
+  /** Gives the resources of Mesos by which agents without a router are known: those of groups that AWS scales. */
+  readonly scaledGroups?: () => string[];
+}
+
+/** A load balancer in front of the routers. */
+export interface RouterBalancer {
+  /** Networks from which it connects, if it ends HTTP and HTTPS itself. The routers then have no certificates. */
+  readonly proxies?: readonly string[];
+  /** Whether it ends HTTP, and has no HTTPS. */
+  readonly isPlain?: boolean;
+}
+
+/** Path at which every router answers health checks, the same as in `node/lib/router.sh`. */
+export const ROUTER_HEALTH_PATH = "/.well-known/cdktf-mesos/health";
+
+const ROOT = "/opt/cdktf-mesos/router";
+
+/** Upload folder for the files, below the home directory of the SSH user. */
+const UPLOAD = `${UPLOADS}/router`;
+
+/**
+ * Installs the router on each agent, and what keeps the certificates on each master. They get it over SSH, so live machines need no
+ * renewal. HAProxy starts only when a task has routes or published ports.
+ */
+export class Routers extends Construct {
+  public readonly options?: RouterOptions;
+  /** Closes the router of a machine that goes. It exists without routers too, as Terraform runs no provisioner of a block that has left. */
+  public readonly removal: TerraformData;
+  /** Resources that exist once all machines have the router. */
+  public readonly installed: ITerraformDependable[] = [];
+  /** Whether tasks of the same stack have routes or published ports. */
+  public hasRoutes = false;
+  /** The published ports of all tasks. */
+  public readonly published = new PublishedPorts(
+    () => [...this.agents].map((machine) => machine.port ?? this.props.ssh.port),
+    () => this.isOnMasters,
+  );
+  private front?: { readonly path: string; readonly balancer: RouterBalancer };
+  private readonly machines = new Map<string, MesosHost>();
+  private readonly agents = new Set<MesosHost>();
+  private files?: TerraformAsset;
+  private programs?: TerraformAsset;
+  private libraries?: TerraformAsset;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: RoutersProps,
+  ) {
+    super(scope, id);
+    if (props.options !== undefined) validateRouter(scope, props.options);
+    this.options = props.options;
+    this.removal = this.createRemoval();
+  }
+
+  /** Why the masters can certainly order no certificate by DNS-01. */
+  public get dnsProblem(): string | undefined {
+    return this.props.hasPlainImage === true && this.options !== undefined
+      ? dnsProviderProblem(this.options)
+      : undefined;
+  }
+
+  /** Whether masters have routers too, because they run tasks. */
+  public get isOnMasters(): boolean {
+    return this.props.masters.some((master) => this.agents.has(master));
+  }
+
+  /** The load balancer in front of them, if there is one. */
+  public get balancer(): RouterBalancer | undefined {
+    return this.front?.balancer;
+  }
+
+  /** Whether a load balancer in front of them passes connections on as they are. */
+  public get hasNetworkBalancer(): boolean {
+    return this.balancer !== undefined && this.balancer.proxies === undefined;
+  }
+
+  /** The published ports as words like `tcp/5432`; undefined if there are none, so that a trigger with it is left out. */
+  public get publishedWords(): string {
+    const words = () => this.published.all.map(({ protocol, port }) => `${protocol}/${port}`).sort();
+    return Lazy.stringValue({ produce: () => words().join(" ") || undefined });
+  }
+
+  /**
+   * Puts a load balancer in front of the routers. Several may be there only if all of them end HTTPS themselves.
+   *
+   * @throws ValidationError when another one is there
+   */
+  public putBehind(scope: Construct, balancer: RouterBalancer): void {
+    const { front } = this;
+    if (front !== undefined && (front.balancer.proxies === undefined || balancer.proxies === undefined)) {
+      throw new ValidationError(
+        scope,
+        `'cluster' must have no other load balancer in front of its routers, got ${front.path}; remove one of the two`,
+      );
+    }
+    if (balancer.proxies !== undefined && this.options?.behindCloudflare) {
+      throw new ValidationError(
+        scope,
+        "'cluster' must not have 'router.behindCloudflare', because tasks would see Cloudflare's address as the client's; use a NetworkLoadBalancer",
+      );
+    }
+    this.front ??= { path: scope.node.path, balancer };
+  }
+
+  /**
+   * Installs the router on the masters and these agents.
+   *
+   * @param agents by the end of their construct ids; a master among them gets both parts at once
+   * @param after the result of `checkPorts`
+   */
+  public install(agents: ReadonlyMap<string, MesosHost>, after: readonly ITerraformDependable[] = []): void {
+    if (this.options === undefined) return;
+    for (const agent of agents.values()) this.agents.add(agent);
+    for (const [index, master] of this.props.masters.entries()) {
+      if (!this.machines.has(`Master${index + 1}`)) this.installOn(`Master${index + 1}`, master, after);
+    }
+    for (const [key, agent] of agents)
+      if (!this.props.masters.includes(agent)) this.installOn(`Agent-${key}`, agent, after);
+  }
+
+  /**
+   * Makes sure that no other program has the ports of the routers, or a published one, on hosts of your own.
+   *
+   * @param agents each with the end of its construct id, and the resource that makes it a node
+   * @returns what exists once all hosts have passed; nothing without routers
+   */
+  public checkPorts(
+    agents: readonly {
+      readonly id: string;
+      readonly machine: MesosHost;
+      readonly node: ITerraformDependable;
+    }[],
+  ): ITerraformDependable[] {
+    if (this.options === undefined) return [];
+    // A program may take a port while there are no routes.
+    const serves = Lazy.stringValue({ produce: () => String(this.hasRoutes) });
+    const published = this.publishedWords;
+    const check = Lazy.stringValue({
+      produce: () => (this.published.all.length > 0 ? `check ${published}` : "check"),
+    });
+    const checks = agents.map(
+      ({ id, machine, node }) =>
+        new NullResource(this, `Check-${id}`, {
+          triggers: { instance_id: machine.instanceId as string, serves, published },
+          dependsOn: [node],
+          provisioners: onNode(this, this.props.ssh, machine, [...this.upload(), setUp(check)]),
+        }),
+    );
+    return [new TerraformData(this, "Checked", { dependsOn: checks })];
+  }
+
+  private installOn(id: string, machine: MesosHost, after: readonly ITerraformDependable[]): void {
+    const { ssh, masters, join: nodes, clusterName } = this.props;
+    const isMaster = masters.includes(machine);
+    const settings = Lazy.stringValue({
+      produce: () =>
+        definitionText({
+          ...(isMaster && this.settings(true)),
+          ...(this.agents.has(machine) && this.settings(false)),
+        }),
+    });
+    this.programs ??= scriptDirectory(this, "Programs", join(bundledLibrary(), "machine/bundles"));
+    this.libraries ??= scriptDirectory(this, "Libraries", join(__dirname, "../../launcher/lib"));
+    const steps = [
+      ...this.upload(),
+      { type: "file", source: `${this.programs.path}/`, destination: UPLOAD },
+      { type: "file", source: `${this.libraries.path}/node-js.sh`, destination: `${UPLOAD}/node-js.sh` },
+      { type: "file", content: settings, destination: `${UPLOAD}/settings.json` },
+      { type: "file", content: this.secrets(isMaster), destination: `${UPLOAD}/secrets.json` },
+      setUp(["install", ...nodeJsArguments(this.props.mirror)].join(" ")),
+    ] as const;
+    const restore = {
+      type: "local-exec",
+      command: `${localScript(this, "on-router")} restore ${clusterName}`,
+      environment: { ...sshEnvironment(ssh, [machine]), LAUNCHER_ROOT: ROOT },
+    } as const;
+    const resource = new NullResource(this, id, {
+      // A machine joins again when it gets new secrets.
+      triggers: {
+        joined: nodes.resourceOf(machine).id,
+        files: this.scripts().assetHash,
+        programs: this.programs.assetHash,
+        settings,
+      },
+      dependsOn: [this.removal, ...after],
+      provisioners: [...onNode(this, ssh, machine, steps), ...(isMaster ? [restore] : [])],
+    });
+    this.machines.set(id, machine);
+    this.installed.push(resource);
+  }
+
+  private upload(): (FileProvisioner | RemoteExecProvisioner)[] {
+    return uploadDirectory(this.scripts().path, UPLOAD);
+  }
+
+  private scripts(): TerraformAsset {
+    this.files ??= scriptDirectory(this, "Files", join(__dirname, "node"));
+    return this.files;
+  }
+
+  /** The options that masters or agents need. A change reinstalls the router there, while it keeps serving. */
+  private settings(isMaster: boolean): object {
+    const options = this.options as RouterOptions;
+    const { acmeServer, keyVersion, acmeEmail, dnsProvider, dnsVersion, sharedAddress } = options;
+    const proxies = this.balancer?.proxies;
+    const networkBalancer = this.hasNetworkBalancer || undefined;
+    const common = { acmeServer, keyVersion, behindHttps: proxies !== undefined, networkBalancer };
+    if (isMaster)
+      return { ...common, acmeEmail, dnsProvider, dnsVersion, scaledGroups: this.props.scaledGroups?.() };
+    const trustedProxies = [
+      ...(options.trustedProxies ?? []),
+      ...(options.behindCloudflare ? CLOUDFLARE_NETWORKS : []),
+      ...(proxies ?? []),
+    ];
+    const { all } = this.published;
+    return {
+      ...{ ...common, trustedProxies, sharedAddress, peers: sharedAddress && this.props.peers },
+      ...(all.length > 0 && { publishesPorts: true }),
+      ...(networkBalancer && all.some(({ port }) => port === DNS_PORT) && { dnsPort: BALANCED_DNS_PORT }),
+    };
+  }
+
+  /** JSON with the secret from which machines derive the keys, and for masters the variables of the DNS provider in base64. */
+  private secrets(isMaster: boolean): string {
+    const variables = Object.entries((isMaster && this.options?.dnsEnvironment) || {}).map(
+      ([name, value]) => {
+        const encoded = Token.isUnresolved(value)
+          ? Token.asString(Fn.sensitive(Fn.base64encode(value)))
+          : Buffer.from(value).toString("base64");
+        return `"${name}":"${encoded}"`;
+      },
+    );
+    return resolvedOnce(`{"secret":"${this.props.join.derived("routes")}","dns":{${variables.join(",")}}}`);
+  }
+
+  private createRemoval(): TerraformData {
+    const { ssh, forget, environment, clusterName, join: nodes } = this.props;
+    const removal = onDestroy(this, "Removal", {
+      ...{ ssh, forget, environment },
+      hosts: "${each.value}",
+      root: ROOT,
+      command: `on-router remove ${clusterName}`,
+      triggersReplace: { machine: '${split("/", each.value)[1]}' },
+      dependsOn: [nodes.ready],
+    });
+    const produce = () => Object.fromEntries([...this.machines].map(([id, one]) => [id, machineList([one])]));
+    removal.addOverride("for_each", Lazy.anyValue({ produce }));
+    return removal;
+  }
+}
+
+function setUp(step: string): RemoteExecProvisioner {
+  return { type: "remote-exec", inline: [`sudo bash ${UPLOAD}/bin/set-up-router ${step}`] };
+}

@@ -1,0 +1,139 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import type { MachineSize } from "../../../machine/instance-type";
+import { validateIdentifier } from "../../../private/identifier";
+import { validateWholeNumber } from "../../../private/whole-number";
+import { validateGroupName } from "../../workloads/placement/groups";
+import { taskResourcesOf, validateAgentResources, validateInstanceType } from "../common/agent-size";
+import { takenGroupNames } from "./group-scope";
+
+/** Properties for `MesosCluster.addAgentGroup`. */
+export interface AgentGroupProps {
+  /** Instance type of the agents, x86-64. */
+  readonly agentType: string;
+  /**
+   * Number of agents, from 1 to 1000. It may change at any time.
+   *
+   * @default 1
+   */
+  readonly agentCount?: number;
+  /**
+   * CPUs and memory each agent offers to tasks. Required if the library does not know the size of `agentType`.
+   *
+   * @default - from `agentType`: all its CPUs, and its memory minus an eighth and 1 GiB
+   */
+  readonly agentResources?: MachineSize;
+  /**
+   * Whether the agents are spot instances. They cost less, and AWS may end them at any time: their tasks then start on
+   * other agents, and the next deploy replaces the machines.
+   *
+   * @default false
+   */
+  readonly spot?: boolean;
+  /**
+   * Ids of the subnets the agents are spread over. Masters must reach the agents there.
+   *
+   * @default - those of the cluster's other agents
+   */
+  readonly subnetIds?: string[];
+}
+
+/** Properties for `MesosCluster.addScalingGroup`. */
+export interface ScalingGroupProps {
+  /** Instance type of the agents, x86-64. */
+  readonly agentType: string;
+  /**
+   * Least number of agents, from 0.
+   *
+   * @default 0
+   */
+  readonly minCount?: number;
+  /** Greatest number of agents, up to 1000. */
+  readonly maxCount: number;
+  /**
+   * CPUs and memory each agent offers to tasks. Required if the library does not know the size of `agentType`.
+   *
+   * @default - from `agentType`: all its CPUs, and its memory minus an eighth and 1 GiB
+   */
+  readonly agentResources?: MachineSize;
+  /**
+   * Whether the agents are spot instances, which cost less, and which AWS may end at any time.
+   *
+   * @default false
+   */
+  readonly spot?: boolean;
+  /**
+   * Ids of the subnets the agents are spread over. Masters must reach the agents there.
+   *
+   * @default - those of the cluster's other agents
+   */
+  readonly subnetIds?: string[];
+}
+
+/** A group of agents, with defaults applied. */
+export interface AgentGroupPlan {
+  readonly agentType: string;
+  readonly count: number;
+  readonly resources: MachineSize;
+  readonly spot: boolean;
+  readonly subnetIds?: string[];
+}
+
+/**
+ * Checks a group, and applies its defaults.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function planAgentGroup(scope: Construct, name: string, props: AgentGroupProps): AgentGroupPlan {
+  validateGroupName(scope, "groupName", name);
+  const { agentType, agentCount = 1, agentResources, spot = false, subnetIds } = props;
+  validateInstanceType(scope, "agentType", agentType);
+  validateWholeNumber(scope, "agentCount", agentCount, [1, 1000]);
+  validateAgentResources(scope, agentResources);
+  if (subnetIds?.length === 0) {
+    throw new ValidationError(
+      scope,
+      "'subnetIds' must name a subnet, got []; leave it out for the cluster's own",
+    );
+  }
+  for (const id of subnetIds ?? []) validateIdentifier(scope, "subnetIds", id);
+  const resources = agentResources ?? taskResourcesOf(scope, agentType);
+  return { agentType, count: agentCount, resources, spot, subnetIds };
+}
+
+/**
+ * Checks a group whose size AWS changes, and applies its defaults. Its number of agents is the least.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function planScalingGroup(scope: Construct, name: string, props: ScalingGroupProps) {
+  const { minCount = 0, maxCount, ...others } = props;
+  const plan = planAgentGroup(scope, name, others);
+  validateWholeNumber(scope, "maxCount", maxCount, [1, 1000]);
+  validateWholeNumber(scope, "minCount", minCount, [0, maxCount]);
+  return { ...plan, count: minCount, maxCount };
+}
+
+/**
+ * Refuses a group after the first task, because services like Sock Shop's edge router count the agents, and one whose name the cluster
+ * uses already, because machines and constructs have the name of their group.
+ *
+ * @param tasks names of the tasks so far
+ * @throws ValidationError naming the group, and the task or the other use
+ */
+export function refuseLateGroup(cluster: Construct, groupName: string, [task]: readonly string[]): void {
+  const got = JSON.stringify(groupName);
+  if (task !== undefined) {
+    throw new ValidationError(
+      cluster,
+      `groups of agents must be added before the first task, got ${got} after ${JSON.stringify(task)}; move it up`,
+    );
+  }
+  const isSame = (other: string) => other.toLowerCase() === groupName.toLowerCase();
+  const taken = takenGroupNames(cluster).find(isSame);
+  if (taken === undefined) return;
+  throw new ValidationError(
+    cluster,
+    `'groupName' must be a name that the cluster does not use yet, got ${got} beside ${JSON.stringify(taken)}; use another`,
+  );
+}

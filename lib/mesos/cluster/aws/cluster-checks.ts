@@ -1,0 +1,174 @@
+import { Annotations, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateCidrs } from "../../../network/cidr-checks";
+import type { INetwork } from "../../../network/i-network";
+import { validateIdentifier } from "../../../private/identifier";
+import { validateOwnerName } from "../../../private/owner-name";
+import { validateKinds } from "../../../private/property-kinds";
+import { validateRetentionDays } from "../../../private/retention-days";
+import { validateSecret } from "../../../private/secret-check";
+import { validateKnownNumber, validateWholeNumber } from "../../../private/whole-number";
+import { validatePlainText } from "../../workloads/task-properties/text-checks";
+import { validateAgentResources, validateInstanceType } from "../common/agent-size";
+import type { MesosClusterProps } from "./cluster-props";
+
+/** Defaults of properties. */
+export const DEFAULTS = {
+  masterCount: 1,
+  masterType: "t3.small",
+  agentCount: 3,
+  agentType: "t3.large",
+  startTimeoutSec: 900,
+} as const;
+
+const KINDS = {
+  required: {
+    clusterName: "text",
+    network: "object",
+    keyName: "text",
+    ssh: "object",
+    adminCidrs: "texts",
+  },
+  optional: {
+    rebootHours: "text",
+    registryAuthVersion: "text",
+    masterCount: "number",
+    masterType: "text",
+    mastersRunTasks: "flag",
+    masterResources: "object",
+    agentCount: "number",
+    agentType: "text",
+    startTimeoutSec: "number",
+    taskLogDays: "number",
+    allowSameName: "flag",
+  },
+} as const;
+
+/** Whether the machines have public addresses. */
+export function publicAddresses({ publicAddresses, network }: MesosClusterProps): boolean {
+  return publicAddresses ?? network.privateSubnetIds.length === 0;
+}
+
+/** Number of the agents that are neither masters nor in a group. */
+export function agentCountOf({ agentCount, mastersRunTasks }: MesosClusterProps): number {
+  return agentCount ?? (mastersRunTasks ? 0 : DEFAULTS.agentCount);
+}
+
+/**
+ * Checks the properties of a cluster.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function validateProps(scope: Construct, props: MesosClusterProps): void {
+  validateKinds(scope, props, KINDS);
+  validateOwnerName(scope, "clusterName", props.clusterName);
+  validateGroupNames(scope, props.clusterName);
+  validateCidrs(scope, "adminCidrs", props.adminCidrs);
+  if (props.bastionSecurityGroupId !== undefined) {
+    validateIdentifier(scope, "bastionSecurityGroupId", props.bastionSecurityGroupId);
+  } else if (props.adminCidrs.length === 0) {
+    throw new ValidationError(
+      scope,
+      `'adminCidrs' must hold at least one network like "203.0.113.7/32", got []; without one, nobody can reach the machines`,
+    );
+  }
+  validateKeyName(scope, props.keyName);
+  validateMasterCount(scope, props.masterCount ?? DEFAULTS.masterCount, props.network);
+  validateRoles(scope, props);
+  validateInstanceType(scope, "masterType", props.masterType ?? DEFAULTS.masterType);
+  validateInstanceType(scope, "agentType", props.agentType ?? DEFAULTS.agentType);
+  validateAgentResources(scope, props.agentResources);
+  if (props.volumeKeyArn !== undefined) validateIdentifier(scope, "volumeKeyArn", props.volumeKeyArn);
+  validateSubnets(scope, props.network, publicAddresses(props));
+  validateWholeNumber(
+    scope,
+    "startTimeoutSec",
+    props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
+    [60, 86400],
+  );
+  if (props.taskLogDays !== undefined) validateRetentionDays(scope, "taskLogDays", props.taskLogDays);
+  validateSecret(scope, "clusterSecret", props.clusterSecret);
+  validateSecret(scope, "registryAuth", props.registryAuth);
+  validatePlainText(scope, "registryAuthVersion", props.registryAuthVersion ?? "");
+}
+
+function validateRoles(scope: Construct, props: MesosClusterProps): void {
+  const { mastersRunTasks, masterResources } = props;
+  if (!mastersRunTasks && props.agentCount === 0) {
+    throw new ValidationError(
+      scope,
+      "'agentCount' must be a whole number from 1 to 1000, got 0; for a cluster without other agents, set 'mastersRunTasks'",
+    );
+  }
+  validateWholeNumber(scope, "agentCount", agentCountOf(props), [mastersRunTasks ? 0 : 1, 1000]);
+  validateAgentResources(scope, masterResources, "masterResources");
+  if (
+    mastersRunTasks &&
+    props.agentCount === undefined &&
+    (props.agentType ?? props.agentResources) !== undefined
+  ) {
+    Annotations.of(scope).addWarning(
+      "'agentType' and 'agentResources' have no effect until you set 'agentCount'; for masters that run tasks, use 'masterType' and 'masterResources'",
+    );
+  }
+  if (mastersRunTasks || masterResources === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'masterResources' must be left out unless masters run tasks, got ${JSON.stringify(masterResources)}; set 'mastersRunTasks'`,
+  );
+}
+
+/**
+ * Refuses names that would make the names of the security groups begin with `sg-`, as only ids of groups may in AWS.
+ *
+ * @see https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateSecurityGroup.html
+ */
+function validateGroupNames(scope: Construct, clusterName: string): void {
+  if (!`${clusterName}-`.startsWith("sg-")) return;
+  throw new ValidationError(
+    scope,
+    `'clusterName' must not begin with "sg-", got ${JSON.stringify(clusterName)}; ` +
+      "AWS refuses security groups with such names, so put another word first",
+  );
+}
+
+function validateKeyName(scope: Construct, keyName: string): void {
+  if (!Token.isUnresolved(keyName) && !/^[!-~](?:[ -~]{0,253}[!-~])?$/.test(keyName)) {
+    throw new ValidationError(
+      scope,
+      `'keyName' must be the name of a key pair, 1 to 255 printable ASCII characters, got ${JSON.stringify(keyName)}`,
+    );
+  }
+}
+
+function validateSubnets(scope: Construct, network: INetwork, isPublic: boolean): void {
+  const [kind, ids] = isPublic ? ["public", network.publicSubnetIds] : ["private", network.privateSubnetIds];
+  if (ids.length === 0) {
+    throw new ValidationError(
+      scope,
+      `'publicAddresses' is ${isPublic}, but the network ${network.node.path} has no ${kind} subnets`,
+    );
+  }
+}
+
+function validateMasterCount(scope: Construct, masters: number, network: INetwork): void {
+  const zones = network.availabilityZones.length;
+  validateKnownNumber(scope, "masterCount", masters);
+  if (![1, 3, 5].includes(masters)) {
+    throw new ValidationError(
+      scope,
+      `'masterCount' must be 1, 3 or 5 so that ZooKeeper can form a majority, got ${masters}; use ${nearestOdd(masters)}`,
+    );
+  }
+  if (masters > 1 && zones < 2) {
+    throw new ValidationError(
+      scope,
+      `'network' must span at least 2 zones for ${masters} masters, got ${zones}; raise its 'zones', or use 1 master`,
+    );
+  }
+}
+
+function nearestOdd(masters: number): number {
+  return masters <= 1 ? 1 : masters <= 3 ? 3 : 5;
+}

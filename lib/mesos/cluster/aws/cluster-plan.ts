@@ -1,0 +1,96 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import type { MachineFile } from "../../../machine/cloud-config";
+import type { MachineSize } from "../../../machine/instance-type";
+import { MachineImage } from "../../../machine/machine-image";
+import { ImportedNetwork } from "../../../network/imported-network";
+import type { INetwork } from "../../../network/i-network";
+import { WeaveNetwork } from "../../../weave/weave-network";
+import { artifactsFile } from "../../node/node-artifacts";
+import { type ResolvedSshAccess, resolveSshAccess } from "../../ssh/ssh-access";
+import { masterResourcesOf, taskResourcesOf } from "../common/agent-size";
+import { agentCountOf, DEFAULTS, publicAddresses, validateProps } from "./cluster-checks";
+import type { MesosClusterProps } from "./cluster-props";
+import { givenPlaces, type MasterPlace, masterPlaces } from "../common/master-addresses";
+import { validateOutbound } from "../../access/firewall/outbound-checks";
+import { defaultRebootHours, planRebootHours } from "../common/reboot-hours";
+import { WARN_OF_ADMINISTRATORS } from "../../../private/added-members";
+
+/** The props of a cluster with defaults applied, and the values computed from them. */
+export interface ClusterPlan {
+  readonly masterType: string;
+  /** CPUs and memory each master offers; undefined unless masters run tasks. */
+  readonly masterResources?: MachineSize;
+  readonly agentType: string;
+  readonly agentCount: number;
+  readonly agentResources: MachineSize;
+  readonly publicAddresses: boolean;
+  readonly image: MachineImage;
+  readonly ssh: ResolvedSshAccess;
+  /** Ranges of the masters' own subnets; none if they are in the subnets of the network. */
+  readonly subnetCidrs: string[];
+  readonly places: MasterPlace[];
+  readonly weave: WeaveNetwork;
+  /** File with the sources from which machines download their programs. */
+  readonly artifacts: MachineFile;
+  readonly startTimeoutSec: number;
+  /** Hours in which machines reboot for updates; undefined if they do not. */
+  readonly rebootHours?: string;
+}
+
+/**
+ * Checks the props and computes what follows from them.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function planCluster(scope: Construct, props: MesosClusterProps): ClusterPlan {
+  validateProps(scope, props);
+  const { network, masterType = DEFAULTS.masterType, agentType = DEFAULTS.agentType } = props;
+  const masterCount = props.masterCount ?? DEFAULTS.masterCount;
+  const image = props.image ?? MachineImage.ubuntu2404();
+  const weave = props.weave ?? new WeaveNetwork(scope, "Weave");
+  for (const cidr of [network.vpcCidr, ...(network.secondaryCidrs ?? [])]) weave._validateAgainst(cidr);
+  weave[WARN_OF_ADMINISTRATORS](props.adminCidrs);
+  validateOutbound(scope, props.outbound ?? [], weave.ipRange);
+  return {
+    masterType,
+    masterResources: masterOffer(scope, props, masterType),
+    agentType,
+    agentCount: agentCountOf(props),
+    agentResources: props.agentResources ?? taskResourcesOf(scope, agentType),
+    publicAddresses: publicAddresses(props),
+    image,
+    ssh: resolveSshAccess(scope, props.ssh, image.sshUser),
+    ...placeMasters(scope, network, masterCount),
+    weave,
+    artifacts: artifactsFile(scope, props.artifacts ?? {}, { mirror: props.artifactMirror }),
+    startTimeoutSec: props.startTimeoutSec ?? DEFAULTS.startTimeoutSec,
+    rebootHours: planRebootHours(scope, props.rebootHours ?? defaultRebootHours(props.defaultsVersion)),
+  };
+}
+
+function masterOffer(scope: Construct, props: MesosClusterProps, type: string): MachineSize | undefined {
+  return props.mastersRunTasks ? (props.masterResources ?? masterResourcesOf(scope, type)) : undefined;
+}
+
+function placeMasters(
+  scope: Construct,
+  network: INetwork,
+  masterCount: number,
+): Pick<ClusterPlan, "subnetCidrs" | "places"> {
+  const { masterAddresses, availabilityZones } = network;
+  const zones = availabilityZones.length;
+  if (masterAddresses === undefined) {
+    const subnetCidrs = network.allocateSubnetCidrs(Math.min(masterCount, zones));
+    return { subnetCidrs, places: masterPlaces(subnetCidrs, masterCount) };
+  }
+  if (masterAddresses.length !== masterCount) {
+    throw new ValidationError(
+      scope,
+      `'masterAddresses' of the network must have one address for each master, of which there are ${masterCount}, ` +
+        `got ${JSON.stringify(masterAddresses)}`,
+    );
+  }
+  if (network instanceof ImportedNetwork) network._takeMasterAddresses(scope);
+  return { subnetCidrs: [], places: givenPlaces(masterAddresses, zones) };
+}

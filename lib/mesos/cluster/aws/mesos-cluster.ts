@@ -1,0 +1,464 @@
+import type { ITerraformDependable } from "cdktf";
+import { Construct } from "constructs";
+import type { MachineSize } from "../../../machine/instance-type";
+import { validateCidrs } from "../../../network/cidr-checks";
+import type { INetwork } from "../../../network/i-network";
+import { addProperties, ALLOW_OUTBOUND, EACH_AGENT, NODES, ROUTERS } from "../../../private/added-members";
+import { refuseErroredState } from "../../../private/errored-state";
+import { validateIdentifier } from "../../../private/identifier";
+import { ownDependencies } from "../../../private/own-dependencies";
+import { TerraformData } from "../../../private/terraform-data";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import {
+  type AgentGroupProps,
+  planAgentGroup,
+  planScalingGroup,
+  refuseLateGroup,
+  type ScalingGroupProps,
+} from "./agent-group";
+import { AGENT_PORTS } from "../../workloads/placement/host-ports";
+import { mesosResources } from "../../workloads/placement/agent-offers";
+import type { AgentKind } from "../../workloads/placement/agent-pool";
+import { type ClusterPlan, planCluster } from "./cluster-plan";
+import type { MesosClusterProps } from "./cluster-props";
+import {
+  Firewall,
+  validateDescription,
+  validateOpenPort,
+  validateRuleId,
+} from "../../access/firewall/firewall";
+import { Join } from "../common/join";
+import { zooKeeperUrl } from "../common/master-addresses";
+import { Nodes } from "./nodes";
+import { Outbound } from "../../access/firewall/outbound";
+import { usableRegistryAuth } from "../common/registry-auth";
+import { ImportedCluster, type MesosClusterAttributes } from "../imported/imported-cluster";
+import { Launcher } from "../../workloads/deployment/launcher";
+import { keepClusterRegion } from "../live-cluster-rules/kept-region";
+import { MasterCount } from "../live-cluster-rules/master-count";
+import { outdatedMachines } from "../live-cluster-rules/outdated-machines";
+import { refuseSameName } from "../live-cluster-rules/same-name";
+import { keepWeaveRange } from "../live-cluster-rules/weave-range";
+import { leanAgentArchive } from "../../node/node-files";
+import type { NodeArtifacts } from "../../node/node-artifacts";
+import { ZOOKEEPER_PORT } from "../../node/ports";
+import { openPublishedPorts } from "../../access/routes/cloud-ports";
+import { openRouters } from "../../access/routes/cloud-routers";
+import { Routers } from "../../access/routes/routers";
+import { otherKeyFiles } from "../../ssh/host-logins";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { checkPrivateKey, waitFor } from "../../ssh/private-key";
+import { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
+import { groupResource } from "../../workloads/placement/groups";
+import { CloudVolumes } from "../../workloads/volumes/cloud-volumes";
+import type { IVolume, VolumeProps } from "../../workloads/volumes/volume";
+import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+
+/** A Mesos cluster on AWS: masters with fixed addresses, agents, and a security group for each of the two roles. */
+export class MesosCluster extends Construct implements IMesosCluster {
+  /**
+   * Uses existing hosts as a cluster, in any cloud or on bare metal.
+   *
+   * They need sshd, sudo, systemd, bash 4 or newer, curl, jq and mesos-execute. A deploy names those that are missing.
+   */
+  public static fromAttributes(
+    scope: Construct,
+    id: string,
+    attributes: MesosClusterAttributes,
+  ): IMesosCluster {
+    return new ImportedCluster(scope, id, attributes);
+  }
+
+  public readonly clusterName: string;
+  public readonly masterUrl: string;
+  public readonly masters: MesosHost[];
+  /** @internal */
+  public readonly _launcher: Launcher;
+  /** The network the machines are in. */
+  public readonly network: INetwork;
+  /** The agents. With `mastersRunTasks`, the list begins with the masters. */
+  public readonly agents: MesosHost[];
+  /** Private addresses of the masters, known at synth. */
+  public readonly masterAddresses: string[];
+  /** Private addresses of the agents. */
+  public readonly agentAddresses: string[];
+  /** CPUs and memory each agent offers to tasks, except masters and those of groups. */
+  public readonly agentResources: MachineSize;
+  /** User that logs in to the machines. */
+  public readonly sshUser: string;
+  /**
+   * Dependencies for resources that need a ready cluster: every master answers, one leads, all agents are registered,
+   * and Weave connects all machines.
+   */
+  public readonly ready: ITerraformDependable[];
+  /**
+   * ARN of the masters' IAM role.
+   *
+   * The role may read the secrets that tasks use, and list machines if there is a group that AWS scales.
+   */
+  public readonly masterRoleArn: string;
+  /** Id of the masters' security group, for use in the rules of other groups. Add no rules to this group itself. */
+  public readonly masterSecurityGroupId: string;
+  /** Id of the agents' security group, for use in the rules of other groups. To open a port, call `allowToAgents`. */
+  public readonly agentSecurityGroupId: string;
+  /**
+   * Sources of the machines' programs, as far as the props name them.
+   *
+   * @internal
+   */
+  public readonly _givenArtifacts: NodeArtifacts;
+  /**
+   * The routers, in front of which load balancers put themselves.
+   *
+   * @internal
+   */
+  public readonly [ROUTERS]: Routers;
+  /** @internal */
+  public readonly [NODES]: Nodes;
+  readonly #firewall: Firewall;
+  readonly #join: Join;
+  readonly #volumes: CloudVolumes;
+  readonly #groups: AgentKind[] = [];
+  readonly #visitors: ((agent: MesosHost, number: number, key: string) => void)[] = [];
+
+  constructor(scope: Construct, id: string, props: MesosClusterProps) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "MesosClusterProps", props);
+    refuseErroredState(this);
+    const plan = planCluster(this, props);
+    const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
+
+    const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
+    this.#firewall = createFirewall(this, props, plan);
+    const { groupIds } = this.#firewall;
+    keepWeaveRange(this, plan.weave.ipRange);
+    const checks = createChecks(this, props, plan, this.#firewall);
+    this[NODES] = new Nodes(this, { plan, options: props, securityGroupIds: groupIds, dependsOn: checks });
+    if (count > 0) this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
+    const { masters, agents, agentAddresses } = this[NODES];
+
+    this.clusterName = props.clusterName;
+    this.network = props.network;
+    this.masterUrl = zooKeeperUrl(addressesOf(plan), ZOOKEEPER_PORT);
+    this.masters = masters.hosts;
+    this.masterAddresses = addressesOf(plan);
+    this.masterRoleArn = masters.roleArn;
+    this.masterSecurityGroupId = groupIds.masters;
+    this.agents = agents;
+    this.agentAddresses = agentAddresses;
+    this.agentResources = resources;
+    this.agentSecurityGroupId = groupIds.agents;
+    this.sshUser = ssh.user;
+    this._givenArtifacts = props.artifacts ?? {};
+
+    this.#join = this.#createJoin(props, plan, privateKey, checks);
+    this.ready = [this.#join.ready];
+    this.#volumes = this.#createVolumes(props, plan, privateKey);
+    this[ROUTERS] = this.#createRouters(props, plan);
+    this._launcher = this.#createLauncher(props, plan);
+    keepClusterRegion(this, props.network);
+    waitFor(privateKey, [this, props.network], this.#volumes.report);
+  }
+
+  /**
+   * Adds agents of another kind. A `MesosTask` with this `agentGroup` runs only there; others may run on any agent.
+   *
+   * Add all groups before the first task.
+   *
+   * @param groupName at most 20 letters and digits that begin with a letter, like `Big`; also the id of a construct
+   * @throws ValidationError when a property is not valid, or the cluster has tasks already
+   */
+  public addAgentGroup(groupName: string, props: AgentGroupProps): void {
+    warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
+    const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
+    refuseLateGroup(this, groupName, this._launcher.taskNames);
+    const hosts = this[NODES].addAgents(groupName, {
+      instanceType: agentType,
+      count,
+      resources,
+      group: groupName,
+      ...others,
+    });
+    const first = this.agents.length - hosts.length;
+    const added = this.#agentsFrom(first);
+    for (const [index, [key, host]] of [...added].entries()) {
+      for (const visit of this.#visitors) visit(host, first + index + 1, key);
+    }
+    this.#groups.push({ group: groupName, count, resources });
+    this.#join.addAgents(groupName, hosts);
+    this[ROUTERS].install(added);
+  }
+
+  /**
+   * Adds agents whose number AWS changes, between `minCount` and `maxCount`. They get their secrets from AWS by a role of their own,
+   * and leave the cluster before AWS ends them.
+   *
+   * The deploy needs Terraform 1.11 or newer. Add all groups before the first task.
+   *
+   * The secrets are in AWS Secrets Manager, and tasks cannot use the agents' role. These agents do not offer a port that `LoadBalancer` or
+   * `SockShop` uses, unless a task with this `agentGroup` takes it.
+   *
+   * @param groupName at most 20 letters and digits that begin with a letter, like `Burst`; also the id of a construct
+   * @returns name of the auto scaling group, for scaling policies and schedules
+   * @throws ValidationError when a property is not valid, or the cluster has tasks already
+   */
+  public addScalingGroup(groupName: string, props: ScalingGroupProps): string {
+    warnOfUnknownProperties(this, "ScalingGroupProps", props, `${groupName}.`);
+    const plan = planScalingGroup(this, groupName, props);
+    const { agentType, count, maxCount, resources, ...others } = plan;
+    refuseLateGroup(this, groupName, this._launcher.taskNames);
+    const name = this[NODES].addScalingGroup(groupName, {
+      instanceType: agentType,
+      minCount: count,
+      maxCount,
+      ...others,
+      // A replica of what every agent serves would be missing on one of the others.
+      offer: () => mesosResources(resources, groupName, this._launcher.portsKeptFrom(groupName)),
+      passwords: this.#join.handed("agent"),
+      files: leanAgentArchive(),
+      reach: this.#join.masters,
+    });
+    this.#join.acceptMore();
+    this.#groups.push({ group: groupName, count, maxCount, resources });
+    return name;
+  }
+
+  /**
+   * Adds a volume, whose data outlives the `MesosTask` that uses it: an EBS disk of its own, or a folder on an agent. A destroy keeps a
+   * snapshot of the disk.
+   *
+   * @param volumeName at most 32 lower-case letters, digits and hyphens, beginning with a letter. Another name is another volume
+   * @throws ValidationError when the name is not valid or is taken, or a property is not valid
+   */
+  public addVolume(volumeName: string, props: VolumeProps = {}): IVolume {
+    warnOfUnknownProperties(this, "VolumeProps", props, `${volumeName}.`);
+    return this.#volumes.add(volumeName, props);
+  }
+
+  /**
+   * Calls a function with each agent, also with those of groups that are added later. The number of an agent depends on the size of
+   * the groups before it, and its key does not.
+   *
+   * @internal
+   */
+  public [EACH_AGENT](visit: (agent: MesosHost, number: number, key: string) => void): void {
+    [...this.#agentsFrom(0)].forEach(([key, agent], index) => visit(agent, index + 1, key));
+    this.#visitors.push(visit);
+  }
+
+  /**
+   * Opens a TCP port of every agent to the given networks.
+   *
+   * Masters that run no tasks accept only SSH from outside: reach the Mesos web UI through SSH.
+   *
+   * @param id part of the rule's construct id, a noun
+   * @param port the port; not one that the machines use among themselves, nor that of SSH
+   * @param cidrs the networks, like `["203.0.113.7/32"]`
+   * @param why description of the rule
+   * @throws ValidationError when a network is not a CIDR, or the port must not be opened
+   */
+  public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
+    validateRuleId(this, "id", id);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
+    validateCidrs(this, "cidrs", cidrs);
+    validateDescription(this, "why", why);
+    this.#firewall.allowFromCidrs("agents", id, port, cidrs, why);
+  }
+
+  /**
+   * Opens a TCP port of every agent to the members of a security group of your own. The rules of that group must allow
+   * outbound traffic on the port to `agentSecurityGroupId`.
+   *
+   * @param id part of the rule's construct id, a noun
+   * @param port the port; not one that the machines use among themselves, nor that of SSH
+   * @param securityGroupId id of the group
+   * @param why description of the rule
+   * @throws ValidationError when `securityGroupId` is not an id, or the port must not be opened
+   */
+  public allowGroupToAgents(id: string, port: number, securityGroupId: string, why: string): void {
+    validateRuleId(this, "id", id);
+    validateOpenPort(this, port, this.#firewall.sshPort, this._launcher.mastersRunTasks);
+    validateIdentifier(this, "securityGroupId", securityGroupId);
+    validateDescription(this, "why", why);
+    this.#firewall.allowFromGroup("agents", id, port, securityGroupId, why);
+  }
+
+  /**
+   * Lets tasks connect to a TCP port of any address, unless `outbound` has a rule for that port.
+   *
+   * @internal
+   */
+  public [ALLOW_OUTBOUND](port: number, why: string): void {
+    const props = { owner: this.clusterName, agentGroupId: this.agentSecurityGroupId, rules: [] };
+    const outbound = this.node.tryFindChild("Outbound") ?? new Outbound(this, "Outbound", props);
+    (outbound as Outbound).allowPort(port, why);
+  }
+
+  #createVolumes(
+    { clusterName, forget = false }: MesosClusterProps,
+    { ssh }: ClusterPlan,
+    first: TerraformData,
+  ): CloudVolumes {
+    const [ready, agents] = [this.ready, this[NODES].cloudAgents];
+    return new CloudVolumes(this, "Volumes", { clusterName, ssh, first, ready, forget, agents });
+  }
+
+  #createRouters(
+    { clusterName, router, image, artifactMirror, forget = false }: MesosClusterProps,
+    { ssh }: ClusterPlan,
+  ): Routers {
+    const routers = new Routers(this, "Routers", {
+      ...{ clusterName, ssh, forget, options: router, masters: this.masters, join: this.#join },
+      environment: { ON_AWS: "yes" },
+      mirror: artifactMirror,
+      hasPlainImage: image?._isKnown ?? true,
+      scaledGroups: () =>
+        this.#groups.flatMap(({ group, maxCount }) =>
+          maxCount === undefined ? [] : groupResource(group as string),
+        ),
+    });
+    openRouters(this, routers, this.#firewall);
+    openPublishedPorts(this, routers, this.#firewall);
+    routers.install(this.#agentsFrom(0));
+    return routers;
+  }
+
+  /** The agents from an index on, by keys that do not depend on other groups. */
+  #agentsFrom(first: number): Map<string, MesosHost> {
+    const members = this[NODES].members.slice(first);
+    return new Map(members.map(({ key }, index) => [key, this.agents[first + index] as MesosHost]));
+  }
+
+  #createJoin(
+    options: MesosClusterProps,
+    { ssh, startTimeoutSec, rebootHours }: ClusterPlan,
+    privateKey: TerraformData,
+    checks: readonly TerraformData[],
+  ): Join {
+    return new Join(this, "Join", {
+      clusterName: this.clusterName,
+      masters: this.masters,
+      agents: this.agents,
+      machines: this[NODES].machines,
+      agentAddresses: this.agentAddresses,
+      ssh,
+      privateKey,
+      options,
+      startTimeoutSec,
+      rebootHours,
+      reach: [...checks, ...this[NODES].masters.reach],
+    });
+  }
+
+  #createLauncher(
+    options: MesosClusterProps,
+    { ssh, masterType, masterResources, agentCount, agentResources, rebootHours }: ClusterPlan,
+  ): Launcher {
+    const outbound = allowOutbound(this, options);
+    return new Launcher(this, "Launcher", {
+      clusterName: this.clusterName,
+      hosts: this.masters,
+      ssh,
+      masterUrl: this.masterUrl,
+      options,
+      mirror: options.artifactMirror,
+      // services stop, and agents are drained, before their volumes are released and their routers and outbound rules close
+      reach: [...this.ready, this.#volumes.removal, this[ROUTERS].removal, ...outbound],
+      routers: this[ROUTERS],
+      machines: {
+        agents: this.agents,
+        addresses: () => [...this.masterAddresses, ...this.agentAddresses],
+        outdated: outdatedIn(this[NODES]),
+        rebootHours,
+      },
+      agents: {
+        count: agentCount,
+        resources: agentResources,
+        ports: AGENT_PORTS,
+        members: this[NODES].members,
+        groups: this.#groups,
+        masters: masterResources && { count: this.masters.length, resources: masterResources },
+      },
+      masterType,
+      masterRoleArn: this.masterRoleArn,
+      agentRoleArns: (group) => this[NODES].rolesOf(group),
+    });
+  }
+}
+
+export interface MesosCluster {
+  /** Version of the defaults for tasks on this cluster. */
+  readonly defaultsVersion: DefaultsVersion | undefined;
+  /** Number of agents, with those of groups, and with masters that run tasks. */
+  readonly agentCount: number | undefined;
+  /**
+   * ARNs of the agents' IAM roles: one for each group that AWS scales, and one for all others. With `mastersRunTasks`, the masters' role is among them.
+   *
+   * The roles may pull the images of tasks from Amazon ECR.
+   */
+  readonly agentRoleArns: string[];
+  /**
+   * Names of machines whose image, type or boot scripts differ from what the code declares. A deploy leaves them as they are;
+   * `cdktf-mesos renew` replaces them.
+   */
+  readonly outdatedMachines: string[];
+}
+
+addProperties(MesosCluster, {
+  defaultsVersion: (cluster) => cluster._launcher.defaultsVersion,
+  agentCount: (cluster) => cluster.agents.length,
+  agentRoleArns: (cluster) => cluster[NODES].agentRoleArns,
+  outdatedMachines: (cluster) => outdatedIn(cluster[NODES]),
+});
+
+function outdatedIn({ machines, outdatedInGroups }: Nodes): string[] {
+  return outdatedMachines(machines, outdatedInGroups);
+}
+
+/** Private addresses of the masters. */
+function addressesOf({ places }: ClusterPlan): string[] {
+  return places.map(({ address }) => address);
+}
+
+function createFirewall(cluster: Construct, props: MesosClusterProps, { ssh }: ClusterPlan): Firewall {
+  return new Firewall(cluster, "Firewall", {
+    owner: props.clusterName,
+    vpcId: props.network.vpcId,
+    adminCidrs: props.adminCidrs,
+    sshPort: ssh.port,
+    bastionSecurityGroupId: props.bastionSecurityGroupId,
+  });
+}
+
+/** Creates the rules of `outbound`, and returns them. */
+function allowOutbound(
+  cluster: MesosCluster,
+  { clusterName: owner, outbound: rules }: MesosClusterProps,
+): ITerraformDependable[] {
+  if (rules === undefined) return [];
+  return new Outbound(cluster, "Outbound", { owner, agentGroupId: cluster.agentSecurityGroupId, rules })
+    .rules;
+}
+
+/** Creates what machines wait for: access to the internet, and the checks that the cluster is the only one of its name and has its number of masters. */
+function createChecks(
+  cluster: Construct,
+  props: MesosClusterProps,
+  plan: ClusterPlan,
+  { rules }: Firewall,
+): TerraformData[] {
+  const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V1 } = props;
+  const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
+  const reachable = new TerraformData(cluster, "Reachable", {
+    dependsOn: [...rules, ...ownDependencies(cluster, network.internetAccess)],
+    lifecycle: registryAuth === undefined ? undefined : usableRegistryAuth(cluster, registryAuth),
+  });
+  if (!allowSameName) refuseSameName(cluster, clusterName, reachable);
+  const { record } = new MasterCount(cluster, "MasterCount", {
+    clusterName,
+    vpcId: network.vpcId,
+    masterCount: plan.places.length,
+    addresses: addressesOf(plan),
+  });
+  return [reachable, record];
+}

@@ -1,0 +1,33 @@
+import type { ITerraformDependable } from "cdktf";
+import type { INetwork } from "../../../network/i-network";
+
+/** Settings that all machines of a role share. */
+export interface NodeGroupProps {
+  readonly owner: string;
+  readonly network: INetwork;
+  /** Whether the machines are in public subnets and have public addresses. */
+  readonly publicAddresses: boolean;
+  readonly securityGroupId: string;
+  readonly imageId: string;
+  readonly instanceType: string;
+  readonly keyName: string;
+  readonly volumeGiB: number;
+  readonly volumeKeyArn?: string;
+  readonly dependsOn: ITerraformDependable[];
+  /**
+   * Makes the error that stops a plan if the live machines have another type than `instanceType`.
+   *
+   * It takes the Terraform address of the first machine.
+   *
+   * @default - the machines are stopped and resized
+   */
+  readonly typeRefusal?: (address: string) => string;
+}
+
+/** Subnets of a network in which agents are. */
+export function agentSubnets({
+  network,
+  publicAddresses,
+}: Pick<NodeGroupProps, "network" | "publicAddresses">): string[] {
+  return publicAddresses ? network.publicSubnetIds : network.privateSubnetIds;
+}

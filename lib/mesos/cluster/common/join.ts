@@ -1,0 +1,261 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { dependable, Fn, type ITerraformDependable, Lazy } from "cdktf";
+import { Construct } from "constructs";
+import type { Machine } from "../../../machine/machine";
+import { returnToMajority } from "../live-cluster-rules/keep-majority";
+import { runningMachines } from "../live-cluster-rules/running-machines";
+import { sha256 } from "../../../private/hash";
+import { resolvedOnce } from "../../../private/resolved-once";
+import type { TerraformData } from "../../../private/terraform-data";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { nodeArchive } from "../../node/node-files";
+import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
+import { keyText } from "../../ssh/key-text";
+import { clusterSecret, handedSecrets } from "../../node/node-secrets";
+import type { NodeOptions } from "../../node/node-options";
+import { onNode, REMOVE_OLD_SCRIPTS, UPLOADS } from "../../ssh/connection";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { FilesAsset } from "../../workloads/task-definitions/files-asset";
+import { rebootPlanCommand } from "./reboot-hours";
+
+/** Properties for `Join`. */
+export interface JoinProps {
+  readonly clusterName: string;
+  readonly masters: readonly MesosHost[];
+  /** A master that runs tasks is in this list too, as the same object. */
+  readonly agents: readonly MesosHost[];
+  /** EC2 instances of the masters and agents; none for a cluster of existing hosts. */
+  readonly machines: readonly Machine[];
+  /**
+   * References to the files of machines, by their roles with a space between.
+   *
+   * @default - those for machines on AWS
+   */
+  readonly files?: Readonly<Record<string, string>>;
+  /**
+   * Construct ids of the agents.
+   *
+   * @default - numbered
+   */
+  readonly agentIds?: readonly string[];
+  /** Addresses at which masters reach the agents' Weave routers. */
+  readonly agentAddresses: readonly string[];
+  readonly ssh: ResolvedSshAccess;
+  /** Resource that checks the private key. */
+  readonly privateKey: TerraformData;
+  readonly options: Pick<NodeOptions, "clusterSecret" | "registryAuth" | "registryAuthVersion" | "tls">;
+  readonly startTimeoutSec: number;
+  /** Hours in which the first master has machines reboot for updates; without them, none does. */
+  readonly rebootHours?: string;
+  /** Resources that must exist before the machines can be reached. */
+  readonly reach: readonly ITerraformDependable[];
+}
+
+/** Directory of the nodes' own scripts. */
+const BIN = "/opt/cdktf-mesos/bin";
+
+/** Path on a machine to which its files are uploaded. */
+const NODE_FILES = `${UPLOADS}/node-files`;
+
+/** Number of agents that a new master asks for the network it joins. One answer is enough. */
+const ASKED_AGENTS = 10;
+
+/**
+ * Uploads files and secrets to each machine once it has booted, and waits until the machine is ready. Then it waits
+ * until the cluster is ready.
+ *
+ * Secrets are only in the configuration of a provisioner, which is in neither plan nor state. A replaced machine gets
+ * its secrets again.
+ */
+export class Join extends Construct {
+  /** Exists once the cluster is ready. */
+  public readonly ready: NullResource;
+  /** The resource of each machine. */
+  private readonly joined = new Map<MesosHost, NullResource>();
+  /** Whether AWS adds agents that Terraform does not know. */
+  private hasMore = false;
+  /** The resources of the masters. */
+  public readonly masters: NullResource[];
+  /** Terraform expression for the secret from which all passwords are derived. */
+  private readonly secret: string;
+  /** The results of `handed`, which machines with the same roles share. */
+  private readonly secrets: Record<string, string> = {};
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: JoinProps,
+  ) {
+    super(scope, id);
+    const { masters, agents, reach, privateKey, clusterName, options } = props;
+    this.secret = clusterSecret({ ...options, clusterName, keyText: keyText(this, privateKey) });
+    const joined = this.join("master", masters, reach);
+    if (masters.length > 1) {
+      for (const [index, master] of joined.entries()) {
+        const member = { clusterName, master: index + 1, masterCount: masters.length };
+        master.provisioners = [...(master.provisioners ?? []), returnToMajority(this, member)];
+      }
+    }
+    // Agents join after the masters, because they need them. Otherwise waiting agents could take up all of Terraform's
+    // parallel operations, and the masters would never join.
+    this.masters = joined;
+    this.join("agent", agents, [...reach, ...joined]);
+    this.ready = this.awaitCluster();
+  }
+
+  /** Adds the agents of another group. The lists in the properties must already contain them. */
+  public addAgents(group: string, hosts: readonly MesosHost[]): void {
+    this.join("agent", hosts, [...this.props.reach, ...this.masters], group);
+  }
+
+  /** The resource that gives a machine of the cluster its secrets. */
+  public resourceOf(machine: MesosHost): NullResource {
+    return this.joined.get(machine) as NullResource;
+  }
+
+  /** Terraform expression for a further password, which only some clusters need. */
+  public derived(purpose: string): string {
+    return Fn.sha256(`${purpose}:${this.secret}`);
+  }
+
+  /** Accepts more agents than Terraform knows, because AWS adds some. */
+  public acceptMore(): void {
+    this.hasMore = true;
+  }
+
+  /** Terraform expression for the secrets of a machine, as lines `NAME="value"`. */
+  public handed(roles: NodeRoles): string {
+    return (this.secrets[idOfRoles(roles)] ??= resolvedOnce(
+      handedSecrets(roles, this.secret, this.props.options),
+    ));
+  }
+
+  /**
+   * The files of a machine, of which all machines with its roles share one copy. It is a file, because Terraform parses each text of a stack
+   * many times in a plan.
+   */
+  private files(roles: readonly NodeRole[]): { content: string } | { source: string } {
+    if (this.props.files !== undefined) return { content: this.props.files[roles.join(" ")] as string };
+    const name = `${idOfRoles(roles)}Files`;
+    const archive = nodeArchive(roles);
+    const asset =
+      (this.node.tryFindChild(name) as FilesAsset | undefined) ??
+      new FilesAsset(this, name, { hash: sha256(archive), gzipped: Buffer.from(archive, "base64") });
+    return { source: asset.path };
+  }
+
+  private join(
+    role: NodeRole,
+    hosts: readonly MesosHost[],
+    after: readonly ITerraformDependable[],
+    group = "",
+  ): NullResource[] {
+    const { ssh, startTimeoutSec } = this.props;
+    const asked = role === "master" ? this.askedAgents() : [];
+    const fresh = hosts.flatMap((machine, index) => (this.joined.has(machine) ? [] : { machine, index }));
+    return fresh.map(({ machine, index }, number) => {
+      const roles = role === "master" ? rolesOf(machine, this.props) : [role];
+      const id = this.props.agentIds?.[index] ?? `Agent${number + 1}`;
+      const resource = new NullResource(this, role === "master" ? `Master${index + 1}` : `${group}${id}`, {
+        triggers: { instance_id: machine.instanceId as string, ...this.loginTriggers(roles) },
+        dependsOn: [...after],
+        provisioners: onNode(this, ssh, machine, [
+          { type: "remote-exec", inline: awaitBoot(startTimeoutSec) },
+          // The secrets have their own provisioner, because Terraform hides the output of one that contains a secret.
+          { type: "file", content: this.handed(roles), destination: `${UPLOADS}/join.env` },
+          { type: "file", ...this.files(roles), destination: NODE_FILES },
+          {
+            type: "remote-exec",
+            inline: [
+              "set -eu",
+              receiveFiles(asked),
+              `sudo ${BIN}/join-node "$HOME/${UPLOADS}/join.env"`,
+              `sudo ${BIN}/node-status --wait ${startTimeoutSec}`,
+            ],
+          },
+        ]),
+      });
+      this.joined.set(machine, resource);
+      return resource;
+    });
+  }
+
+  /** Addresses of the agents that a new master asks for its network. Masters that run tasks are left out. */
+  private askedAgents(): string[] {
+    const { masters, agents, agentAddresses } = this.props;
+    return agentAddresses
+      .filter((_, at) => !masters.includes(agents[at] as MesosHost))
+      .slice(0, ASKED_AGENTS);
+  }
+
+  private loginTriggers(roles: readonly NodeRole[]): Record<string, string> {
+    const version = roles.includes("agent") ? this.props.options.registryAuthVersion : undefined;
+    return version === undefined ? {} : { registry_auth: terraformLiteral(version) };
+  }
+
+  /**
+   * Creates the resource that gives the first master the plan for reboots, and waits for the cluster. Groups of agents may still be added,
+   * so it counts them when it is synthesized.
+   */
+  private awaitCluster(): NullResource {
+    const { masters, agents, machines, ssh, startTimeoutSec, rebootHours } = this.props;
+    const counts = () => `${agents.length}${this.hasMore ? "+" : ""} ${masters.length}`;
+    const commands = [
+      () => rebootPlanCommand(rebootHours, counts()),
+      () => `sudo ${BIN}/cluster-status --wait ${startTimeoutSec} ${counts()}`,
+    ];
+    const ready = new NullResource(this, "Ready", {
+      provisioners: onNode(this, ssh, masters[0] as MesosHost, [
+        {
+          type: "remote-exec",
+          inline: ["set -eu", ...commands.map((produce) => Lazy.stringValue({ produce }))],
+        },
+      ]),
+      lifecycle: machines.length === 0 ? undefined : { precondition: [runningMachines(this, machines)] },
+    });
+    const triggers = () => ({
+      ...instanceIds("master", masters),
+      ...instanceIds("agent", agents),
+      ...(rebootHours !== undefined && { reboots: `${counts()} ${rebootHours}` }),
+    });
+    const dependencies = () => [
+      ...[...this.joined.values()].map((one) => dependable(one)),
+      ...(ready.dependsOn ?? []),
+    ];
+    ready.addOverride("triggers", Lazy.anyValue({ produce: triggers }));
+    ready.addOverride("depends_on", Lazy.anyValue({ produce: dependencies }));
+    return ready;
+  }
+}
+
+/**
+ * Commands that wait for the boot, and run it again if it failed: its cause may be gone by now, and otherwise
+ * `boot-node` reports it. cloud-init exits with 1 after a failure, and with 2 after mere warnings. It takes a second
+ * to start, so it is not asked about a boot that has recorded its success.
+ */
+function awaitBoot(seconds: number): string[] {
+  return [
+    "set -eu",
+    REMOVE_OLD_SCRIPTS,
+    `mkdir -p -m 700 ${UPLOADS}`,
+    `grep -qs '"errors": \\[\\]' /run/cloud-init/result.json ||`,
+    `  sudo timeout ${seconds} cloud-init status --wait >/dev/null || [ $? -ne 1 ] || sudo ${BIN}/boot-node`,
+  ];
+}
+
+/**
+ * Command that installs the uploaded files. Machines made by an earlier release have no script for it, because they got
+ * all files with their user-data.
+ */
+function receiveFiles(agents: readonly string[]): string {
+  const script = `${BIN}/receive-files`;
+  const command = [`sudo ${script} "$HOME/${NODE_FILES}"`, ...agents].join(" ");
+  return `if [ -e ${script} ]; then ${command}; else rm ${NODE_FILES}; fi`;
+}
+
+function instanceIds(role: NodeRole, hosts: readonly MesosHost[]): Record<string, string> {
+  return Object.fromEntries(
+    hosts.map(({ instanceId }, index) => [`${role}_${index + 1}`, instanceId as string]),
+  );
+}

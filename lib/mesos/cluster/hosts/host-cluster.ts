@@ -1,0 +1,299 @@
+import { type ITerraformDependable, Lazy } from "cdktf";
+import { Construct } from "constructs";
+import { addProperties } from "../../../private/added-members";
+import { refuseErroredState } from "../../../private/errored-state";
+import { TerraformData } from "../../../private/terraform-data";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { AGENT_PORTS } from "../../workloads/placement/host-ports";
+import { validateCidrs } from "../../../network/cidr-checks";
+import { validateDescription, validateOpenPort, validateRuleId } from "../../access/firewall/firewall";
+import { Join } from "../common/join";
+import { leaveMajority } from "../live-cluster-rules/keep-majority";
+import { holdAgentPlace } from "../live-cluster-rules/kept-roles";
+import { Launcher } from "../../workloads/deployment/launcher";
+import { zooKeeperUrl } from "../common/master-addresses";
+import { MasterCount } from "../live-cluster-rules/master-count";
+import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import { artifactsFile } from "../../node/node-artifacts";
+import { nodesOf, rolesOf } from "../../node/node-roles";
+import { type OpenPort, ROUTER_PORTS, ZOOKEEPER_PORT } from "../../node/ports";
+import { usableRegistryAuth } from "../common/registry-auth";
+import { Routers } from "../../access/routes/routers";
+import { otherKeyFiles } from "../../ssh/host-logins";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { checkPrivateKey, waitFor } from "../../ssh/private-key";
+import type { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
+import { keepWeaveRange } from "../live-cluster-rules/weave-range";
+import { HostVolumes } from "../../workloads/volumes/host-volumes";
+import type { HostVolumeProps, IVolume } from "../../workloads/volumes/volume";
+import type { PlannedHost } from "./cluster-host";
+import { nftablesRules, portsToOpen, weaveOnlyRules } from "./host-firewall";
+import { HostPeers } from "./host-peers";
+import { agentId, type HostPlan, planHosts } from "./host-plan";
+import { type HostRemovalProps, removeAgents, removeMaster } from "./host-removal";
+import { hostSettings } from "./host-settings";
+import { HostSetup } from "./host-setup";
+import { hostTraffic } from "./host-traffic";
+import { SharedHostFiles } from "./shared-host-files";
+import type { HostClusterProps } from "./host-cluster-props";
+
+/**
+ * A Mesos cluster on machines of your own, physical or virtual, in any network. They need Debian or Ubuntu, and SSH.
+ *
+ * Each gets the same programs and services as a machine of a `MesosCluster`. A destroy removes them again.
+ */
+export class HostCluster extends Construct implements IMesosCluster {
+  public readonly clusterName: string;
+  public readonly masterUrl: string;
+  public readonly masters: MesosHost[];
+  /** @internal */
+  public readonly _launcher: Launcher;
+  /** The agents. */
+  public readonly agents: MesosHost[];
+  /** User that logs in to the hosts. */
+  public readonly sshUser: string;
+  /** Dependencies for resources that need a ready cluster. */
+  public readonly ready: ITerraformDependable[];
+  readonly #plan: HostPlan;
+  readonly #volumes: HostVolumes;
+  readonly #routers: Routers;
+  readonly #open: OpenPort[] = [];
+
+  constructor(scope: Construct, id: string, props: HostClusterProps) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "HostClusterProps", props);
+    refuseErroredState(this);
+    const plan = planHosts(this, props);
+    this.#plan = plan;
+    this.clusterName = props.clusterName;
+    this.sshUser = plan.ssh.user;
+    this.masters = plan.masters.map(({ machine }) => machine);
+    this.agents = plan.agents.map(({ machine }) => machine);
+    const addresses = plan.masters.map(({ nodeAddress }) => nodeAddress);
+    this.masterUrl = zooKeeperUrl(addresses, ZOOKEEPER_PORT);
+
+    const privateKey = checkPrivateKey(this, plan.ssh.privateKeyFile, otherKeyFiles(plan.ssh));
+    const files = this.#createSharedFiles(props);
+    const reach = this.#setUp(props, files);
+    const join = new Join(this, "Join", {
+      clusterName: this.clusterName,
+      masters: this.masters,
+      agents: this.agents,
+      machines: [],
+      files: files.archives,
+      agentIds: plan.agents.map((agent) => agent.id),
+      agentAddresses: plan.agents.map(({ address }) => address),
+      ssh: plan.ssh,
+      privateKey,
+      options: props,
+      startTimeoutSec: plan.startTimeoutSec,
+      rebootHours: plan.rebootHours,
+      reach,
+    });
+    this.#keepJoined(join);
+    new HostPeers(this, "Peers", { ...plan, joined: join.masters });
+    this.ready = [join.ready];
+    this.#volumes = this.#createVolumes(props, privateKey);
+    this.#routers = this.#createRouters(props, join);
+    this._launcher = this.#createLauncher(props);
+    waitFor(privateKey, [this], this.#volumes.report);
+  }
+
+  /** Number of agents. */
+  public get agentCount(): number | undefined {
+    return this.agents.length;
+  }
+
+  /** Ports and interfaces that a firewall of your own must open, a line for each. SSH comes on top of them. */
+  public get portsToOpen(): string[] {
+    return (["masters", "agents"] as const).flatMap((role) =>
+      portsToOpen(role, this.#open, this.#routers.options, this.#routers.published.all),
+    );
+  }
+
+  /**
+   * Opens a TCP port of every agent to the given networks.
+   *
+   * @param id name of the port, a noun
+   * @param port the port; not one that the nodes use among themselves, nor that of SSH
+   * @param cidrs the networks, like `["192.168.0.0/16"]`
+   * @param why its purpose
+   * @throws ValidationError when a network is not a CIDR, or the port must not be opened
+   */
+  public allowToAgents(id: string, port: number, cidrs: string[], why: string): void {
+    validateRuleId(this, "id", id);
+    for (const { port: sshPort = this.#plan.ssh.port } of this.agents)
+      validateOpenPort(this, port, sshPort, this._launcher.mastersRunTasks);
+    validateCidrs(this, "cidrs", cidrs);
+    validateDescription(this, "why", why);
+    this.#open.push({ id, port, cidrs, why });
+  }
+
+  /**
+   * Adds a volume: a folder on an agent, whose data outlives the `MesosTask` that uses it. A destroy keeps the data.
+   *
+   * @param volumeName at most 32 lower-case letters, digits and hyphens, beginning with a letter. Another name is another volume
+   * @throws ValidationError when the name is not valid or is taken, or the host is no agent
+   */
+  public addVolume(volumeName: string, props: HostVolumeProps = {}): IVolume {
+    warnOfUnknownProperties(this, "HostVolumeProps", props, `${volumeName}.`);
+    return this.#volumes.add(volumeName, props);
+  }
+
+  #createVolumes({ forget = false, gone = [] }: HostClusterProps, first: TerraformData): HostVolumes {
+    const { clusterName, agents, ready } = this;
+    const { ssh } = this.#plan;
+    return new HostVolumes(this, "Volumes", { clusterName, agents, ready, ssh, first, forget, gone });
+  }
+
+  /**
+   * Releases differ in how they write an `instanceId` into the trigger by which a host joins. So such a host keeps that trigger, and
+   * joins again whenever it is set up again.
+   */
+  #keepJoined(join: Join): void {
+    for (const { id, name, instanceId, machine } of nodesOf(this.#plan)) {
+      if (instanceId === name) continue;
+      join.resourceOf(machine).lifecycle = {
+        ignoreChanges: ['triggers["instance_id"]'],
+        replaceTriggeredBy: [
+          `null_resource.${(this.node.findChild(id) as HostSetup).adopted.friendlyUniqueId}`,
+        ],
+      };
+    }
+  }
+
+  #createRouters(
+    { router, artifactMirror, forget = false, gone = [] }: HostClusterProps,
+    join: Join,
+  ): Routers {
+    const { clusterName, masters } = this;
+    const { ssh, agents } = this.#plan;
+    const routers = new Routers(this, "Routers", {
+      ...{ clusterName, ssh, forget, masters, join, options: router },
+      environment: { GONE_HOSTS: gone.join(" ") },
+      peers: agents.map(({ address }) => address),
+      mirror: artifactMirror,
+    });
+    const setups = agents.map((agent) => ({ ...agent, setup: this.node.findChild(agent.id) as HostSetup }));
+    // If another program has a port, no host gets a router, and no firewall opens the way to that program.
+    const checked = routers.checkPorts(
+      setups.map(({ setup, ...agent }) => ({ ...agent, node: setup.adopted })),
+    );
+    for (const { setup } of setups) {
+      setup.changeFirewallAfter(checked);
+      setup.checkFirewallFor(routers.publishedWords);
+    }
+    routers.install(new Map(agents.map(({ id, machine }) => [id, machine])), checked);
+    const cidrs = router?.cidrs ?? [];
+    if (cidrs.length > 0) this.#open.push(...ROUTER_PORTS.map((port) => ({ ...port, cidrs })));
+    return routers;
+  }
+
+  #createLauncher(props: HostClusterProps): Launcher {
+    const offer = { resources: props.agentResources, ports: AGENT_PORTS };
+    const both = this.masters.filter((master) => this.agents.includes(master)).length;
+    return new Launcher(this, "Launcher", {
+      clusterName: this.clusterName,
+      openPorts: this.#open,
+      hosts: this.masters,
+      ssh: this.#plan.ssh,
+      masterUrl: this.masterUrl,
+      options: props,
+      mirror: props.artifactMirror,
+      // services stop before their volumes are released and their routers close
+      reach: [...this.ready, this.#volumes.removal, this.#routers.removal],
+      routers: this.#routers,
+      machines: {
+        agents: this.agents,
+        addresses: () => [...this.#plan.masters, ...this.#plan.agents].map(({ nodeAddress }) => nodeAddress),
+        rebootHours: this.#plan.rebootHours,
+      },
+      agents: {
+        ...offer,
+        count: this.agents.length - both,
+        masters: both === 0 ? undefined : { ...offer, count: both },
+        members: this.#plan.agents.map(({ id: key, instanceId, nodeAddress: address }) => ({
+          key,
+          instanceId,
+          address,
+        })),
+      },
+    });
+  }
+
+  /** Sets up every host, and returns the resources that exist once all are nodes. */
+  #setUp(props: HostClusterProps, shared: SharedHostFiles): ITerraformDependable[] {
+    const { masters, agents, ssh, weave } = this.#plan;
+    const { registryAuth, forget = false, gone = [] } = props;
+    keepWeaveRange(this, weave.ipRange);
+    const { record } = new MasterCount(this, "MasterCount", {
+      clusterName: this.clusterName,
+      masterCount: masters.length,
+    });
+    const dependsOn = [record];
+    if (registryAuth !== undefined) {
+      dependsOn.push(
+        new TerraformData(this, "Logins", { lifecycle: usableRegistryAuth(this, registryAuth) }),
+      );
+    }
+    const removalProps = { ssh, forget, gone, dependsOn };
+    const isAlone = nodesOf(this.#plan).length === 1;
+    const setUp = (host: PlannedHost, removal: ITerraformDependable) => {
+      const roles = rolesOf(host, this.#plan);
+      const { files, archive, rules } = shared.of(roles);
+      return new HostSetup(this, host.id, {
+        ...{ clusterName: this.clusterName, host, roles, ssh, removal, firewall: rules, files: archive },
+        traffic: Lazy.stringValue({
+          produce: () =>
+            hostTraffic(host, this.#plan, this.#open, this.#routers.options, this.#routers.published.all),
+        }),
+        settings: hostSettings(roles, host, { ...props, ...this.#plan, files }),
+        isAlone,
+      }).done;
+    };
+    const others = agents.filter((host) => !masters.includes(host));
+    const agentRemoval = removeAgents(this, "AgentRemoval", others, removalProps);
+    return [
+      ...masters.flatMap((host) => setUp(host, this.#createMasterRemoval(host, agentRemoval, removalProps))),
+      ...others.flatMap((host) => setUp(host, agentRemoval)),
+    ];
+  }
+
+  #createMasterRemoval(
+    host: PlannedHost,
+    agentRemoval: TerraformData,
+    props: HostRemovalProps,
+  ): TerraformData {
+    const { masters, agents } = this.#plan;
+    const member = {
+      clusterName: this.clusterName,
+      master: masters.indexOf(host) + 1,
+      masterCount: masters.length,
+    };
+    const before = masters.length > 1 ? [leaveMajority(this, member)] : [];
+    const place = agents.indexOf(host);
+    const held = place < 0 ? [] : [holdAgentPlace(this, agentId(host.name, place), host, agentRemoval)];
+    return removeMaster(this, `${host.id}Removal`, host, before, {
+      ...props,
+      dependsOn: [...props.dependsOn, ...held],
+    });
+  }
+
+  #createSharedFiles({
+    artifacts = {},
+    artifactMirror: mirror,
+    firewall = true,
+  }: HostClusterProps): SharedHostFiles {
+    const { taskRange: tasks, nodeRange: nodes } = this.#plan;
+    return new SharedHostFiles(this, artifactsFile(this, artifacts, { mirror }), (roles) =>
+      firewall ? nftablesRules(roles, { tasks, nodes }, this.#open, this.#routers.options) : weaveOnlyRules(),
+    );
+  }
+}
+
+export interface HostCluster {
+  /** Version of the defaults for tasks on this cluster. */
+  readonly defaultsVersion: DefaultsVersion | undefined;
+}
+
+addProperties(HostCluster, { defaultsVersion: (cluster) => cluster._launcher.defaultsVersion });

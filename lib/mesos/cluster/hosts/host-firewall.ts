@@ -1,0 +1,158 @@
+import { Fn, Token } from "cdktf";
+import { AGENT_PORTS } from "../../workloads/placement/host-ports";
+import {
+  FAST_PATH_PORT,
+  METRICS_PORT,
+  type OpenPort,
+  PORT_RULES,
+  type PortRule,
+  type Role,
+  ROUTER_PORTS,
+  WEAVE_INTERFACES,
+} from "../../node/ports";
+import type { RouterOptions } from "../../node/router-options";
+import type { ClusterPort } from "../../access/routes/published-ports";
+
+/** Number of the protocol by which agents share an address. */
+export const VRRP = 112;
+
+/** Ranges of the cluster's own network. */
+export interface HostRanges {
+  readonly tasks: string;
+  readonly nodes: string;
+}
+
+/** Weave drops unencrypted packets only if they come from its peers. This rule is the first, as a forged one may belong to a known flow. */
+const ONLY_IPSEC = `udp dport ${FAST_PATH_PORT} meta ipsec missing drop`;
+
+const FROM_WEAVE = `iifname ${WEAVE_INTERFACES}`;
+
+/** The ports of tasks with `hostPorts`. */
+const HOST_PORTS = `tcp dport { ${AGENT_PORTS.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ")} }`;
+
+/** Ports at which tasks reach agents: Mesos, to register their executors, DNS, and metrics. */
+const FOR_TASKS = ["tcp dport 5051", "tcp dport 53", "udp dport 53", `tcp dport ${METRICS_PORT}`];
+
+/**
+ * Rules of nftables for hosts with these roles, made from the table of ports.
+ *
+ * Only Weave's ports are open to other networks, because all other traffic between nodes is on Weave's network. `$ssh_ports` is
+ * defined by the script `firewall`.
+ *
+ * @see https://wiki.nftables.org/wiki-nftables/index.php/Quick_reference-nftables_in_10_minutes
+ */
+export function nftablesRules(
+  roles: Role | readonly Role[],
+  { tasks, nodes }: HostRanges,
+  open: readonly OpenPort[],
+  router?: RouterOptions,
+): string {
+  const isAgent = [roles].flat().includes("agents");
+  const lines = [
+    ONLY_IPSEC,
+    "ct state established,related accept",
+    'iifname "lo" accept',
+    "meta l4proto { icmp, ipv6-icmp, igmp } accept",
+    "udp dport { 68, 546 } accept",
+    "tcp dport $ssh_ports accept",
+    ...ownRules(roles).map((rule) =>
+      isWeave(rule) ? `${match(rule)} accept` : `${FROM_WEAVE} ip saddr ${nodes} ${match(rule)} accept`,
+    ),
+    ...(isAgent ? FOR_TASKS : []).map((port) => `${FROM_WEAVE} ip saddr ${tasks} ${port} accept`),
+    ...(isAgent ? [tasks, nodes] : []).map((range) => `${FROM_WEAVE} ip saddr ${range} ${HOST_PORTS} accept`),
+    ...(isAgent && router ? routerRules(router) : []),
+    ...(isAgent ? open : []).flatMap(({ id, port, cidrs, why }) => [
+      `# ${why}`,
+      `ip saddr { ${listed(cidrs)} } tcp dport ${port} accept comment "${id}"`,
+    ]),
+  ];
+  return inputTable("drop", lines);
+}
+
+/** Rules for hosts that their owner's firewall closes. They only keep strangers out of Weave's network. */
+export function weaveOnlyRules(): string {
+  return inputTable("accept", [ONLY_IPSEC]);
+}
+
+function inputTable(policy: "accept" | "drop", lines: readonly string[]): string {
+  const table = "table inet cdktf_mesos";
+  const chain = [`type filter hook input priority filter; policy ${policy};`, ...lines];
+  return [
+    // an empty table first, so that there is always one to delete
+    ...[table, `delete ${table}`, `${table} {`, "  chain input {"],
+    ...chain.map((line) => `    ${line}`),
+    ...["  }", "}", ""],
+  ].join("\n");
+}
+
+/** Masters ask the routers, tasks may use routes, and agents agree on who has the shared address. */
+function routerRules({ sharedAddress }: RouterOptions): string[] {
+  return [
+    `${FROM_WEAVE} tcp dport { ${ROUTER_PORTS.map(({ port }) => port).join(", ")} } accept`,
+    ...(sharedAddress === undefined ? [] : [`meta l4proto ${VRRP} accept`]),
+  ];
+}
+
+/** Ports and interfaces that an owner's own firewall must open on hosts of a role, for people. */
+export function portsToOpen(
+  role: Role,
+  open: readonly OpenPort[],
+  router?: RouterOptions,
+  published: readonly ClusterPort[] = [],
+): string[] {
+  return [
+    ...ownRules(role)
+      .filter(isWeave)
+      .map((rule) => `${role}: ${portOf(rule)} from all hosts of the cluster: ${rule.why}`),
+    `${role}: all traffic from and to the interface weave: nodes and tasks talk to each other there`,
+    ...(role === "agents"
+      ? [
+          `${role}: forwarding from the interface weave, with its answers: tasks reach each other and other networks`,
+        ]
+      : []),
+    ...(role === "agents" ? open : []).map(({ port, cidrs, why }) => {
+      const from = Token.isUnresolved(cidrs) ? "the networks you declare" : cidrs.join(", ");
+      return `${role}: tcp ${port} from ${from}: ${why}`;
+    }),
+    ...(role === "agents" ? published : []).map(
+      ({ protocol, port, cidrs, why }) =>
+        `${role}: ${protocol} ${port} from ${cidrs.join(", ")}, which is forwarded to the interface weave (DNAT): ${why}`,
+    ),
+    ...(role === "agents" && router?.sharedAddress !== undefined
+      ? [`${role}: protocol ${VRRP} (VRRP) from all agents: they agree on who has the shared address`]
+      : []),
+  ];
+}
+
+/** Ports that a node needs for itself, as `tcp/5050`. */
+export function portsInUse(roles: Role | readonly Role[]): string {
+  const own = ownRules(roles).flatMap(({ protocol, ports: [first, last] = [0, -1] }) =>
+    Array.from({ length: last - first + 1 }, (_, index) => `${protocol}/${first + index}`),
+  );
+  return [...own, ...([roles].flat().includes("agents") ? ["tcp/53", "udp/53", "tcp/80"] : [])].join(" ");
+}
+
+/** Both roles have Weave's rules, which a host needs only once. */
+function ownRules(roles: Role | readonly Role[]): PortRule[] {
+  const rules = PORT_RULES.filter(({ to }) => [roles].flat().includes(to));
+  return [...new Map(rules.map((rule) => [rule.id, rule])).values()];
+}
+
+function isWeave({ id }: PortRule): boolean {
+  return id.startsWith("Weave");
+}
+
+function match({ protocol, ports }: PortRule): string {
+  if (ports === undefined) return `meta l4proto ${protocol}`;
+  const [first, last] = ports;
+  return `${protocol} dport ${first === last ? first : `${first}-${last}`}`;
+}
+
+function portOf({ protocol, ports: [first, last] = [0, 0] }: PortRule): string {
+  if (first === 0) return `protocol ${protocol} (ESP)`;
+  return `${protocol} ${first === last ? first : `${first}-${last}`}`;
+}
+
+function listed(cidrs: string[]): string {
+  return Token.isUnresolved(cidrs) ? Fn.join(", ", cidrs) : cidrs.join(", ");
+}

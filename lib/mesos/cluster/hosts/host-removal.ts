@@ -1,0 +1,70 @@
+import type { ITerraformDependable, LocalExecProvisioner } from "cdktf";
+import type { Construct } from "constructs";
+import type { TerraformData } from "../../../private/terraform-data";
+import { machineList } from "../../ssh/host-keys";
+import { onDestroy } from "../../ssh/on-destroy";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import type { PlannedHost } from "./cluster-host";
+
+/** Directory of the nodes' own files. */
+export const ROOT = "/opt/cdktf-mesos";
+
+/** Properties that all hosts have in common. */
+export interface HostRemovalProps {
+  readonly ssh: ResolvedSshAccess;
+  /** Resources that must still exist when a host is cleaned. */
+  readonly dependsOn: readonly ITerraformDependable[];
+  /** Whether the hosts are gone for good. If so, a destroy does not contact them. */
+  readonly forget: boolean;
+  /** Addresses of hosts that do not come back. */
+  readonly gone: readonly string[];
+}
+
+/**
+ * Creates a resource that cleans a master when it is replaced or destroyed.
+ *
+ * @param before provisioners that run before that
+ */
+export function removeMaster(
+  scope: Construct,
+  id: string,
+  host: PlannedHost,
+  before: readonly LocalExecProvisioner[],
+  props: HostRemovalProps,
+): TerraformData {
+  return onDestroy(scope, id, {
+    ...cleaning(props),
+    hosts: machineList([host.machine]),
+    before,
+    triggersReplace: { instance_id: host.instanceId },
+  });
+}
+
+/**
+ * Creates a resource that cleans an agent when it leaves the list, or is replaced or destroyed. It is one resource with a key for each
+ * agent, because Terraform runs no provisioner of a block that has left the configuration.
+ *
+ * @see https://developer.hashicorp.com/terraform/language/resources/provisioners/syntax#destroy-time-provisioners
+ */
+export function removeAgents(
+  scope: Construct,
+  id: string,
+  hosts: readonly PlannedHost[],
+  props: HostRemovalProps,
+): TerraformData {
+  const removal = onDestroy(scope, id, {
+    ...cleaning(props),
+    hosts: "${each.value.machine}",
+    triggersReplace: { instance_id: "${each.value.instance_id}" },
+  });
+  const members = hosts.map(
+    (host) => [host.id, { machine: machineList([host.machine]), instance_id: host.instanceId }] as const,
+  );
+  removal.addOverride("for_each", Object.fromEntries(members));
+  return removal;
+}
+
+/** Properties of a resource that cleans hosts. */
+function cleaning({ gone, ...props }: HostRemovalProps) {
+  return { ...props, root: ROOT, command: "clean-host", environment: { GONE_HOSTS: gone.join(" ") } };
+}

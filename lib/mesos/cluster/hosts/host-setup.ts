@@ -1,0 +1,176 @@
+import { join } from "node:path";
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import {
+  dependable,
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  type RemoteExecProvisioner,
+  type TerraformAsset,
+} from "cdktf";
+import { Construct } from "constructs";
+import { scriptDirectory } from "../../../machine/script-directory";
+import { keepRoles } from "../live-cluster-rules/kept-roles";
+import type { NodeRole } from "../../node/node-roles";
+import { onNode, REMOVE_OLD_SCRIPTS, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import type { PlannedHost } from "./cluster-host";
+import { ROOT } from "./host-removal";
+
+/** Properties for `HostSetup`. */
+export interface HostSetupProps {
+  readonly clusterName: string;
+  readonly host: PlannedHost;
+  /** With them, a plan stops if a live host would get other roles. */
+  readonly roles?: readonly NodeRole[];
+  /** Whether it is the only host. Its owner's firewall is checked again when that changes. */
+  readonly isAlone?: boolean;
+  /** Text of the file with its settings. */
+  readonly settings: string;
+  /** Reference to the archive with all its files. */
+  readonly files: string;
+  /** Reference to the rules of its firewall. */
+  readonly firewall: string;
+  /** Text of the file with the traffic that its owner's firewall must allow. */
+  readonly traffic: string;
+  readonly ssh: ResolvedSshAccess;
+  /** The resource that cleans the host when it leaves the cluster. */
+  readonly removal: ITerraformDependable;
+}
+
+/** Upload folder for the files of a host, below the home directory of the SSH user. */
+const UPLOAD = `${UPLOADS}/host`;
+
+/** Makes a host a node that waits for its secrets, and closes it to other networks. */
+export class HostSetup extends Construct {
+  /** Resources that exist once the host is a closed node. */
+  public readonly done: ITerraformDependable[];
+  /** Exists once the host is a node. */
+  public readonly adopted: NullResource;
+  private readonly firewall: NullResource;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: HostSetupProps,
+  ) {
+    super(scope, id);
+    const { host, ssh, removal } = props;
+    const node = new NullResource(this, "Node", {
+      triggers: { instance_id: host.instanceId },
+      dependsOn: [removal],
+      provisioners: onNode(this, ssh, host.machine, this.adoption()),
+    });
+    const role = props.roles?.includes("master") ? "agent" : "master";
+    if (props.roles) keepRoles(scope, node, { name: host.name, role, has: props.roles.includes(role) });
+    this.adopted = node;
+    const found = host.machine.name === undefined ? [node] : [node, this.followMoves(scope, node)];
+    this.firewall = this.createFirewall(found);
+    this.done = [...found, this.firewall];
+  }
+
+  /** Has the firewall keep its rules until these resources exist. */
+  public changeFirewallAfter(resources: readonly ITerraformDependable[]): void {
+    this.firewall.dependsOn?.push(...resources.map((one) => dependable(one)));
+  }
+
+  /** Has the owner's firewall checked again when the published ports change. They are not in our own rules, as the router guards them. */
+  public checkFirewallFor(published: string): void {
+    this.firewall.triggers = { ...this.firewall.triggersInput, published };
+  }
+
+  private adoption(): (FileProvisioner | RemoteExecProvisioner)[] {
+    const { files, settings } = this.props;
+    const [archive, env] = [`${UPLOAD}.files`, `${UPLOAD}.env`];
+    return [
+      {
+        type: "remote-exec",
+        inline: ["set -eu", REMOVE_OLD_SCRIPTS, `rm -rf ${UPLOAD}`, `mkdir -p -m 700 ${UPLOADS} ${UPLOAD}`],
+      },
+      { type: "file", content: files, destination: archive },
+      { type: "file", content: settings, destination: env },
+      {
+        type: "remote-exec",
+        inline: [
+          "set -eu",
+          `base64 -d ${archive} | tar -xz -C ${UPLOAD}`,
+          `bash ${UPLOAD}${ROOT}/bin/adopt-host "$HOME/${archive}" "$HOME/${env}"`,
+          `rm -r ${UPLOAD} ${archive} ${env}`,
+        ],
+      },
+    ];
+  }
+
+  /** Only a host with a name can get another address and stay the same node. */
+  private followMoves(cluster: Construct, node: NullResource): NullResource {
+    const { host, ssh, clusterName } = this.props;
+    const files =
+      (cluster.node.tryFindChild("Host_Files") as TerraformAsset | undefined) ??
+      scriptDirectory(cluster, "Host_Files", join(__dirname, "node"));
+    const follow = `sudo bash ${UPLOAD}/bin/follow-move ${host.name} ${clusterName} ${host.nodeAddress}`;
+    return new NullResource(this, "Address", {
+      triggers: { host: host.host, address: host.address, port: `${host.machine.port ?? ""}` },
+      dependsOn: [node],
+      provisioners: onNode(this, ssh, host.machine, [
+        ...uploadDirectory(files.path, UPLOAD),
+        { type: "remote-exec", inline: ["set -eu", `trap 'rm -r ${UPLOAD}' EXIT`, follow] },
+      ]),
+    });
+  }
+
+  private createFirewall(after: NullResource[]): NullResource {
+    const { host, ssh, firewall: rules, traffic } = this.props;
+    return new NullResource(this, "Firewall", {
+      triggers: {
+        rules: Fn.sha256(rules),
+        instance_id: host.instanceId,
+        ...(this.props.isAlone && { alone: "true" }),
+      },
+      dependsOn: after,
+      provisioners: onNode(this, ssh, host.machine, [...check(traffic), ...load(rules)]),
+    });
+  }
+}
+
+/** Stops the deploy if the owner's firewall blocks the cluster. Hosts that an earlier release has set up have no script for that. */
+function check(traffic: string): (FileProvisioner | RemoteExecProvisioner)[] {
+  const [file, script] = [`${UPLOADS}/traffic`, `${ROOT}/bin/check-firewall`];
+  return [
+    { type: "file", content: traffic, destination: file },
+    {
+      type: "remote-exec",
+      inline: [
+        ...SILENCE_SWITCH,
+        `if [ -e ${script} ]; then sudo ${script} "$HOME/${file}"; else rm ${file}; fi`,
+      ],
+    },
+  ];
+}
+
+/** Without this setting, packets from Weave's network may arrive at its switch. An owner's firewall allows only those at its bridge. */
+const SILENT_SWITCH = "net.ipv4.conf.datapath.arp_ignore";
+const SYSCTL_FILE = "/etc/sysctl.d/60-cdktf-mesos.conf";
+
+/**
+ * Adds that setting on hosts that an earlier release has set up. The file goes with their node. Their `boot-node` loads it too, and must
+ * not fail while there is no switch.
+ */
+const SILENCE_SWITCH = [
+  "if [ -e /sys/class/net/datapath ]; then",
+  `  if ! grep -qs ${SILENT_SWITCH} ${SYSCTL_FILE}; then`,
+  `    sudo sed -i 's/sysctl --quiet --load/sysctl --quiet --ignore --load/' ${ROOT}/lib/role.sh`,
+  `    echo '-${SILENT_SWITCH} = 1' | sudo tee -a ${SYSCTL_FILE} >/dev/null`,
+  "  fi",
+  `  sudo sysctl --quiet ${SILENT_SWITCH}=1`,
+  "fi",
+];
+
+/** Each provisioner has its own connection: the second one proves that the new rules do not block SSH. */
+function load(rules: string): (FileProvisioner | RemoteExecProvisioner)[] {
+  const file = `${UPLOADS}/firewall.nft`;
+  return [
+    { type: "file", content: rules, destination: file },
+    { type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall try "$HOME/${file}"`] },
+    { type: "remote-exec", inline: [`sudo ${ROOT}/bin/firewall keep "$HOME/${file}"`] },
+  ];
+}

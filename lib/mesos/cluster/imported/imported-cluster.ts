@@ -1,0 +1,194 @@
+import { Annotations, Token } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { refuseErroredState } from "../../../private/errored-state";
+import { validateIdentifier } from "../../../private/identifier";
+import { validateOwnerName } from "../../../private/owner-name";
+import { validateKind } from "../../../private/property-kinds";
+import type { MachineSize } from "../../../machine/instance-type";
+import { validateWholeNumber } from "../../../private/whole-number";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { validateAgentResources, validateInstanceType } from "../common/agent-size";
+import { Launcher, type LauncherOptions } from "../../workloads/deployment/launcher";
+import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
+import { type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { checkPrivateKey, waitFor } from "../../ssh/private-key";
+import type { DefaultsVersion } from "../../workloads/task-properties/defaults-version";
+import { resolveSshAccess, type SshAccess, validateHost } from "../../ssh/ssh-access";
+
+/** Attributes of an existing Mesos cluster, for `MesosCluster.fromAttributes`. */
+export interface MesosClusterAttributes extends LauncherOptions {
+  /** Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter. */
+  readonly clusterName: string;
+  /**
+   * Hosts that launch the tasks: either a single host of any kind, or all masters of the cluster, because the
+   * leading one launches.
+   *
+   * When you replace a machine, change its `instanceId`, so that it gets its files. Other clusters must not use the same id, so include the
+   * host's name.
+   */
+  readonly masters: MesosHost[];
+  /**
+   * Address by which `mesos-execute --master` finds the leading master, like `zk://10.0.0.4:2181/mesos` or
+   * `10.0.0.4:5050`.
+   */
+  readonly masterUrl: string;
+  /** SSH access from the machine that runs Terraform to the hosts. */
+  readonly ssh: SshAccess;
+  /**
+   * Number of agents, from 1 to 1000. If it and `agentResources` are set, synth refuses tasks that do not fit.
+   *
+   * @default - unknown: synth does not check whether all tasks fit together
+   */
+  readonly agentCount?: number;
+  /**
+   * Whether a master is an agent too; `agentCount` includes such masters. `Monitoring` and the command `reach` need to know this.
+   *
+   * @default false
+   */
+  readonly mastersRunTasks?: boolean;
+  /**
+   * CPUs and memory each agent offers to tasks.
+   *
+   * @default - unknown: synth does not check whether tasks fit
+   */
+  readonly agentResources?: MachineSize;
+  /**
+   * Instance type of the masters. Synth warns of more tasks than it can hold.
+   *
+   * @default - unknown: synth warns only of more tasks than any master can hold
+   */
+  readonly masterType?: string;
+  /**
+   * ARN of the masters' IAM role: `masterRoleArn` of a `MesosCluster`. The role gets the right to read the secrets in
+   * AWS that tasks use, so the stack needs the AWS provider.
+   *
+   * @default - unknown: if tasks use secrets in AWS, grant the right yourself
+   */
+  readonly masterRoleArn?: string;
+  /**
+   * ARNs of the agents' IAM roles: `agentRoleArns` of a `MesosCluster`. The roles get the right to pull the images of tasks from
+   * Amazon ECR, so the stack needs the AWS provider.
+   *
+   * @default - unknown: if tasks have images in Amazon ECR, grant the right yourself
+   */
+  readonly agentRoleArns?: string[];
+}
+
+/** A cluster of existing hosts, made by `MesosCluster.fromAttributes`. */
+export class ImportedCluster extends Construct implements IMesosCluster {
+  public readonly clusterName: string;
+  public readonly masterUrl: string;
+  public readonly masters: MesosHost[];
+  public readonly agentCount?: number;
+  /** @internal */
+  public readonly _launcher: Launcher;
+
+  constructor(scope: Construct, id: string, attributes: MesosClusterAttributes) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
+    refuseErroredState(this);
+    if (attributes.masters.length === 0) {
+      throw new ValidationError(this, "'masters' must name at least one host, got []");
+    }
+    validateMasters(this, attributes.masters);
+    validateMasterUrl(this, attributes.masterUrl);
+    warnOfPassword(this, attributes.masterUrl);
+    validateOwnerName(this, "clusterName", attributes.clusterName);
+    const { agentCount, agentResources } = attributes;
+    if (agentCount !== undefined) validateWholeNumber(this, "agentCount", agentCount, [1, 1000]);
+    validateAgentResources(this, agentResources);
+    validateKind(this, "mastersRunTasks", attributes.mastersRunTasks, { kind: "flag" });
+    const { masterType, masterRoleArn, agentRoleArns = [] } = attributes;
+    if (masterType !== undefined) validateInstanceType(this, "masterType", masterType);
+    if (masterRoleArn !== undefined) validateIdentifier(this, "masterRoleArn", masterRoleArn);
+    if (!Token.isUnresolved(agentRoleArns)) {
+      for (const roleArn of agentRoleArns) validateIdentifier(this, "agentRoleArns", roleArn);
+    }
+    this.clusterName = attributes.clusterName;
+    this.masterUrl = attributes.masterUrl;
+    this.masters = attributes.masters;
+    this.agentCount = agentCount;
+    const hosts = withOwnIds(attributes.masters);
+    const ssh = { ...resolveSshAccess(this, attributes.ssh, "ubuntu"), hosts };
+    validateLogins(this, { masters: hosts }, ssh);
+    this._launcher = new Launcher(this, "Launcher", {
+      clusterName: this.clusterName,
+      hosts,
+      ssh,
+      masterUrl: attributes.masterUrl,
+      options: attributes,
+      reach: [],
+      agents: { count: agentCount, resources: agentResources, hasMasters: attributes.mastersRunTasks },
+      masterType,
+      masterRoleArn,
+      agentRoleArns: () => agentRoleArns,
+    });
+    this._launcher.upload();
+    waitFor(checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh)), [this]);
+  }
+
+  /** Version of the defaults for tasks on this cluster. */
+  public get defaultsVersion(): DefaultsVersion | undefined {
+    return this._launcher.defaultsVersion;
+  }
+
+  /**
+   * For programs whose types are not checked.
+   *
+   * @throws ValidationError always
+   */
+  public addVolume(volumeName: string): never {
+    throw new ValidationError(
+      this,
+      `an imported cluster holds no volumes of its own, got ${JSON.stringify(volumeName)}; ` +
+        "add it in the stack that creates the cluster, and refer to it here with Volume.fromId",
+    );
+  }
+}
+
+/** Host keys are recorded by a machine's id, so hosts that share one get their name in front of it. */
+function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
+  return masters.map((master) => {
+    const { instanceId } = master;
+    const isShared = masters.some((other) => other !== master && other.instanceId === instanceId);
+    return instanceId !== undefined && isShared
+      ? { ...master, instanceId: `${nameOf(master)}_${instanceId}` }
+      : master;
+  });
+}
+
+function validateMasters(scope: Construct, masters: MesosHost[]): void {
+  for (const { host, instanceId } of masters) {
+    validateHost(scope, "masters.host", host);
+    if (instanceId !== undefined) validateIdentifier(scope, "masters.instanceId", instanceId);
+  }
+}
+
+/**
+ * A URL of ZooKeeper, in which Mesos requires a port for each server and a path; the `file://` URL of a file that contains the
+ * value; or `HOST:PORT`.
+ *
+ * @see https://github.com/apache/mesos/blob/master/src/master/detector/detector.cpp
+ */
+const MASTER_URL =
+  /^(?:zk:\/\/(?:[!-~]*@)?[^/,@\s]+:\d+(?:,[^/,@\s]+:\d+)*\/[!-~]+|file:\/\/[!-~]+|(?!\w+:\/\/)[!-~]+)$/;
+
+function validateMasterUrl(scope: Construct, url: string): void {
+  if (!Token.isUnresolved(url) && !MASTER_URL.test(url)) {
+    throw new ValidationError(
+      scope,
+      `'masterUrl' must be a value for the option --master of mesos-execute, like "zk://10.0.0.4:2181/mesos" or ` +
+        `"10.0.0.4:5050", got ${JSON.stringify(url)}`,
+    );
+  }
+}
+
+function warnOfPassword(scope: Construct, url: string): void {
+  if (!/^zk:\/\/[^/@]*:[^/@]*@/.test(url)) return;
+  Annotations.of(scope).addWarning(
+    "'masterUrl' contains a password, which Terraform's state holds in clear text; " +
+      "save the URL in a file on each master, and set 'masterUrl' to file:///PATH",
+  );
+}

@@ -1,0 +1,83 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { type ITerraformDependable, Lazy } from "cdktf";
+import { Construct } from "constructs";
+import { sha256 } from "../../../private/hash";
+import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
+import { aliasesOf } from "../task-definitions/name-info";
+import type { TaskSpec } from "../task-properties/task-rules";
+
+/** Linux allows 128 KiB in a variable of the environment, which takes the aliases to the script. */
+const LARGEST_TEXT = 100_000;
+
+/**
+ * Declares the aliases of all applications on the masters before any of their tasks starts, so that an alias never finds another task of
+ * that name. Tasks only wait for this resource: a change restarts none.
+ */
+export class Applications extends Construct {
+  private readonly tasks: { readonly path: string; readonly spec: TaskSpec }[] = [];
+  private readonly resource: NullResource;
+
+  /** @param uploads the resources that install the launcher */
+  constructor(scope: Construct, id: string, launcher: LauncherAccess, uploads: ITerraformDependable[]) {
+    super(scope, id);
+    const run = withLaunchers(this, launcher, "declare-aliases", "");
+    const own = {
+      DEFINITIONS: Lazy.stringValue({ produce: () => this.text() }),
+      ONLY_DEFINITIONS: "yes",
+      SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
+    };
+    this.resource = new NullResource(this, "Resource", {
+      triggers: {
+        aliases: Lazy.stringValue({ produce: () => sha256(this.text()) }),
+        ...launcherTriggers(launcher),
+      },
+      dependsOn: uploads,
+      provisioners: [{ ...run, environment: { ...run.environment, ...own } }],
+    });
+    this.node.addValidation({ validate: () => [...this.hiddenAliases(), ...this.sizeProblems()] });
+  }
+
+  /**
+   * Registers a task or a job that has an application.
+   *
+   * @returns the dependency of its resource
+   */
+  public add(scope: Construct, spec: TaskSpec): ITerraformDependable {
+    this.tasks.push({ path: scope.node.path, spec });
+    return this.resource;
+  }
+
+  private aliases(): Map<string | undefined, Set<string>> {
+    const all = new Map<string | undefined, Set<string>>();
+    for (const { spec } of this.tasks)
+      all.set(spec.application, new Set([...(all.get(spec.application) ?? []), ...aliasesOf(spec)]));
+    return all;
+  }
+
+  /** A JSON object with the aliases of each application. The order of the tasks does not change it. */
+  private text(): string {
+    const entries = [...this.aliases()].map(([name, aliases]) => [name, [...aliases].sort()] as const);
+    return JSON.stringify(Object.fromEntries(entries.sort()));
+  }
+
+  /** A container finds itself by its host name, before it asks DNS. */
+  private hiddenAliases(): string[] {
+    const all = this.aliases();
+    return this.tasks.flatMap(({ path, spec }) => {
+      const name = (spec.localHostName ?? spec.taskName).toLowerCase();
+      if (!all.get(spec.application)?.has(name) || aliasesOf(spec).includes(name)) return [];
+      return (
+        `${path}: 'localHostName' must differ from the aliases of other tasks in the application "${spec.application}", got "${name}", ` +
+        "by which this task would reach itself; give it another 'localHostName'"
+      );
+    });
+  }
+
+  private sizeProblems(): string[] {
+    const { length } = this.text();
+    if (length <= LARGEST_TEXT) return [];
+    return [
+      `${this.node.path}: 'aliases' of all tasks must have at most ${LARGEST_TEXT} characters, got ${length}; use fewer or shorter ones`,
+    ];
+  }
+}

@@ -1,0 +1,67 @@
+import { Lazy, TerraformOutput, TerraformStack } from "cdktf";
+import { Construct } from "constructs";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+
+/** Properties for `ClusterOutput`. */
+export interface ClusterOutputProps {
+  /** The cluster's construct. */
+  readonly cluster: Construct;
+  readonly clusterName: string;
+  readonly ssh: ResolvedSshAccess;
+  readonly masters: readonly MesosHost[];
+  /** The agents, to which groups may still be added. Those of an imported cluster are unknown. */
+  readonly agents?: readonly MesosHost[];
+  /** Addresses by which Mesos knows the masters, and the agents. */
+  readonly addresses?: () => readonly string[];
+  /** Names of the machines that differ from their declaration. */
+  readonly outdated?: string[];
+  /** Hours in which machines reboot for updates, if they do. */
+  readonly rebootHours?: string;
+}
+
+/**
+ * The output in which the command `cdktf-mesos` finds a cluster; `tools/cluster-client/outputs/cluster-outputs.ts` reads it.
+ *
+ * It has only addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
+ * sensitive because Terraform would otherwise refuse it if one of them comes from a sensitive variable.
+ */
+export class ClusterOutput extends Construct {
+  private readonly urls: string[] = [];
+
+  constructor(scope: Construct, id: string, props: ClusterOutputProps) {
+    super(scope, id);
+    const { cluster, clusterName, ssh, masters, agents = [], outdated = [] } = props;
+    const produce = () => ({
+      name: clusterName,
+      path: terraformLiteral(cluster.node.path),
+      ssh_user: ssh.user,
+      ssh_port: ssh.port,
+      key_file: ssh.privateKeyFile,
+      bastion: bastionOf(ssh),
+      masters: masters.map(machineOutput),
+      agents: agents.map(machineOutput),
+      node_addresses: props.addresses?.(),
+      outdated,
+      reboot_hours: props.rebootHours,
+      urls: this.urls,
+    });
+    new TerraformOutput(this, "Resource", {
+      description: "Addresses of the cluster, for the command cdktf-mesos",
+      value: Lazy.anyValue({ produce }),
+      sensitive: true,
+      // the hash distinguishes clusters of the same name, and this output from the user's own
+    }).overrideLogicalId(`mesos_cluster_${clusterName}_${cluster.node.addr.slice(-8)}`);
+  }
+
+  /** Adds the URL of a load balancer, unless that is in another stack: the two stacks would then depend on each other. */
+  public addUrl(balancer: Construct, url: string): void {
+    if (TerraformStack.of(balancer) === TerraformStack.of(this)) this.urls.push(url);
+  }
+}
+
+function bastionOf(ssh: ResolvedSshAccess): object | undefined {
+  const { bastionHost: host, bastionPort: port, bastionUser: user, bastionPrivateKeyFile: key_file } = ssh;
+  return host === undefined ? undefined : { host, port, user, key_file };
+}

@@ -1,0 +1,133 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { dependable, type ITerraformDependable } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { BuildFiles } from "../images/build-files";
+import { type ImagePlan, imagePlan } from "../images/image-plan";
+import { ImageRepository } from "../images/image-repository";
+import { ImageStore } from "../images/image-store";
+import type { ImageFolder } from "../images/task-image";
+import { type LauncherAccess, launcherTriggers, withLaunchers } from "./launcher-access";
+import { checkHostKeys } from "../../ssh/host-keys";
+
+/** Stands for the masters in the name of an image. No registry has this name, and the scripts of masters and agents know it. */
+const MASTERS = "cdktf-mesos.local";
+
+/** An image, and the resource that builds it and uploads it to the cluster. */
+export interface DeployedImage {
+  /** With its tag. */
+  readonly image: string;
+  readonly resource: ITerraformDependable;
+  readonly plan: ImagePlan;
+  readonly users: ImageUsers;
+}
+
+/** The resources that install an image in services, and in jobs that do not run in a deploy. */
+export interface ImageUsers {
+  readonly services: NullResource[];
+  readonly jobs: NullResource[];
+}
+
+/** The location of an image, and the script that builds the image and uploads it there. */
+interface Store {
+  /** Name of the image, without a tag. */
+  readonly url: string;
+  readonly script: string;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+/** The part of a `Launcher` that images need. */
+interface ImageLauncher extends Construct, LauncherAccess {
+  readonly clusterName: string;
+  readonly hasAgentRoles: boolean;
+  upload(): NullResource[];
+}
+
+/** The images from folders that the tasks of a cluster use. Each is built once, however many tasks use it. */
+export class FolderImages extends Construct {
+  private readonly plans = new Map<ImageFolder, ImagePlan>();
+  private readonly byName = new Map<string, DeployedImage>();
+
+  constructor(
+    private readonly launcher: ImageLauncher,
+    id: string,
+  ) {
+    super(launcher, id);
+  }
+
+  /**
+   * Registers the image of a task.
+   *
+   * @returns its name with the tag
+   * @throws ValidationError if the folder cannot be built, or another image has its name
+   */
+  public add(task: Construct, source: ImageFolder): string {
+    const plan = this.plans.get(source) ?? imagePlan(task, source);
+    if (plan.store === ImageStore.ECR && !this.launcher.hasAgentRoles) {
+      throw new ValidationError(
+        task,
+        "'image.store' must be ImageStore.MASTERS on hosts of your own, got ImageStore.ECR; leave it out or, if the cluster is on AWS, " +
+          "give 'agentRoleArns' to MesosCluster.fromAttributes",
+      );
+    }
+    const known = this.byName.get(plan.name) ?? this.deploy(plan);
+    if (known.plan.tag !== plan.tag || known.plan.store !== plan.store) {
+      throw new ValidationError(
+        task,
+        `'image' must have a name of its own, got ${JSON.stringify(plan.name)}, like another image from ` +
+          `${JSON.stringify(known.plan.folder)}; give one of them a 'name'`,
+      );
+    }
+    this.plans.set(source, plan);
+    this.byName.set(plan.name, known);
+    return known.image;
+  }
+
+  /** The resource that a task with this image must wait for, if it is one of these. */
+  public resourcesOf(image: string): ITerraformDependable[] {
+    const found = this.find(image);
+    return found === undefined ? [] : [found.resource];
+  }
+
+  /**
+   * Orders the resources that install one of these images. A job that runs later gets a version only after the services have, so a version
+   * that they refuse does not run at night.
+   */
+  public order(image: string, resource: NullResource, kind: keyof ImageUsers): void {
+    const users = this.find(image)?.users;
+    if (users === undefined) return;
+    users[kind].push(resource);
+    const [jobs, services] = kind === "jobs" ? [[resource], users.services] : [users.jobs, [resource]];
+    for (const job of jobs) job.dependsOn = [...(job.dependsOn ?? []), ...services.map(dependable)];
+  }
+
+  private find(image: string): DeployedImage | undefined {
+    return [...this.byName.values()].find((one) => one.image === image);
+  }
+
+  /** A new master and a repair replace the resource too. It builds only if the store lacks the image. */
+  private deploy(plan: ImagePlan): DeployedImage {
+    const { launcher } = this;
+    const scope = new Construct(this, plan.name);
+    const files = new BuildFiles(scope, "Files", plan);
+    const { script, url, environment } = this.storeFor(scope, plan);
+    const image = `${url}:${plan.tag}`;
+    const run = withLaunchers(scope, launcher, script, `${image} "\${path.module}/${files.path}"`);
+    const resource = new NullResource(scope, "Resource", {
+      triggers: { image, ...launcherTriggers(launcher) },
+      dependsOn: launcher.upload(),
+      provisioners: [
+        checkHostKeys(scope, launcher.ssh, launcher.hosts),
+        { ...run, environment: { ...run.environment, ...environment } },
+      ],
+    });
+    return { image, resource, plan, users: { services: [], jobs: [] } };
+  }
+
+  private storeFor(scope: Construct, { name, store }: ImagePlan): Store {
+    if (store === ImageStore.MASTERS) return { script: "deploy-image", url: `${MASTERS}/${name}` };
+    const { clusterName } = this.launcher;
+    const { url, environment } = new ImageRepository(scope, "Repository", { clusterName, imageName: name });
+    return { script: "push-image", url, environment };
+  }
+}

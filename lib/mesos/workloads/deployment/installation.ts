@@ -1,0 +1,146 @@
+import {
+  type FileProvisioner,
+  Fn,
+  type ITerraformDependable,
+  Lazy,
+  type LocalExecProvisioner,
+  Token,
+} from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import type { Launcher } from "./launcher";
+import { sshConnection, UPLOADS } from "../../ssh/connection";
+import { checkHostKeys } from "../../ssh/host-keys";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { FilesAsset } from "../task-definitions/files-asset";
+import { SecretRights } from "../task-definitions/secret-rights";
+import { definitionHash, definitionText } from "../task-definitions/task-definition";
+import type { FilesArchive } from "../task-properties/files-archive";
+import type { TaskSecret } from "../task-properties/task-secret";
+import type { CompleteTask } from "../task-properties/task-rules";
+import { withLaunchers } from "./launcher-access";
+
+/** The generation is the time of the plan. It always differs, so only the other triggers may replace a resource. */
+export const KEEP_GENERATION = { ignoreChanges: ['triggers["generation"]'] };
+
+/** Trigger with the time of the plan. It tells the versions of a job apart. A service gets its generation from the masters, unless their launcher is too old. */
+export function generationTrigger(): Record<string, string> {
+  return { generation: Fn.formatdate("YYYYMMDDhhmmss", Fn.plantimestamp()) };
+}
+
+/** Values that change with a definition. None is a secret, an address or a path. */
+export function definitionTriggers(definitions: string, tokens: string[]): Record<string, string> {
+  return {
+    definition: definitionHash(definitions),
+    ...Object.fromEntries(tokens.map((token, index) => [`value_${index + 1}`, token])),
+  };
+}
+
+/** The resources that a task needs before it can start: its image, the rights to that and to its secrets, and its volumes. */
+export function needsOf(scope: Construct, launcher: Launcher, spec: CompleteTask): ITerraformDependable[] {
+  return [
+    ...(launcher.folderImages?.resourcesOf(spec.image) ?? []),
+    ...launcher.allowImage(spec),
+    ...launcher.declareAliases(scope, spec),
+    ...secretRights(scope, launcher, spec),
+    ...new Set(spec.volumes.flatMap(({ volume }) => volume._place.offered ?? [])),
+  ];
+}
+
+/** The masters' right to read the task's secrets in AWS. If their role is not known, you must grant it yourself. */
+function secretRights(
+  scope: Construct,
+  { masterRoleArn: roleArn }: Launcher,
+  spec: CompleteTask,
+): ITerraformDependable[] {
+  const secrets = Object.values(spec.secrets).flatMap(({ _stored }) => _stored ?? []);
+  if (roleArn === undefined || secrets.length === 0) return [];
+  return [new SecretRights(scope, "SecretRights", { roleArn, secrets }).policy];
+}
+
+/** The texts that a launcher needs to install a service or a job, by the extension of their file. */
+export interface Uploads {
+  readonly secrets?: string;
+  readonly routes?: string;
+  /** The content of its `files`. */
+  readonly archive?: FilesArchive;
+  /** The definitions. */
+  readonly json: string;
+}
+
+/** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
+const LARGEST_VARIABLE = 64 * 1024;
+
+/**
+ * Uploads files to every launcher, and then runs the script that has them installed. If one cannot be reached, nothing changes.
+ *
+ * Each of Terraform's uploads is a login, so the script uploads the definitions itself, by its shared connections. Secrets and
+ * Terraform values are left to Terraform: it hides all output of a script that gets a sensitive one. If Terraform uploads nothing, the
+ * script checks the host keys too.
+ */
+export function installOnLaunchers(
+  scope: Construct,
+  launcher: Launcher,
+  name: string,
+  { secrets, routes, archive, json }: Uploads,
+  [script, args]: readonly [script: string, args: string],
+): (FileProvisioner | LocalExecProvisioner)[] {
+  const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
+  const isAll = byScript && secrets === undefined && routes === undefined && archive === undefined;
+  const asset = archive && { source: new FilesAsset(scope, "Files", archive).path };
+  const files = { secrets, routes, files: asset, json: byScript ? undefined : json };
+  const uploads = isAll ? [] : uploadToLaunchers(scope, launcher, name, files);
+  const run = withLaunchers(scope, launcher, script, args);
+  const unamended = Lazy.stringValue({
+    produce: () => (launcher.amendments.has(name) ? "" : " --unamended"),
+  });
+  // An empty value overrides one that the user's own environment may have.
+  const own = {
+    DEFINITIONS: byScript ? json : "",
+    ONLY_DEFINITIONS: isAll ? "yes" : "",
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}`,
+    SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
+  };
+  return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
+}
+
+/**
+ * Checks the host keys, and has Terraform upload files to every launcher.
+ *
+ * @param uploads the texts or local files to upload, by the extension of their file on the launcher
+ */
+export function uploadToLaunchers(
+  scope: Construct,
+  { ssh, hosts }: Launcher,
+  name: string,
+  uploads: Readonly<Record<string, string | { source: string } | undefined>>,
+): (FileProvisioner | LocalExecProvisioner)[] {
+  const files = Object.entries(uploads).flatMap(([extension, what]) => {
+    const destination = `${UPLOADS}/${name}.${extension}`;
+    return what === undefined
+      ? []
+      : [{ ...(typeof what === "string" ? { content: what } : what), destination }];
+  });
+  const upload = (machine: MesosHost): FileProvisioner[] =>
+    files.map((file) => ({ type: "file", connection: sshConnection(ssh, machine), ...file }));
+  return [checkHostKeys(scope, ssh, hosts), ...hosts.flatMap(upload)];
+}
+
+/** JSON object with the secrets whose values Terraform knows, by name. The values are in base64, as Mesos expects them. */
+export function secretsText(secrets: Record<string, TaskSecret>): string | undefined {
+  const members = Object.entries(secrets).flatMap(([name, { _value, _file }]) => {
+    // An application may have thousands of files, and each call of `Fn` records a stack trace.
+    if (_file !== undefined) return `${definitionText(name)}:"\${sensitive(filebase64("${_file}"))}"`;
+    return _value === undefined ? [] : `"${name}":"${Fn.sensitive(Fn.base64encode(_value))}"`;
+  });
+  return members.length === 0 ? undefined : `{${members.join(",")}}`;
+}
+
+/** The definitions of all replicas, one a line. */
+export function renderDefinitions(scope: Construct, infos: readonly object[]): string {
+  try {
+    return infos.map(definitionText).join("\n");
+  } catch (error) {
+    throw new ValidationError(scope, (error as Error).message);
+  }
+}

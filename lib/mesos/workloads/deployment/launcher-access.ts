@@ -1,0 +1,39 @@
+import { type LocalExecProvisioner } from "cdktf";
+import type { Construct } from "constructs";
+import { terraformLiteral } from "../../../private/terraform-literal";
+import { sshEnvironment } from "../../ssh/host-keys";
+import { sharingScript } from "../../ssh/local-scripts";
+import type { MesosHost } from "../../ssh/mesos-host";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+
+/** The part of a `Launcher` that a resource needs to run a script on the masters. */
+export interface LauncherAccess {
+  readonly ssh: ResolvedSshAccess;
+  readonly hosts: MesosHost[];
+  /** Directory of the launcher's own files on the masters. */
+  readonly root: string;
+  readonly repair: string;
+}
+
+/** Values whose change makes a deploy install the same definition again. */
+export function launcherTriggers({ hosts, repair }: LauncherAccess): Record<string, string> {
+  const instances = hosts.flatMap(({ instanceId }) => instanceId ?? []);
+  return {
+    ...Object.fromEntries(instances.map((instanceId, index) => [`master_${index + 1}`, instanceId])),
+    repair: terraformLiteral(repair),
+  };
+}
+
+/** Runs one of our scripts that log in to the launchers, where Terraform runs. */
+export function withLaunchers(
+  scope: Construct,
+  { ssh, hosts, root }: LauncherAccess,
+  script: string,
+  args: string,
+): LocalExecProvisioner {
+  return {
+    type: "local-exec",
+    command: `${sharingScript(scope, script)} ${args}`,
+    environment: { ...sshEnvironment(ssh, hosts), LAUNCHER_ROOT: root },
+  };
+}

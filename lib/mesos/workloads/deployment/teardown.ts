@@ -1,0 +1,142 @@
+import { dependable, type ITerraformDependable, Lazy, TerraformStack, Token } from "cdktf";
+import { Construct } from "constructs";
+import type { TerraformData } from "../../../private/terraform-data";
+import type { AgentMember } from "../placement/agent-pool";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { onDestroy, type OnDestroyProps } from "../../ssh/on-destroy";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { registerTasks } from "./moved-tasks";
+
+/** Properties for `Teardown`. */
+export interface TeardownProps {
+  readonly clusterName: string;
+  /** Masters, in the order they are tried. */
+  readonly hosts: readonly MesosHost[];
+  readonly ssh: ResolvedSshAccess;
+  /** Directory of the launcher on the masters. */
+  readonly launcherRoot: string;
+  /** Resources that must still exist when the masters stop services. */
+  readonly reach: ITerraformDependable[];
+  /** Agents whose tasks are moved before the agent is removed. */
+  readonly agents: readonly AgentMember[];
+  /** Whether the masters are gone for good. If so, a destroy contacts no machines. */
+  readonly forget: boolean;
+}
+
+/**
+ * Stops services that are removed from the code or destroyed. One resource does this for all services, and exists even
+ * if there are none.
+ *
+ * A destroy-time provisioner runs only while its block is in the configuration. So the block always stays, and a
+ * removed service only loses its key in `for_each`: its provisioner then runs with the input that was stored last. A
+ * changed host or key path updates the input in place and runs nothing.
+ *
+ * Several stacks may share a cluster, so the masters note which one owns each task: see `launcher/commands/owners.ts`.
+ *
+ * @see https://developer.hashicorp.com/terraform/language/resources/provisioners/syntax#destroy-time-provisioners
+ */
+export class Teardown extends Construct {
+  /** Resource that stops a service when its key is removed. */
+  public readonly services: TerraformData;
+  /** Names of the services to stop. */
+  public readonly names: string[] = [];
+  /** Those of them that are jobs. */
+  public readonly jobs = new Set<string>();
+  private readonly reach: readonly ITerraformDependable[];
+  /** Name of the stack, as a word that needs no quotes. */
+  private readonly stack = TerraformStack.of(this).node.id.replace(/[^\w.-]/g, "_");
+  private launcher?: TerraformData;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: TeardownProps,
+  ) {
+    super(scope, id);
+    this.reach = props.reach;
+    if (props.agents.length > 0) this.reach = [...props.reach, this.moveTasks(props.agents)];
+    const { stack, names, jobs } = this;
+    const elsewhere = registerTasks(this, { cluster: clusterKey(props), stack, names, jobs });
+    this.services = this.create("Services", 'stop-service "${self.output.service}"', {
+      own: { service: "${each.key}" },
+      environment: {
+        LAUNCHER_OWNER: `\${try(self.output.owner, "")}/${stack}`,
+        TASKS_ELSEWHERE: Lazy.stringValue({ produce: elsewhere }),
+      },
+    });
+    this.services.addOverride(
+      "for_each",
+      Lazy.anyValue({ produce: () => Object.fromEntries(this.names.map((name) => [name, name])) }),
+    );
+  }
+
+  /** Registers a service, which is stopped when it is removed from the code or everything is destroyed. */
+  public add(service: string): void {
+    this.names.push(service);
+  }
+
+  /** The same for a job. */
+  public addJob(job: string): void {
+    this.add(job);
+    this.jobs.add(job);
+  }
+
+  /**
+   * The word by which the masters know this stack, once it has a launcher. It begins with the id of a resource, which a renamed stack
+   * keeps, and no stack of another program has.
+   */
+  public get owner(): string {
+    return `${this.launcher?.getStringAttribute("id") ?? ""}/${this.stack}`;
+  }
+
+  /** Creates the resource that removes the launcher's files after all services are stopped, unless other stacks use them. */
+  public addLauncher(): ITerraformDependable {
+    const words = () => ["uninstall-launcher", `\${self.id}/${this.stack}`, ...this.names].join(" ");
+    const launcher = this.create("Launcher", Lazy.stringValue({ produce: words }), { own: { service: "" } });
+    this.launcher = launcher;
+    this.services.addOverride("input.owner", launcher.getStringAttribute("id"));
+    this.services.dependsOn = [...(this.services.dependsOn ?? []), dependable(launcher)];
+    return launcher;
+  }
+
+  /**
+   * Creates the resource that moves the tasks of an agent before its machine is removed or replaced.
+   *
+   * The machine is removed even if its tasks cannot be moved. Nothing is moved once the launcher is gone, as when
+   * everything is destroyed in order.
+   */
+  private moveTasks(agents: readonly AgentMember[]): TerraformData {
+    const drain = this.create(
+      "Agents",
+      'drain-agent "${self.output.address}" || echo "its tasks end with the machine, and start elsewhere once Mesos notices that it is gone"',
+      { own: { address: "${each.value.address}" }, triggersReplace: { instance: "${each.value.instance}" } },
+    );
+    const members = () =>
+      agents.map(({ key, instanceId: instance, address }) => [key, { instance, address }] as const);
+    drain.addOverride("for_each", Lazy.anyValue({ produce: () => Object.fromEntries(members()) }));
+    return drain;
+  }
+
+  private create(
+    id: string,
+    command: string,
+    more: Pick<OnDestroyProps, "own" | "triggersReplace" | "environment">,
+  ): TerraformData {
+    const { hosts, ssh, launcherRoot: root, forget } = this.props;
+    return onDestroy(this, id, {
+      hosts,
+      ssh,
+      root,
+      forget,
+      ...more,
+      command: `on-masters ${command}`,
+      sharesLogins: true,
+      dependsOn: this.reach,
+    });
+  }
+}
+
+/** Clusters elsewhere may have the same name, and behind another bastion even the same addresses. A token refers to one machine. */
+function clusterKey({ clusterName, hosts: [first], ssh }: TeardownProps): string {
+  return [clusterName, first?.host, Token.isUnresolved(first?.host) ? "" : ssh.bastionHost].join(" ");
+}

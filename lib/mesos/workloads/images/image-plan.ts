@@ -1,0 +1,205 @@
+import * as fs from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { Annotations, App, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { statsOf } from "../../../private/file-stats";
+import { sha256 } from "../../../private/hash";
+import {
+  type PropertyKinds,
+  refuseUnknown,
+  validateKind,
+  validateKinds,
+} from "../../../private/property-kinds";
+import { decodeText } from "../../../private/text-file";
+import { validateTaskName } from "../task-properties/text-checks";
+import {
+  type ContextEntry,
+  contextHash,
+  listContext,
+  MOST_FILES,
+  MOST_GIB,
+  scriptsWithCr,
+} from "./build-context";
+import { DockerIgnore } from "./docker-ignore";
+import { ImageStore } from "./image-store";
+import { secretRules, withoutPlans } from "./secret-files";
+import type { FolderImageOptions, ImageFolder } from "./task-image";
+
+/** All that a build needs, and the name of its result. */
+export interface ImagePlan {
+  readonly name: string;
+  readonly store: ImageStore;
+  /** Hash of everything below but the place of the folder. */
+  readonly tag: string;
+  readonly folder: string;
+  readonly entries: readonly ContextEntry[];
+  /** Content of the Dockerfile. */
+  readonly dockerfile: string;
+  /** For the `build` of Docker, podman and buildah. */
+  readonly args: readonly string[];
+}
+
+const OPTIONS: PropertyKinds<FolderImageOptions> = {
+  ...{ name: "text", dockerfile: "text", dockerfileText: "text", exclude: "texts", target: "text" },
+  ...{ buildArgs: "object", version: "text", store: "text" },
+};
+
+/** Key of the context in which a rehearsal names the project that it has copied. The copy has only the folders below the project. */
+const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
+
+/** Left out unless `.dockerignore` takes them in with `!`, because they change without a change of the code. */
+const IGNORED = [".git", "**/.DS_Store"];
+
+/**
+ * Checks the arguments of `TaskImage.fromFolder`, and reads the folder.
+ *
+ * @throws ValidationError naming the option, the value and the rule
+ */
+export function imagePlan(scope: Construct, source: ImageFolder): ImagePlan {
+  validateOptions(scope, source);
+  const { options } = source;
+  const store = storeOf(scope, options);
+  const folder = findFolder(scope, source);
+  const name = options.name ?? defaultName(source);
+  validateTaskName(scope, name, "image.name");
+  const file =
+    options.dockerfileText === undefined ? findDockerfile(scope, folder, source) : join(folder, "Dockerfile");
+  const args = buildArguments(options);
+  try {
+    const dockerfile = options.dockerfileText ?? readText(file);
+    const entries = listFiles(scope, folder, file, options.exclude ?? []);
+    warnOfLineEnds(scope, source.folder, scriptsWithCr(folder, entries));
+    if (entries.some(({ path }) => path === ".env")) warnOfEnvFile(scope, source.folder);
+    const tag = sha256(JSON.stringify([dockerfile, args, options.version, contextHash(folder, entries)]));
+    return { name, store, tag: tag.slice(0, 16), folder, entries, dockerfile, args };
+  } catch (error) {
+    if (error instanceof ValidationError) throw error;
+    throw new ValidationError(
+      scope,
+      `'image' must be a folder with at most ${MOST_FILES} readable files and ${MOST_GIB} GiB; in ${JSON.stringify(folder)}, ` +
+        (error as Error).message,
+    );
+  }
+}
+
+function validateOptions(scope: Construct, { folder, options }: ImageFolder): void {
+  validateKind(scope, "image.folder", folder, { kind: "text", isRequired: true });
+  validateKind(scope, "image.options", options, { kind: "object" });
+  refuseUnknown(scope, "image.options", options, Object.keys(OPTIONS));
+  validateKinds(scope, options, { required: {}, optional: OPTIONS });
+  const { buildArgs = {}, exclude = [], ...texts } = options;
+  const named = Object.entries(buildArgs).map(([key, value]) => [`buildArgs.${key}`, value] as const);
+  for (const [property, text] of [
+    ...Object.entries({ folder, ...texts }),
+    ...named,
+    ...exclude.map((one) => ["exclude", one] as const),
+  ]) {
+    if (text === undefined || (typeof text === "string" && !Token.isUnresolved(text) && !text.includes("\0")))
+      continue;
+    const got = Token.isUnresolved(text) ? "a token" : JSON.stringify(text);
+    throw new ValidationError(scope, `'image.${property}' must be a text that is known at synth, got ${got}`);
+  }
+  const wrong = Object.keys(buildArgs).find((key) => !/^[A-Za-z_][\w.-]*$/.test(key));
+  if (wrong !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'image.buildArgs' must have names like NODE_VERSION, got ${JSON.stringify(wrong)}`,
+    );
+  }
+}
+
+function storeOf(scope: Construct, { store = ImageStore.MASTERS }: FolderImageOptions): ImageStore {
+  if (Object.values(ImageStore).includes(store)) return store;
+  throw new ValidationError(
+    scope,
+    `'image.store' must be ImageStore.MASTERS or ImageStore.ECR, got ${JSON.stringify(store)}`,
+  );
+}
+
+/** The folder of the project that a rehearsal has copied; `undefined` outside a rehearsal. */
+export function originalProject(scope: Construct): string | undefined {
+  return scope.node.tryGetContext(ORIGINAL_PROJECT) as string | undefined;
+}
+
+function findFolder(scope: Construct, { project, folder }: ImageFolder): string {
+  const isBelow = resolve(project, folder).startsWith(`${project}/`);
+  const original = isBelow ? undefined : originalProject(scope);
+  const path = resolve(original ?? project, folder);
+  if (statsOf(path)?.isDirectory()) return fs.realpathSync(path);
+  throw new ValidationError(
+    scope,
+    `'image' must be a folder, got ${JSON.stringify(folder)}; there is none at ${JSON.stringify(path)}`,
+  );
+}
+
+/** The project's own folder may have another name in each clone. */
+function defaultName({ project, folder, options: { target } }: ImageFolder): string {
+  const path = resolve(project, folder);
+  const words = [`${project}/`.startsWith(`${path}/`) ? "app" : basename(path), target ?? ""].join(" ");
+  const label = (words.toLowerCase().match(/[a-z0-9]+/g) ?? []).join("-");
+  return (/^[a-z]/.test(label) ? label : `app-${label}`).slice(0, 63).replace(/-$/, "");
+}
+
+function findDockerfile(scope: Construct, path: string, { folder, options }: ImageFolder): string {
+  const names = options.dockerfile === undefined ? ["Dockerfile", "Containerfile"] : [options.dockerfile];
+  const found = names.map((name) => resolve(path, name)).find((file) => statsOf(file)?.isFile());
+  if (found !== undefined) return found;
+  throw new ValidationError(
+    scope,
+    `'image' must be a folder with a Dockerfile, got no ${JSON.stringify(names[0])} in ${JSON.stringify(folder)}; ` +
+      `write one in ${JSON.stringify(path)}, or give its path as 'dockerfile'`,
+  );
+}
+
+function buildArguments({ target, buildArgs = {}, version }: FolderImageOptions): string[] {
+  return [
+    ...(version === undefined ? [] : ["--pull"]),
+    ...(target === undefined ? [] : [`--target=${target}`]),
+    ...Object.keys(buildArgs)
+      .sort()
+      .map((name) => `--build-arg=${name}=${buildArgs[name]}`),
+  ];
+}
+
+/** The files for the build. The rules themselves are not among them: the builder would apply them a second time. */
+function listFiles(
+  scope: Construct,
+  folder: string,
+  dockerfile: string,
+  exclude: readonly string[],
+): ContextEntry[] {
+  const names = [".dockerignore", ".containerignore"];
+  const file = [`${dockerfile}.dockerignore`, ...names.map((name) => join(folder, name))].find(fs.existsSync);
+  const lines = file === undefined ? [] : readText(file).split(/\r?\n/);
+  let rules: DockerIgnore[];
+  try {
+    rules = [new DockerIgnore([...IGNORED, ...lines, ...exclude, ...names]), ...secretRules(lines)];
+  } catch (error) {
+    throw new ValidationError(
+      scope,
+      `${file === undefined ? "'image.exclude'" : JSON.stringify(file)} must have patterns of paths, ${(error as Error).message}`,
+    );
+  }
+  return withoutPlans(folder, listContext(folder, rules, fs.realpathSync(App.of(scope).outdir)), lines);
+}
+
+function warnOfLineEnds(scope: Construct, folder: string, [first, ...more]: readonly string[]): void {
+  if (first === undefined) return;
+  Annotations.of(scope).addWarning(
+    `the first line of ${JSON.stringify(join(folder, first))}${more.length === 0 ? "" : ` and of ${more.length} more`} ends in CR, ` +
+      'as Windows saves it, so Linux cannot start the script: "No such file or directory". Save it with LF; ' +
+      'for git, add "* text=auto eol=lf" to .gitattributes',
+  );
+}
+
+function warnOfEnvFile(scope: Construct, folder: string): void {
+  Annotations.of(scope).addWarning(
+    `the build gets ${JSON.stringify(join(folder, ".env"))}, so the image may keep its secrets, and each change of it builds again. ` +
+      "Unless the build needs it, list it in .dockerignore",
+  );
+}
+
+function readText(file: string): string {
+  return decodeText(fs.readFileSync(file));
+}

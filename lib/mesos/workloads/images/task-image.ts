@@ -1,0 +1,114 @@
+import { resolve } from "node:path";
+import { type IResolvable, type IResolveContext, Token, Tokenization } from "cdktf";
+import { ValidationError } from "../../../errors";
+import type { ImageStore } from "./image-store";
+
+/** Options for `TaskImage.fromFolder`. */
+export interface FolderImageOptions {
+  /**
+   * Name of the image on the cluster, a DNS label like `web`.
+   *
+   * Different images need different names. With `ImageStore.ECR`, two stacks on one cluster cannot use the same name.
+   *
+   * @default - the name of the folder, or `app` for the project's own; with `target`, that follows after a hyphen
+   */
+  readonly name?: string;
+  /**
+   * Path of the Dockerfile, relative to the folder.
+   *
+   * @default - `Dockerfile`, or else `Containerfile`
+   */
+  readonly dockerfile?: string;
+  /**
+   * Content of the Dockerfile, instead of a file.
+   *
+   * @default - that of `dockerfile`
+   */
+  readonly dockerfileText?: string;
+  /**
+   * More patterns of paths to leave out, as in `.dockerignore`.
+   *
+   * @default - none
+   */
+  readonly exclude?: string[];
+  /**
+   * Stage to build, in a Dockerfile with several.
+   *
+   * @default - the last one
+   */
+  readonly target?: string;
+  /**
+   * Values for the `ARG` lines of the Dockerfile. They must be known at synth. The image keeps them, so they are no place for secrets.
+   *
+   * @default - none
+   */
+  readonly buildArgs?: Record<string, string>;
+  /**
+   * Version of the base images, any text. Change it to build again although no file has changed. If it is set, each build pulls the
+   * newest base images.
+   *
+   * @default - none: a build takes the base images that your computer has
+   */
+  readonly version?: string;
+  /**
+   * Place that keeps the image. `ImageStore.ECR` needs a cluster on AWS.
+   *
+   * @default ImageStore.MASTERS
+   */
+  readonly store?: ImageStore;
+}
+
+/** Values for the `image` of a task or a job. */
+// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- jsii exports no functions
+export class TaskImage {
+  /**
+   * An image that a deploy builds with Docker, podman or buildah, and uploads to the masters. It needs no registry.
+   *
+   * Its tag is a hash of the files that `.dockerignore` leaves in, so a deploy builds and updates only if one of them has changed.
+   *
+   * Each synth copies the folder, so you can go on editing during a deploy. Times, owners and empty folders do not count. In the image,
+   * every user can read the files.
+   *
+   * These are left out by default:
+   * - this app's `cdktf.out`, `.DS_Store`, and `.git`, `.rehearsal` and `.lab` at the top
+   * - Terraform's files: `.terraform`, `*.tfstate*`, `*.tfvars*` unless they end in `.example` or `.sample`, `*.tfplan*`, `tfplan.json`,
+   *   and saved plans that have `plan` in their name or end in `.out`
+   *
+   * A line like `!.git` in `.dockerignore` includes one again, except for `cdktf.out`. Terraform's files may hold secrets, so name them
+   * explicitly, like `!infra/test.tfstate`: `!infra` is not enough.
+   *
+   * @param folder with a Dockerfile; absolute, or relative to the project's folder
+   * @returns a token, which only `image` can take
+   */
+  public static fromFolder(folder: string, options: FolderImageOptions = {}): string {
+    return Token.asString(new ImageFolder(folder, options), { displayHint: "image" });
+  }
+
+  private constructor() {}
+}
+
+/** The arguments of `TaskImage.fromFolder`. The first task with the image checks them, so that errors have a construct path. */
+export class ImageFolder implements IResolvable {
+  /** The folder behind the `image` of a task, if it is one. */
+  public static of(image: string): ImageFolder | undefined {
+    const parts = Tokenization.reverseString(image);
+    const token: unknown = parts.length === 1 ? parts.firstToken : undefined;
+    return token instanceof ImageFolder ? token : undefined;
+  }
+
+  public readonly creationStack: string[] = [];
+  /** The project's folder, in which cdktf runs the program. */
+  public readonly project = resolve();
+
+  constructor(
+    public readonly folder: string,
+    public readonly options: FolderImageOptions,
+  ) {}
+
+  public resolve({ scope }: IResolveContext): never {
+    throw new ValidationError(
+      scope,
+      `TaskImage.fromFolder(${JSON.stringify(this.folder)}) must be the whole 'image' of a task or a job, got it in another value`,
+    );
+  }
+}

@@ -1,0 +1,71 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import type { ITerraformDependable } from "cdktf";
+import type { Construct } from "constructs";
+import {
+  definitionTriggers,
+  generationTrigger,
+  installOnLaunchers,
+  KEEP_GENERATION,
+  needsOf,
+  renderDefinitions,
+  secretsText,
+} from "../deployment/installation";
+import { launcherTriggers, withLaunchers } from "../deployment/launcher-access";
+import { checkHostKeys } from "../../ssh/host-keys";
+import { definitionTokens } from "../task-definitions/task-definition";
+import type { TaskInfo } from "../task-definitions/definition-format";
+import { awaitedBy } from "../task-properties/task-link";
+import { useUploads } from "../volumes/uploads/upload-users";
+import type { JobSpec } from "./job-spec";
+import { Launcher } from "../deployment/launcher";
+
+/**
+ * Creates the resources of a job. `Version` is replaced only when the definition changes, and `Run` with it. So a new master or a repair
+ * installs the job again, but neither repeats its run nor moves the time from which its schedule counts.
+ *
+ * @param needs more resources that must exist before it can run
+ */
+export function installJob(
+  scope: Construct,
+  job: JobSpec,
+  info: TaskInfo,
+  needs: readonly ITerraformDependable[] = [],
+): void {
+  const { task, runOnDeploy } = job;
+  const name = task.taskName;
+  const launcher = Launcher.of(task.cluster);
+  const definition = renderDefinitions(scope, [info]);
+  const version = new NullResource(scope, "Version", {
+    triggers: { ...definitionTriggers(definition, definitionTokens(info)), ...generationTrigger() },
+    lifecycle: KEEP_GENERATION,
+  });
+  const texts = { secrets: secretsText(task.secrets), archive: task.archive, json: definition };
+  const installed = new NullResource(scope, "Resource", {
+    triggers: {
+      version: version.id,
+      generation: version.getStringAttribute("triggers.generation"),
+      ...launcherTriggers(launcher),
+    },
+    dependsOn: [...launcher.addJob(scope, task, runOnDeploy), ...needsOf(scope, launcher, task), ...needs],
+    provisioners: installOnLaunchers(scope, launcher, name, texts, [
+      "deploy-job",
+      `install ${name} \${self.triggers.generation}`,
+    ]),
+  });
+  const run = runOnDeploy
+    ? new NullResource(scope, "Run", {
+        triggers: { version: version.id },
+        dependsOn: [installed],
+        provisioners: [
+          checkHostKeys(scope, launcher.ssh, launcher.hosts),
+          withLaunchers(scope, launcher, "deploy-job", `run ${name}`),
+        ],
+      })
+    : installed;
+  useUploads(task, [installed, run], launcher);
+  launcher.agentCheck.add(task, info, installed);
+  launcher.policies.add(scope, task, installed);
+  launcher.followed.add(info, version);
+  launcher.startOrder.add(name, installed, awaitedBy(task), run);
+  if (!runOnDeploy) launcher.folderImages?.order(task.image, installed, "jobs");
+}

@@ -1,0 +1,93 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
+import { LABELS, type TaskInfo } from "../task-definitions/definition-format";
+import { nameLabels } from "../task-definitions/name-info";
+import { withMounts } from "../task-definitions/mount-info";
+import { taskInfo } from "../task-definitions/task-info";
+import type { ContainerOptions } from "../task-properties/container-options";
+import { wholeNumber } from "../task-properties/number-checks";
+import { type CompleteTask, DEFAULT_START_TIMEOUT_SEC } from "../task-properties/task-rules";
+import { taskSpec } from "../task-properties/task-spec";
+import { validateTaskName } from "../task-properties/text-checks";
+import type { MesosJobProps } from "./mesos-job-props";
+import { validateSchedule } from "./schedule-checks";
+
+/** A job with defaults applied. */
+export interface JobSpec {
+  /** The properties that it shares with a service. */
+  readonly task: CompleteTask;
+  /** A calendar event of systemd. */
+  readonly schedule?: string;
+  readonly timeZone?: string;
+  readonly runOnDeploy: boolean;
+  readonly timeLimitSec: number;
+  readonly tries: number;
+}
+
+const OWN: PropertyKinds<MesosJobProps> = {
+  ...{ schedule: "text", timeZone: "text", runOnDeploy: "flag" },
+  ...{ timeLimitSec: "number", tries: "number", startTimeoutSec: "number" },
+};
+
+const SHARED: Readonly<Record<keyof ContainerOptions, true>> = {
+  ...{ cluster: true, image: true, shellCommand: true, command: true, args: true, user: true },
+  ...{ environment: true, secrets: true, secretsVersion: true, cpus: true, memoryMiB: true, volumes: true },
+  ...{ workingDirectory: true, stopSignal: true, memoryLimitMiB: true, ulimits: true, capabilities: true },
+  ...{ files: true, tmpfs: true, sharedMemoryMiB: true, readOnlyRoot: true },
+  ...{ application: true, aliases: true, localHostName: true, extraHosts: true },
+  ...{ protection: true, networks: true, clusterAccess: true },
+  ...{
+    labels: true,
+    links: true,
+    startAfterJobs: true,
+    startAfterTasks: true,
+    restartWith: true,
+    killGraceSec: true,
+    defaultsVersion: true,
+    agentGroup: true,
+  },
+};
+
+/**
+ * Checks the props of a job and applies their defaults.
+ *
+ * @throws ValidationError naming the property, the value and the rule
+ */
+export function jobSpec(scope: Construct, props: MesosJobProps): JobSpec {
+  validateKinds(scope, props, { required: { jobName: "text" }, optional: OWN });
+  refuseUnknown(scope, "props", props, ["jobName", ...Object.keys(OWN), ...Object.keys(SHARED)]);
+  const { jobName, timeZone, timeLimitSec = 3600, tries = 1 } = props;
+  const { runOnDeploy = props.schedule === undefined, startTimeoutSec = DEFAULT_START_TIMEOUT_SEC } = props;
+  validateTaskName(scope, jobName, "jobName");
+  const schedule = validateSchedule(scope, props.schedule, timeZone);
+  wholeNumber(1, 7 * 86400)(scope, "timeLimitSec", timeLimitSec);
+  wholeNumber(1, 100)(scope, "tries", tries);
+  wholeNumber(1, 86400)(scope, "startTimeoutSec", startTimeoutSec);
+  const task = withMounts(scope, taskSpec(scope, { ...props, taskName: jobName, fixedAddress: false }));
+  if (task.links.some(({ restartAfter }) => restartAfter)) {
+    throw new ValidationError(
+      scope,
+      "'links.restartAfter' must be false for a job, got true; use 'startAfter'",
+    );
+  }
+  return { task, schedule, timeZone, runOnDeploy, timeLimitSec, tries };
+}
+
+/** The TaskInfo of a job. The launchers give each run its id, and the agent enforces the time limit, also without a master. */
+export function jobInfo({ task, tries, timeLimitSec, timeZone = "UTC", schedule = "" }: JobSpec): TaskInfo {
+  const settings = `${tries} ${timeLimitSec} ${task.startTimeoutSec} ${timeZone} ${schedule}`.trim();
+  const labels = Object.entries({ ...task.labels, ...nameLabels(task), [LABELS.job]: settings }).map(
+    ([key, value]) => ({
+      key,
+      value,
+    }),
+  );
+  const version =
+    task.secretsVersion === undefined ? [] : [{ key: LABELS.secrets, value: task.secretsVersion }];
+  return {
+    ...taskInfo(task, task.taskName),
+    labels: { labels: [...labels, ...version] },
+    max_completion_time: { nanoseconds: timeLimitSec * 1e9 },
+  };
+}

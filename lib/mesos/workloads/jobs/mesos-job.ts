@@ -1,0 +1,23 @@
+import { Construct } from "constructs";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { Launcher } from "../deployment/launcher";
+import { warnOfLittleMemory } from "../task-properties/image-memory";
+import { installJob } from "./install-job";
+import { jobInfo, jobSpec } from "./job-spec";
+import type { MesosJobProps } from "./mesos-job-props";
+
+/** A container on Mesos that runs to its end: on a schedule, in a deploy, or by hand. It never has two runs at the same time. */
+export class MesosJob extends Construct {
+  /** Name of the job. */
+  public readonly jobName: string;
+
+  constructor(scope: Construct, id: string, props: MesosJobProps) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "MesosJobProps", props);
+    const job = jobSpec(this, props);
+    warnOfLittleMemory(this, job.task);
+    const task = Launcher.of(props.cluster).followed.withLabels(this, job.task);
+    installJob(this, job, jobInfo({ ...job, task }));
+    this.jobName = props.jobName;
+  }
+}

@@ -1,0 +1,137 @@
+import { TerraformStack, Token } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { type PropertyKinds, refuseUnknown, validateKinds } from "../../../private/property-kinds";
+import type { IMesosCluster } from "../i-mesos-cluster";
+import { Launcher } from "../deployment/launcher";
+import type { TaskInfo } from "../task-definitions/definition-format";
+import { wholeNumber } from "../task-properties/number-checks";
+import { Protection } from "../task-properties/protection-options";
+import { TaskSecret } from "../task-properties/task-secret";
+import { validateTexts } from "../task-properties/text-checks";
+import type { IVolume } from "../volumes/volume";
+import { VolumeHost } from "../volumes/volume-host";
+import { installJob } from "./install-job";
+import { jobInfo, jobSpec } from "./job-spec";
+import type { VolumeBackupProps } from "./volume-backup-props";
+
+const REQUIRED: PropertyKinds<VolumeBackupProps> = {
+  ...{ volume: "object", schedule: "text", timeZone: "text" },
+  ...{ keep: "number", password: "object" },
+};
+
+const OPTIONAL: PropertyKinds<VolumeBackupProps> = {
+  ...{ repository: "text", environment: "object", secrets: "object", secretsVersion: "text" },
+  ...{ jobName: "text", timeLimitSec: "number", tries: "number", cpus: "number", memoryMiB: "number" },
+  links: "objects",
+};
+
+/** The script of the job, on the agent. */
+const SCRIPT = `${VolumeHost.ROOT}/backups/bin/back-up-volume`;
+
+/** Seconds between the times at which two agents may create a repository. */
+const CREATION_SEC = 30;
+
+/**
+ * A job that backs up a volume with restic on a schedule, and keeps a number of backups. `cdktf-mesos restore` puts one back.
+ *
+ * The volume's task pauses while its agent writes a local copy, so each backup has the data of one moment.
+ *
+ * A run that is killed stores nothing. It may leave a lock, which blocks backups, but not restores, for 30 minutes.
+ */
+export class VolumeBackup extends Construct {
+  /** Name of the job. */
+  public readonly jobName: string;
+
+  constructor(scope: Construct, id: string, props: VolumeBackupProps) {
+    super(scope, id);
+    validateKinds(this, props, { required: REQUIRED, optional: OPTIONAL });
+    refuseUnknown(this, "props", props, Object.keys({ ...REQUIRED, ...OPTIONAL }));
+    const { volume, keep, repository, password, ...shared } = props;
+    const agent = agentOf(this, volume);
+    wholeNumber(1, 100_000)(this, "keep", keep);
+    validatePassword(this, props);
+    validateRepository(this, props);
+
+    this.jobName = props.jobName ?? `backup-${volume.volumeName}`;
+    const { cluster, folder, resource } = volume._place;
+    const backups = agent.allowBackups(volume);
+    const job = jobSpec(this, {
+      ...{ ...shared, cluster: cluster as IMesosCluster, jobName: this.jobName, image: "none" },
+      ...{ tries: props.tries ?? 3, cpus: props.cpus ?? 0.1, memoryMiB: props.memoryMiB ?? 512 },
+      // It is a script of the agent, without a container.
+      protection: Protection.OFF,
+      // for the script to remove its lock from the repository
+      killGraceSec: 30,
+      command: [SCRIPT, folder, resource, this.jobName, `${keep}`, `${backups.rank * CREATION_SEC}`],
+      environment: {
+        ...props.environment,
+        ...(repository !== undefined && { RESTIC_REPOSITORY: repository }),
+      },
+      secrets: { ...props.secrets, RESTIC_PASSWORD: password },
+    });
+    installJob(this, job, onAgent(jobInfo(job), backups.resource), [agent.offered]);
+    Launcher.of(cluster as IMesosCluster).policies.setOrigin(this.jobName, { place: "the VolumeBackup" });
+  }
+}
+
+/** The task without an image, so with the files and the network of its agent, and on the agent that offers a resource. */
+function onAgent(info: TaskInfo, name: string): TaskInfo {
+  const resources = [...info.resources, { name, type: "SCALAR", scalar: { value: 0.001 } } as const];
+  return { ...info, resources, container: { type: "MESOS" } };
+}
+
+function agentOf(scope: Construct, volume: IVolume): VolumeHost {
+  const place = (volume as Partial<IVolume>)._place;
+  if (place === undefined) {
+    throw new ValidationError(scope, "'volume' must be a result of addVolume, got something else");
+  }
+  if (place.agent !== undefined && TerraformStack.of(volume) === TerraformStack.of(scope)) return place.agent;
+  throw new ValidationError(
+    scope,
+    `'volume' must be added in this stack, got "${volume.volumeId}" of another one; ` +
+      "declare the backup in the stack of the cluster, with the result of addVolume",
+  );
+}
+
+function validatePassword(scope: Construct, { password, environment, secrets }: VolumeBackupProps): void {
+  if (!(password instanceof TaskSecret) || (!password._stored && !Token.isUnresolved(password._value))) {
+    throw new ValidationError(
+      scope,
+      "'password' must be a TaskSecret that the configuration does not contain, got something else; use a variable",
+    );
+  }
+  for (const [property, variables] of Object.entries({ environment, secrets })) {
+    const other = Object.keys(variables ?? {}).find((name) =>
+      /^RESTIC_PASSWORD(?:_FILE|_COMMAND)?$/.test(name),
+    );
+    if (other === undefined) continue;
+    throw new ValidationError(scope, `'${property}' must not have "${other}"; 'password' sets the password`);
+  }
+}
+
+/** Errors leave out an address that may have a password. */
+function validateRepository(scope: Construct, { repository, environment, secrets }: VolumeBackupProps): void {
+  const refuse = (message: string) => new ValidationError(scope, message);
+  if (environment?.RESTIC_REPOSITORY !== undefined) {
+    throw refuse(`'environment' must not have "RESTIC_REPOSITORY"; use 'repository'`);
+  }
+  if ((repository === undefined) === (secrets?.RESTIC_REPOSITORY === undefined)) {
+    const got = repository === undefined ? "neither" : "both";
+    throw refuse(`exactly one of 'repository' and 'secrets.RESTIC_REPOSITORY' must be given, got ${got}`);
+  }
+  if (repository === undefined) return;
+  if (/\/\/[^/:]*:[^/]*@/.test(repository)) {
+    throw refuse(
+      "'repository' must not contain a password, which would end up in the configuration; give the address as RESTIC_REPOSITORY in 'secrets'",
+    );
+  }
+  validateTexts(scope, "repository", [repository]);
+  // A relative path would be in the sandbox of the run, which Mesos deletes.
+  if (Token.isUnresolved(repository) || /^(?:(?:local:)?\/|(?!local:)[a-z][a-z0-9]+:.)/.test(repository))
+    return;
+  throw refuse(
+    `'repository' must be an address for restic or an absolute path, got ${JSON.stringify(repository)}; ` +
+      'write it like "s3:s3.amazonaws.com/BUCKET" or "sftp:me@nas:/backups"',
+  );
+}

@@ -1,0 +1,161 @@
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import { Construct } from "constructs";
+import { warnOfUnknownProperties } from "../../private/unknown-properties";
+import {
+  definitionTriggers,
+  generationTrigger,
+  installOnLaunchers,
+  KEEP_GENERATION,
+  needsOf,
+  renderDefinitions,
+  secretsText,
+} from "./deployment/installation";
+import { launcherTriggers } from "./deployment/launcher-access";
+import type { TaskInfo } from "./task-definitions/definition-format";
+import { withMounts } from "./task-definitions/mount-info";
+import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
+import { TASK_DOMAIN } from "./task-definitions/task-domain";
+import { replicaNames, taskInfo } from "./task-definitions/task-info";
+import { routeSecrets, routeUpload } from "./task-definitions/route-upload";
+import { warnOfLittleMemory } from "./task-properties/image-memory";
+import { awaitedBy, linkTo, type TaskLink, type TaskLinkOptions } from "./task-properties/task-link";
+import type { MesosTaskProps } from "./task-properties/mesos-task-props";
+import { type Forwarding, forwardings, listenedPorts } from "./task-properties/published-port";
+import type { CompleteTask } from "./task-properties/task-rules";
+import { taskSpec } from "./task-properties/task-spec";
+import { useUploads } from "./volumes/uploads/upload-users";
+import { Launcher } from "./deployment/launcher";
+import { addProperties, PUBLISHED, REDEFINE } from "../../private/added-members";
+
+/** A container on Mesos, started by `mesos-execute` and kept running by the launchers on the masters. */
+export class MesosTask extends Construct {
+  /** Name of the task. */
+  public readonly taskName: string;
+  /**
+   * Image of the task.
+   *
+   * @internal
+   */
+  public readonly _image: string;
+  /**
+   * Its published ports.
+   *
+   * @internal
+   */
+  public readonly [PUBLISHED]: readonly Forwarding[];
+
+  /** Every port it listens on. */
+  readonly #listens: readonly number[];
+
+  constructor(scope: Construct, id: string, props: MesosTaskProps) {
+    super(scope, id);
+    warnOfUnknownProperties(this, "MesosTaskProps", props);
+    const spec = withMounts(this, taskSpec(this, props));
+    warnOfLittleMemory(this, spec);
+    const launcher = Launcher.of(props.cluster);
+    const rendered = render(this, spec);
+    const { info, definitions, upload, routes } = rendered;
+    this.taskName = props.taskName;
+    this._image = spec.image;
+    this.#listens = listenedPorts(spec);
+    this[PUBLISHED] = forwardings(spec);
+
+    const resource = new NullResource(this, "Resource", {
+      triggers: {
+        ...definitionTriggers(definitions, definitionTokens(info)),
+        ...launcherTriggers(launcher),
+        ...generationTrigger(),
+        ...volumeTriggers(spec),
+        ...(routes !== undefined && routeTriggers(routes, definitionTokens(upload))),
+      },
+      lifecycle: KEEP_GENERATION,
+      dependsOn: [...launcher.addService(this, spec), ...needsOf(this, launcher, spec)],
+      provisioners: installation(this, spec, rendered),
+    });
+    useUploads(spec, [resource], launcher);
+    launcher.agentCheck.add(spec, info, resource);
+    launcher.policies.add(this, spec, resource);
+    launcher.followed.add(info, resource);
+    launcher.startOrder.add(spec.taskName, resource, awaitedBy(spec));
+    launcher.folderImages?.order(spec.image, resource, "services");
+  }
+
+  /**
+   * A link to this task, for the `links` of other tasks and jobs on its cluster.
+   *
+   * @throws ValidationError if the task does not have `port`, or has several ports and the options name none
+   */
+  public link(options: TaskLinkOptions = {}): TaskLink {
+    return linkTo(this, { taskName: this.taskName, listens: this.#listens }, options);
+  }
+
+  /**
+   * Gives the task another command and other variables. All other properties must stay the same, and there must be no `files`.
+   *
+   * @internal
+   */
+  public [REDEFINE](props: MesosTaskProps): void {
+    const spec = withMounts(this, taskSpec(this, props));
+    const rendered = render(this, spec);
+    const resource = this.node.defaultChild as NullResource;
+    const triggers = definitionTriggers(rendered.definitions, definitionTokens(rendered.info));
+    resource.triggers = { ...resource.triggersInput, ...triggers };
+    Launcher.of(props.cluster).followed.add(rendered.info, resource);
+    resource.provisioners = installation(this, spec, rendered);
+  }
+}
+
+export interface MesosTask {
+  /** Name in DNS under which other tasks reach it: `<taskName>.mesos-executeinstance.weave.local`. */
+  readonly hostName: string;
+}
+
+addProperties(MesosTask, { hostName: ({ taskName }) => `${taskName}.${TASK_DOMAIN}` });
+
+/** The texts that launchers get of a task, and the objects from which they were made. */
+interface Rendered {
+  /** The first replica. */
+  readonly info: TaskInfo;
+  readonly definitions: string;
+  readonly upload?: object;
+  readonly routes?: string;
+}
+
+function render(scope: Construct, spec: CompleteTask): Rendered {
+  const labelled = Launcher.of(spec.cluster).followed.withLabels(scope, spec);
+  const infos = replicaNames(spec).map((replica) => taskInfo(labelled, replica));
+  const definitions = renderDefinitions(scope, infos);
+  const upload = routeUpload(spec);
+  return {
+    info: infos[0] as TaskInfo,
+    definitions,
+    upload,
+    routes: upload && renderDefinitions(scope, [upload]),
+  };
+}
+
+function installation(
+  scope: Construct,
+  spec: CompleteTask,
+  { definitions, routes }: Rendered,
+): ReturnType<typeof installOnLaunchers> {
+  const { cluster, taskName, startTimeoutSec, archive } = spec;
+  const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
+  const uploads = { secrets, routes, archive, json: definitions };
+  return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
+    "start-service",
+    `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,
+  ]);
+}
+
+/** A task with volumes stops while their host of your own is set up again, so that deploy waits until it runs again. */
+function volumeTriggers({ volumes: [first] }: CompleteTask): Record<string, string> {
+  const id = first?.volume._place.instanceId;
+  return id === undefined ? {} : { volume_host: id };
+}
+
+/** Other routes are installed again with the same definitions, which restarts nothing. */
+function routeTriggers(routes: string, tokens: string[]): Record<string, string> {
+  const values = tokens.map((token, index) => [`route_value_${index + 1}`, token] as const);
+  return { routes: definitionHash(routes), ...Object.fromEntries(values) };
+}

@@ -1,0 +1,46 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { type AgentKind, type AgentPool, kindsOf } from "./agent-pool";
+import { type Demand } from "./demand";
+
+/** Pattern of a group's name. It is part of construct ids, names in AWS and the name of a resource in Mesos. */
+const NAME = /^[A-Za-z][A-Za-z0-9]{0,19}$/;
+
+/**
+ * Name of the resource that only agents of a group offer. Tasks that need it run there.
+ *
+ * `mesos-execute` takes the first offer with everything that its task needs, and has no other way to choose an agent.
+ */
+export function groupResource(group: string): string {
+  return `group-${group}`;
+}
+
+/** The amounts of it that an agent offers and a task needs: so little that Mesos' fair sharing ignores it. */
+export const [GROUP_OFFERED, GROUP_NEEDED] = [1, 0.001];
+
+/** @throws ValidationError when a name cannot be that of a group */
+export function validateGroupName(scope: Construct, property: string, name: string): void {
+  if (NAME.test(name)) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be at most 20 letters and digits that begin with a letter, like "Big", got ${JSON.stringify(name)}`,
+  );
+}
+
+/** The agents that may run a task. */
+export function suitable(agents: AgentPool, { agentGroup }: Demand): readonly AgentKind[] {
+  const kinds = kindsOf(agents);
+  return agentGroup === undefined ? kinds : kinds.filter(({ group }) => group === agentGroup);
+}
+
+/** @throws ValidationError when the cluster lacks the group of a task. An imported cluster may have any group. */
+export function requireGroup(scope: Construct, { groups }: AgentPool, agentGroup?: string): void {
+  if (agentGroup === undefined || groups === undefined) return;
+  const names = groups.map(({ group }) => JSON.stringify(group));
+  if (names.includes(JSON.stringify(agentGroup))) return;
+  throw new ValidationError(
+    scope,
+    `'agentGroup' must be a group of the cluster, ${names.join(" or ") || "which has none"}, got ${JSON.stringify(agentGroup)}; ` +
+      "add it with addAgentGroup",
+  );
+}

@@ -1,0 +1,96 @@
+import { sha256 } from "../../../private/hash";
+import type { TaskSpec } from "../task-properties/task-rules";
+import { type FixedAddress, MESOS_GRACE_SEC } from "./address-format";
+import { definitionText } from "./task-definition";
+import type { Sharers } from "./definition-format";
+import type { Policy } from "./policy-format";
+
+/** The tasks and jobs of a stack. */
+interface Declared {
+  readonly specs: readonly TaskSpec[];
+  readonly jobNames: readonly string[];
+  readonly volumeUsers: { sharersOf(taskName: string): Sharers | undefined };
+}
+
+/**
+ * Additions that the launchers make to the definitions of services and jobs. They are not part of a definition's hash, so a change restarts no
+ * task: it takes effect when the task next starts.
+ */
+export class Amendments {
+  private readonly infos = new Map<string, object>();
+  private readonly users = new Map<string, string>();
+
+  constructor(
+    private readonly declared: () => Declared,
+    private readonly policies: { of(taskName: string): Policy | undefined },
+  ) {}
+
+  /** Replaces fields in the TaskInfo of a service. Lists are replaced as a whole, labels cannot be. */
+  public set(taskName: string, info: object): void {
+    this.infos.set(taskName, info);
+  }
+
+  /** Sets the user of a service that has no `user`, instead of that of its image. It applies to definitions that are installed later. */
+  public setUser(taskName: string, user: string): void {
+    this.users.set(taskName, user);
+  }
+
+  /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
+  public text(): string {
+    return this.lines()
+      .map((line) => `${line}\n`)
+      .join("");
+  }
+
+  /** Hash that stays the same while services without an amendment are added or removed. */
+  public hash(): string {
+    return sha256(
+      this.lines()
+        .filter((line) => !line.endsWith(" {}"))
+        .join("\n"),
+    );
+  }
+
+  /** Whether a service or job has anything to add. */
+  public has(taskName: string): boolean {
+    return this.textOf(taskName) !== "{}";
+  }
+
+  private lines(): string[] {
+    const { specs, jobNames } = this.declared();
+    return [...specs.map(({ taskName }) => taskName), ...jobNames].map(
+      (name) => `${name} ${this.textOf(name)}`,
+    );
+  }
+
+  private textOf(taskName: string): string {
+    const restarts = this.restartedAfter(taskName).join(" ");
+    return definitionText({
+      info: this.infos.get(taskName),
+      user: this.users.get(taskName),
+      restarts: restarts === "" ? undefined : restarts,
+      sharers: this.declared().volumeUsers.sharersOf(taskName),
+      address: this.addressOf(taskName),
+      mayComplete: this.specOf(taskName)?.mayComplete || undefined,
+      // Last, because `reach` and `draw` read the rest of the line as the policy.
+      policy: this.policies.of(taskName),
+    });
+  }
+
+  private specOf(taskName: string): TaskSpec | undefined {
+    return this.declared().specs.find((one) => one.taskName === taskName);
+  }
+
+  private addressOf(taskName: string): FixedAddress | undefined {
+    const spec = this.specOf(taskName);
+    return spec?.fixedAddress ? { graceSec: spec.killGraceSec ?? MESOS_GRACE_SEC } : undefined;
+  }
+
+  private restartedAfter(taskName: string): string[] {
+    const follows = ({ links }: TaskSpec) =>
+      links.some((link) => link.taskName === taskName && link.restartAfter === true);
+    return this.declared()
+      .specs.filter(follows)
+      .map((spec) => spec.taskName);
+  }
+}

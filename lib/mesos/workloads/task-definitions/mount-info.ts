@@ -1,0 +1,118 @@
+/** Turns `files`, `tmpfs`, `sharedMemoryMiB` and `readOnlyRoot` into the variables by which launchers and agents carry them out. */
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import {
+  BINDS_VARIABLE,
+  FILE_PREFIX,
+  FILES_VARIABLE,
+  MOUNTS_VARIABLE,
+  VOLUMES_VARIABLE,
+} from "./definition-format";
+import { type FilesArchive, packFiles } from "../task-properties/files-archive";
+import type { TaskTmpfs } from "../task-properties/mount-options";
+import type { TaskFile } from "../task-properties/task-file";
+import type { CompleteTask } from "../task-properties/task-rules";
+
+/** A line of `MOUNTS_VARIABLE`. */
+interface MountStep {
+  readonly kind: "tmpfs" | "file" | "folder" | "volume";
+  readonly name?: string;
+  readonly detail?: string;
+  readonly path: string;
+}
+
+type Files = readonly (readonly [path: string, file: TaskFile])[];
+
+/**
+ * Adds the variables and the archive for the mounts of a task. A task without any stays as it is.
+ *
+ * @throws ValidationError if paths conflict, a source cannot be read, or the files exceed a limit
+ */
+export function withMounts(scope: Construct, task: CompleteTask): CompleteTask {
+  validateOwnVariables(scope, task);
+  const files = Object.entries(task.files ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  const archive = files.length > 0 ? packFiles(scope, files) : undefined;
+  const steps = mountSteps(scope, task, fileSteps(files, archive));
+  const lines = steps.map(({ kind, name = "-", detail = "-", path }) =>
+    [kind, name, detail, path].join("\t"),
+  );
+  const environment = {
+    ...task.environment,
+    ...(lines.length > 0 && { [MOUNTS_VARIABLE]: lines.join("\n") }),
+    ...(task.readOnlyRoot && { CDKTF_MESOS_READ_ONLY_ROOT: "yes" }),
+  };
+  if (archive === undefined) return { ...task, environment };
+  const [texts, secrets]: [Record<string, string>, CompleteTask["secrets"]] = [{}, { ...task.secrets }];
+  files.forEach(([, { _content: content }], index) => {
+    const name = `${FILE_PREFIX}${index + 1}`;
+    if ("secret" in content) secrets[name] = content.secret;
+    else if ("text" in content && Token.isUnresolved(content.text)) texts[name] = content.text;
+  });
+  return {
+    ...task,
+    archive,
+    secrets,
+    environment: { ...environment, [FILES_VARIABLE]: archive.hash, ...texts },
+  };
+}
+
+function fileSteps(files: Files, archive: FilesArchive | undefined): MountStep[] {
+  return files.map(([path, { _options: options }], index) => ({
+    kind: archive?.folders.includes(path) ? "folder" : "file",
+    name: `${index + 1}`,
+    detail: options.owner ?? (options.mode === undefined ? undefined : "user"),
+    path,
+  }));
+}
+
+function tmpfsStep({ path, sizeMiB, mode = "1777" }: TaskTmpfs): MountStep {
+  return { kind: "tmpfs", detail: `mode=${mode}${sizeMiB === undefined ? "" : `,size=${sizeMiB}m`}`, path };
+}
+
+/** Outer paths come first, as in Docker. Mesos has mounted the volumes before, so an agent mounts those again that it has hidden. */
+function mountSteps(scope: Construct, task: CompleteTask, files: readonly MountStep[]): MountStep[] {
+  const { tmpfs = [], sharedMemoryMiB: sizeMiB } = task;
+  const shared = sizeMiB === undefined ? [] : [{ path: "/dev/shm", sizeMiB }];
+  const own = [...[...tmpfs, ...shared].map(tmpfsStep), ...files];
+  const volumes = task.volumes.map(({ path }, index): MountStep => ({
+    kind: "volume",
+    name: `v${index + 1}`,
+    path,
+  }));
+  validatePaths(scope, [...own, ...volumes]);
+  // Only the agent knows the links of the image, by which any folder may lie above a volume.
+  const hidden = own.some(({ kind }) => kind !== "file") ? volumes : [];
+  const depth = ({ path }: MountStep) => path.split("/").length;
+  return [...own, ...hidden].sort((a, b) => depth(a) - depth(b));
+}
+
+function contains(outer: MountStep, inner: MountStep): boolean {
+  return inner.path.startsWith(`${outer.path}/`);
+}
+
+function validatePaths(scope: Construct, steps: readonly MountStep[]): void {
+  const refuse = (rule: string) => new ValidationError(scope, `'files', 'tmpfs' and 'volumes' must ${rule}`);
+  for (const step of steps) {
+    const path = JSON.stringify(step.path);
+    if (steps.some((other) => other !== step && other.path === step.path))
+      throw refuse(`have different paths, got ${path} twice; remove one`);
+    const file = steps.find((other) => other.kind === "file" && contains(other, step));
+    if (file !== undefined)
+      throw refuse(`have no path within a file, got ${path} within ${JSON.stringify(file.path)}; move one`);
+  }
+}
+
+/** An agent would take them for its settings. */
+function validateOwnVariables(scope: Construct, task: CompleteTask): void {
+  for (const property of ["environment", "secrets"] as const) {
+    const name = [MOUNTS_VARIABLE, FILES_VARIABLE, VOLUMES_VARIABLE, BINDS_VARIABLE].find(
+      (one) => one in task[property],
+    );
+    if (name === undefined) continue;
+    throw new ValidationError(
+      scope,
+      `'${property}' must not have a name that agents use, got ${JSON.stringify(name)}; choose another one`,
+    );
+  }
+}

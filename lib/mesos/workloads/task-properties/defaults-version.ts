@@ -1,0 +1,78 @@
+import { Token } from "cdktf";
+import type { IConstruct } from "constructs";
+import { ValidationError } from "../../../errors";
+
+/**
+ * Version of the defaults of tasks. A changed default restarts running tasks, so a version keeps its defaults in all releases, and each
+ * cluster names the version it uses.
+ */
+export enum DefaultsVersion {
+  /** Defaults of release 0.1.0: 256 for `memoryMiB`, and 3 for `killGraceSec`. */
+  V1 = 1,
+  /** 768 for `memoryMiB`, with which MySQL 8 runs, and 10 for `killGraceSec`, as in Docker. */
+  V2 = 2,
+  /** As `V2`, and the databases of `SockShop` keep their data in volumes. */
+  V3 = 3,
+  /** As `V3`, and `SockShop` has a route instead of its edge router, so its cluster needs `router`. */
+  V4 = 4,
+  /** As `V4`, and the machines of a `MesosCluster` reboot for updates at night: see `rebootHours`. */
+  V5 = 5,
+  /** As `V5`, a `MesosCluster` refuses to be the second of its name (see `allowSameName`), and the monitoring page names machines. */
+  V6 = 6,
+  /**
+   * As `V6`, and tasks follow Docker: `args` replace the image's whole command, only the main process gets the image's `STOPSIGNAL`, and
+   * `HealthCheck.command` runs with the task's user and variables. Agents of earlier releases must be renewed first.
+   */
+  V7 = 7,
+  /** As `V7`, and tasks have `Protection.ENFORCE`: they accept only declared connections. The step from `V7` restarts no task. */
+  V8 = 8,
+  /** As `V8`, and each service has a fixed address: see `fixedAddresses`. Agents of earlier releases must be renewed first. */
+  V9 = 9,
+  /**
+   * As `V9`, and a `ComposeApplication` decides nothing by names: it keeps all that its tasks may write to, treats every variable as a
+   * secret, and follows `restart` and the labels for proxies. Only its services restart. Agents of earlier releases must be renewed first.
+   */
+  V10 = 10,
+}
+
+/** Defaults that differ between versions. */
+export interface TaskDefaults {
+  readonly memoryMiB: number;
+  /** `undefined` for the 3 seconds of Mesos: the definition of a task then has no kill policy. */
+  readonly killGraceSec?: number;
+  /** Whether `args`, the signal that stops a task, and health checks with a command work as in Docker. */
+  readonly followsDocker?: boolean;
+}
+
+/**
+ * The defaults of each version. **Never change a version that has been released:** add one instead.
+ *
+ * MySQL 8.4 needs 435 MiB idle, and its buffer pool fills later. With 768 MiB a task, the default agents run out of CPUs before memory:
+ * beside Sock Shop they have room for 13 more tasks.
+ */
+export const TASK_DEFAULTS: Readonly<Record<DefaultsVersion, TaskDefaults>> = {
+  [DefaultsVersion.V1]: { memoryMiB: 256 },
+  [DefaultsVersion.V2]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V3]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V4]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V5]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V6]: { memoryMiB: 768, killGraceSec: 10 },
+  [DefaultsVersion.V7]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V8]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V9]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+  [DefaultsVersion.V10]: { memoryMiB: 768, killGraceSec: 10, followsDocker: true },
+};
+
+/** The version for new clusters. */
+export const NEWEST_DEFAULTS = DefaultsVersion.V10;
+
+/** @throws ValidationError when this release does not know the version */
+export function validateDefaultsVersion(scope: IConstruct, version: DefaultsVersion): void {
+  if (!Token.isUnresolved(version) && Object.keys(TASK_DEFAULTS).includes(String(version))) return;
+  const got = Token.isUnresolved(version) ? "a token" : JSON.stringify(version);
+  throw new ValidationError(
+    scope,
+    `'defaultsVersion' must be a version of this release, from 1 to ${NEWEST_DEFAULTS}, got ${got}; ` +
+      "for a newer one, update cdktf-mesos",
+  );
+}

@@ -1,0 +1,92 @@
+/** Packs the `files` of a task into the archive that a deploy uploads, and that agents unpack. */
+import { createHash } from "node:crypto";
+import { readFileSync, readlinkSync } from "node:fs";
+import { join, resolve, sep } from "node:path";
+import { gzipSync } from "node:zlib";
+import { App, Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { tar, type TarEntry } from "../../../machine/tar";
+import { exceedsLimits, FILE_LIMITS, listSource, sizeOf, type SourceEntry } from "./file-source";
+import { fileProperty } from "./mount-checks";
+import type { TaskFile } from "./task-file";
+
+/** A tar archive with an entry `1` for the first file or folder of a task, and so on. */
+export interface FilesArchive {
+  /** SHA-256 of the archive before compression, which is the same on every computer. */
+  readonly hash: string;
+  readonly gzipped: Buffer;
+  /** The paths in the container that get a folder. */
+  readonly folders: readonly string[];
+}
+
+/**
+ * Reads the files of a task. A secret, or a text with a Terraform value, gets an empty file, which the agent fills.
+ *
+ * @throws ValidationError if a source cannot be read, or the files exceed a limit
+ */
+export function packFiles(scope: Construct, files: readonly (readonly [string, TaskFile])[]): FilesArchive {
+  const listed: SourceEntry[] = [];
+  const folders: string[] = [];
+  const entries = files.flatMap(([path, file], index) => {
+    const own = reading(scope, path, file, () => list(scope, file));
+    listed.push(...own);
+    if (exceedsLimits(sizeOf(listed))) throw tooLarge(scope, `more with ${JSON.stringify(path)}`);
+    if (own[0]?.kind === "folder") folders.push(path);
+    return reading(scope, path, file, () => own.map((entry) => tarEntry(`${index + 1}`, file, entry)));
+  });
+  const archive = tar(entries);
+  const hash = createHash("sha256").update(archive).digest("hex");
+  const gzipped = gzipSync(archive);
+  if (gzipped.length > FILE_LIMITS.compressedBytes)
+    throw tooLarge(scope, `${gzipped.length} bytes compressed`);
+  return { hash, gzipped, folders };
+}
+
+function tooLarge(scope: Construct, got: string): ValidationError {
+  const { bytes, compressedBytes, entries } = FILE_LIMITS;
+  return new ValidationError(
+    scope,
+    `'files' must have at most ${bytes / 2 ** 20} MiB, ${compressedBytes / 2 ** 20} MiB when compressed, and ${entries} ` +
+      `files and folders, got ${got}; build them into an image with TaskImage.fromFolder`,
+  );
+}
+
+function reading<T>(scope: Construct, path: string, { _content }: TaskFile, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!("source" in _content)) throw error;
+    throw new ValidationError(
+      scope,
+      `'${fileProperty(path)}' must be a file or a folder that can be read, got ${JSON.stringify(_content.source)} ` +
+        `(${(error as Error).message}); give its path from the project's folder`,
+    );
+  }
+}
+
+function list(scope: Construct, file: TaskFile): SourceEntry[] {
+  if (!("source" in file._content)) return [{ path: "", kind: "file", bytes: knownText(file).length }];
+  const source = resolve(file._content.source);
+  // Each synth would change the files, and so restart the task.
+  if (`${resolve(App.of(scope).outdir)}${sep}`.startsWith(join(source, sep)))
+    throw new Error("it contains the output of the synth, so choose a folder within it");
+  return listSource(source);
+}
+
+function knownText({ _content }: TaskFile): Buffer {
+  return Buffer.from("text" in _content && !Token.isUnresolved(_content.text) ? _content.text : "");
+}
+
+function tarEntry(name: string, file: TaskFile, { path, kind }: SourceEntry): TarEntry {
+  const { _content: content, _options: options } = file;
+  const mode = parseInt(options.mode ?? (kind === "program" ? "755" : "644"), 8);
+  const entry = { path: `${name}${path}`, mode };
+  if (!("source" in content)) return { ...entry, content: knownText(file) };
+  // Anyone who may read the files may also enter their folders.
+  if (kind === "folder") return { ...entry, mode: mode | ((mode & 0o444) >> 2) };
+  const source = join(content.source, path);
+  return kind === "link"
+    ? { ...entry, link: readlinkSync(source) }
+    : { ...entry, content: readFileSync(source) };
+}

@@ -1,0 +1,47 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateKnown } from "../../../private/known-at-synth";
+import { validateTexts } from "./text-checks";
+
+/**
+ * The signals of Linux on x86 and ARM, from number 1 on.
+ *
+ * @see https://man7.org/linux/man-pages/man7/signal.7.html
+ */
+const SIGNALS = [
+  ...["HUP", "INT", "QUIT", "ILL", "TRAP", "ABRT", "BUS", "FPE", "KILL", "USR1", "SEGV", "USR2", "PIPE"],
+  ...["ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ"],
+  ...["VTALRM", "PROF", "WINCH", "IO", "PWR", "SYS"],
+];
+
+/** The real-time signals, as glibc and Docker name them. */
+const REAL_TIME = /^(?:RTMIN(?:\+(?:[1-9]|1[0-5]))?|RTMAX(?:-(?:[1-9]|1[0-4]))?)$/;
+
+/** The longest path that Linux takes, in bytes. */
+const LONGEST_PATH_BYTES = 4095;
+
+/** @throws ValidationError if Linux has no such signal */
+export function validateStopSignal(scope: Construct, property: string, signal: string): void {
+  validateKnown(scope, property, signal);
+  const name = signal.replace(/[a-z]/g, (letter) => letter.toUpperCase()).replace(/^SIG/, "");
+  if (SIGNALS.includes(name) || REAL_TIME.test(name)) return;
+  if (/^[1-9]\d?$/.test(signal) && Number(signal) <= 64) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be a signal like "SIGQUIT" or "SIGRTMIN+3", or a number from 1 to 64, got ${JSON.stringify(signal)}`,
+  );
+}
+
+/** @throws ValidationError if the path is not absolute, or cannot be that of a folder */
+export function validateWorkingDirectory(scope: Construct, property: string, path: string): void {
+  validateTexts(scope, property, [path]);
+  if (Token.isUnresolved(path)) return;
+  if (path.startsWith("/") && !/\p{Control}/u.test(path) && Buffer.byteLength(path) <= LONGEST_PATH_BYTES)
+    return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be an absolute path like "/app", of at most ${LONGEST_PATH_BYTES} bytes and without control characters, ` +
+      `got ${JSON.stringify(path.slice(0, 200))}`,
+  );
+}

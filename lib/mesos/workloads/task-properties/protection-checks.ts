@@ -1,0 +1,59 @@
+import { Token } from "cdktf";
+import type { IConstruct } from "constructs";
+import { ValidationError } from "../../../errors";
+import type { NameOptions } from "./name-options";
+import { ClusterAccess, Protection, type ProtectionOptions } from "./protection-options";
+
+const MOST_NETWORKS = 32;
+
+const shown = (value: unknown): string => (Token.isUnresolved(value) ? "a token" : JSON.stringify(value));
+
+/** @throws ValidationError if the value is none of the enum */
+export function validateProtection(scope: IConstruct, property: string, value: Protection): void {
+  if (typeof value === "number" && value in Protection) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be Protection.OFF, .REPORT or .ENFORCE, got ${shown(value)}`,
+  );
+}
+
+/** @throws ValidationError if a value is none of the enum */
+export function validateClusterAccess(
+  scope: IConstruct,
+  property: string,
+  values: readonly ClusterAccess[],
+): void {
+  for (const value of values.filter((one) => !(one in ClusterAccess))) {
+    throw new ValidationError(
+      scope,
+      `'${property}' must have ClusterAccess.ROUTES, .METRICS or .MACHINES, got ${shown(value)}`,
+    );
+  }
+}
+
+/** @throws ValidationError if there are too many, or a name has other characters than Compose allows */
+export function validateNetworks(scope: IConstruct, property: string, names: readonly string[]): void {
+  if (names.length > MOST_NETWORKS)
+    throw new ValidationError(
+      scope,
+      `'${property}' must have at most ${MOST_NETWORKS} names, got ${names.length}`,
+    );
+  for (const name of names.filter((one) => !/^[\w.-]{1,128}$/.test(one))) {
+    throw new ValidationError(
+      scope,
+      `'${property}' must have names of at most 128 letters, digits, dots, hyphens and underscores, got ${shown(name)}`,
+    );
+  }
+}
+
+/** @throws ValidationError if a task has networks, but no application */
+export function validateNetworkUse(
+  scope: IConstruct,
+  { application, networks = [] }: NameOptions & ProtectionOptions,
+): void {
+  if (application !== undefined || networks.length === 0) return;
+  throw new ValidationError(
+    scope,
+    `'networks' must come with an 'application', got ${JSON.stringify(networks)} alone; give the tasks that share them the same one`,
+  );
+}

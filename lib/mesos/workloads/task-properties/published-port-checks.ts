@@ -1,0 +1,91 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateNetworks } from "../../../network/cidr-checks";
+import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateWholeNumber } from "../../../private/whole-number";
+import { BALANCED_DNS_PORT, DNS_PORT, ROUTER_PORTS, SSH_PORT, usedFor } from "../../node/ports";
+import { HealthCheck } from "./health-check";
+import { forwardings, PortProtocol, type PublishedPort, publishedTaskPorts } from "./published-port";
+
+const MOST_PORTS = 100;
+
+/** Port at which a machine gets its address. */
+const DHCP_PORT = 68;
+
+const PROPERTIES: readonly (keyof PublishedPort)[] = ["port", "cidrs", "taskPort", "protocol"];
+
+/** @throws ValidationError when a port is not valid or is one of the machines, or nobody may connect to it */
+export function validatePublishedPorts(scope: Construct, property: string, ports: PublishedPort[]): void {
+  const refuse = (message: string) => new ValidationError(scope, `'${property}${message}`);
+  if (ports.length > MOST_PORTS) throw refuse(`' must be at most ${MOST_PORTS}, got ${ports.length}`);
+  for (const published of ports) {
+    refuseUnknown(scope, property, published, PROPERTIES);
+    const { port, taskPort = port, protocol = PortProtocol.TCP, cidrs } = published;
+    for (const [name, value] of Object.entries({ port, taskPort })) {
+      validateKind(scope, `${property}.${name}`, value, { kind: "number", isRequired: true });
+      validateWholeNumber(scope, `${property}.${name}`, value, [1, 65535]);
+    }
+    if (![PortProtocol.TCP, PortProtocol.UDP].includes(protocol))
+      throw refuse(
+        `.protocol' must be PortProtocol.TCP or PortProtocol.UDP, got ${JSON.stringify(protocol)}`,
+      );
+    validateKind(scope, `${property}.cidrs`, cidrs, { kind: "texts", isRequired: true });
+    validateNetworks(scope, `${property}.cidrs`, cidrs);
+    if (cidrs.length === 0)
+      throw refuse(`.cidrs' must hold a network, got [] for port ${port}; "0.0.0.0/0" is everyone`);
+  }
+  for (const { port, protocol } of forwardings({ publishedPorts: ports })) {
+    const purpose = purposeOf(port, protocol);
+    if (purpose !== undefined) throw machinePortError(scope, port, purpose);
+  }
+}
+
+/** The error for a published port that the machines need themselves. */
+export function machinePortError(scope: Construct, port: number, purpose: string): ValidationError {
+  return new ValidationError(
+    scope,
+    `'publishedPorts.port' must not be one that the machines use, got ${port} (${purpose}); ` +
+      "publish another port, and give the task's own as 'taskPort'",
+  );
+}
+
+function purposeOf(port: number, protocol: string): string | undefined {
+  // Only packets from outside are forwarded, and none of them is for the agent's name server.
+  if (port === DNS_PORT) return undefined;
+  if (port === BALANCED_DNS_PORT) return "port 53 of a network load balancer";
+  if (port === SSH_PORT && protocol === "tcp") return "SSH";
+  if (port === DHCP_PORT && protocol === "udp") return "DHCP";
+  // also UDP: a load balancer has one listener for each number
+  return ROUTER_PORTS.find((one) => one.port === port)?.why ?? usedFor(port, protocol);
+}
+
+/** The properties of a task that its published ports depend on or change. */
+interface PublishingTask {
+  readonly publishedPorts: PublishedPort[];
+  readonly ports: number[];
+  readonly hostPorts: number[];
+  readonly healthCheck?: HealthCheck;
+}
+
+/**
+ * Gives a task the TCP ports and the health check that follow from its published ports.
+ *
+ * @throws ValidationError when it has host ports
+ */
+export function withPublishedPorts<Task extends PublishingTask>(scope: Construct, task: Task): Task {
+  if (task.publishedPorts.length === 0) return task;
+  if (task.hostPorts.length > 0) {
+    throw new ValidationError(
+      scope,
+      `'hostPorts' must not be given with 'publishedPorts', got [${task.hostPorts.join(", ")}]; ` +
+        "the agents reach a task on the Weave network, so publish those ports too",
+    );
+  }
+  // Without a check, a new replica would get connections before it listens. UDP has no such check.
+  const first = forwardings(task).find(({ protocol }) => protocol === "tcp");
+  return {
+    ...task,
+    ports: [...new Set([...task.ports, ...publishedTaskPorts(task, "tcp")])],
+    healthCheck: task.healthCheck ?? (first && HealthCheck.tcp(first.taskPort)),
+  };
+}

@@ -1,0 +1,258 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateNetworks } from "../../../network/cidr-checks";
+import { validateKnown } from "../../../private/known-at-synth";
+import { refuseUnknown, validateKind } from "../../../private/property-kinds";
+import { validateSecret } from "../../../private/secret-check";
+import { validateWholeNumber } from "../../../private/whole-number";
+import { HealthCheck } from "./health-check";
+import type { RouteCertificate } from "./route-certificate";
+import { validateHeaders, validateRedirects } from "./route-changes";
+import { hostOf, PathMatch, redirectTarget, routedPorts, type TaskRoute, titleOf } from "./task-route";
+
+const MOST_ROUTES = 100;
+
+/** HAProxy keeps the whole answer in one buffer, which has 16 KiB on routers of earlier releases. */
+const PAGE_BYTES = 12_000;
+
+const LABEL = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
+const NAME = `(?:${LABEL}\\.)*${LABEL}`;
+const PATH = "(?:/(?!\\.{1,2}(?:/|$))[a-z0-9._~-]+)*/?";
+
+/** The form of each text, which goes into the configuration of HAProxy as it is. */
+const TEXTS = {
+  host: {
+    form: new RegExp(`^(?=.{1,253}$)(?:\\*\\.)?${NAME}$`, "i"),
+    rule: 'a name like "notes.example.com" or "*.example.com", in ASCII, without a scheme, port or path',
+  },
+  path: {
+    form: new RegExp(`^(?=/.{0,254}$)(?!/\\.well-known/cdktf-mesos)${PATH}$`, "i"),
+    rule: 'a path like "/api", of at most 255 letters, digits and ._~-, and not below /.well-known/cdktf-mesos',
+  },
+  taskPath: {
+    form: new RegExp(`^(?=/.{0,254}$)${PATH}$`, "i"),
+    rule: 'a path like "/", of at most 255 letters, digits and ._~-',
+  },
+  pathMatch: {
+    form: new RegExp(`^(?:${Object.values(PathMatch).join("|")})$`),
+    rule: "PathMatch.PREFIX or PathMatch.EXACT",
+  },
+  healthPath: { form: /^\/[!-~]{0,1023}$/, rule: 'a path like "/health", in printable ASCII' },
+  redirectTo: {
+    form: new RegExp(`^(?=.{1,512}$)https?://${NAME}(?::\\d{1,5})?${PATH}$`, "i"),
+    rule: 'a URL like "https://example.com", without a query',
+  },
+  user: {
+    form: /^[!-9;-~]{1,64}$/,
+    rule: "at most 64 printable ASCII characters, without spaces and colons",
+  },
+} as const;
+
+const PROPERTIES: readonly (keyof TaskRoute)[] = [
+  ...(Object.keys(TEXTS) as (keyof typeof TEXTS)[]),
+  ...(["port", "cidrs", "password", "unavailablePage", "certificate"] as const),
+  ...(["htpasswd", "redirects", "requestHeaders", "responseHeaders", "compress"] as const),
+];
+
+/** The rule that a text of a route breaks, if any. */
+export function brokenRule(name: keyof typeof TEXTS, text: string | undefined): string | undefined {
+  return text === undefined || TEXTS[name].form.test(text) ? undefined : TEXTS[name].rule;
+}
+
+/** @throws ValidationError when the router would refuse a route, or it has properties that contradict each other */
+export function validateRoutes(scope: Construct, property: string, routes: TaskRoute[]): void {
+  if (routes.length > MOST_ROUTES) {
+    throw new ValidationError(
+      scope,
+      `'${property}' must be at most ${MOST_ROUTES}, got ${routes.length}; use a wildcard name`,
+    );
+  }
+  for (const route of routes) {
+    // A misspelt `password` would leave a route open.
+    refuseUnknown(scope, property, route, PROPERTIES);
+    for (const name of Object.keys(TEXTS) as (keyof typeof TEXTS)[]) validateText(scope, name, route[name]);
+    validateKind(scope, "routes.port", route.port, { kind: "number" });
+    if (route.port !== undefined) validateWholeNumber(scope, "routes.port", route.port, [1, 65535]);
+    validateGuards(scope, route);
+    validatePage(scope, route.unavailablePage);
+    validateRedirect(scope, route);
+    validateRedirects(scope, route);
+    validateHeaders(scope, route);
+    validateCertificate(scope, route);
+  }
+}
+
+function validateText(scope: Construct, name: keyof typeof TEXTS, text: string | undefined): void {
+  validateKnownText(scope, name, text);
+  if (brokenRule(name, text) === undefined) return;
+  throw new ValidationError(
+    scope,
+    `'routes.${name}' must be ${TEXTS[name].rule}, got ${JSON.stringify(text)}`,
+  );
+}
+
+function validateKnownText(scope: Construct, name: string, text: string | undefined): void {
+  validateKind(scope, `routes.${name}`, text, { kind: "text" });
+  validateKnown(scope, `routes.${name}`, text);
+}
+
+function validateGuards(scope: Construct, { cidrs, password, user, htpasswd }: TaskRoute): void {
+  validateNetworks(scope, "routes.cidrs", cidrs);
+  if (cidrs?.length === 0) {
+    throw new ValidationError(
+      scope,
+      "'routes.cidrs' must hold a network, got []; leave it out to accept all",
+    );
+  }
+  if (typeof password === "object") {
+    throw new ValidationError(
+      scope,
+      "'routes.password' must be a string, got an object; pass stringValue of a variable",
+    );
+  }
+  validateSecret(scope, "routes.password", password);
+  validateKind(scope, "routes.htpasswd", htpasswd, { kind: "text" });
+  validateSecret(scope, "routes.htpasswd", htpasswd);
+  if (htpasswd !== undefined && password !== undefined)
+    throw new ValidationError(
+      scope,
+      "'routes.htpasswd' must not be given with 'password', got both; remove one",
+    );
+  if (user !== undefined && password === undefined) {
+    throw new ValidationError(
+      scope,
+      `'routes.user' must come with 'password', got ${JSON.stringify(user)} alone`,
+    );
+  }
+}
+
+function validatePage(scope: Construct, page: string | undefined): void {
+  validateKnownText(scope, "unavailablePage", page);
+  if (page === undefined) return;
+  if (/^[\w./~-]{1,255}\.html?$/.test(page)) {
+    throw new ValidationError(
+      scope,
+      `'routes.unavailablePage' must be the page itself, got the file name ${JSON.stringify(page)}; read the file with fs.readFileSync`,
+    );
+  }
+  const bytes = Buffer.byteLength(page);
+  if (bytes < 1 || bytes > PAGE_BYTES) {
+    throw new ValidationError(
+      scope,
+      `'routes.unavailablePage' must have 1 to ${PAGE_BYTES} bytes, got ${bytes}; load its images from elsewhere`,
+    );
+  }
+  if (/[\0\p{Surrogate}]/u.test(page)) {
+    throw new ValidationError(
+      scope,
+      "'routes.unavailablePage' must be text without NUL characters or halves of characters; save its file as UTF-8",
+    );
+  }
+}
+
+function validateRedirect(scope: Construct, route: TaskRoute): void {
+  const { redirectTo } = route;
+  if (redirectTo === undefined) return;
+  const other = (["port", "healthPath", "unavailablePage", "taskPath"] as const).find(
+    (name) => route[name] !== undefined,
+  );
+  if (other !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'routes.${other}' must not be given with 'redirectTo', got both for ${titleOf(route)}; a redirect does not reach the task`,
+    );
+  }
+  const { host, port, path } = redirectTarget(redirectTo);
+  if (host === hostOf(route) && port === undefined && path === "") {
+    throw new ValidationError(
+      scope,
+      `'routes.redirectTo' must lead away from ${titleOf(route)}, got ${JSON.stringify(redirectTo)}; ` +
+        "HTTP is redirected to HTTPS without that",
+    );
+  }
+}
+
+function validateCertificate(scope: Construct, { certificate, host }: TaskRoute): void {
+  if (certificate === undefined) return;
+  const { _kind: kind, _chain: chain, _privateKey: key } = (certificate as RouteCertificate | null) ?? {};
+  if (kind === undefined) {
+    throw new ValidationError(
+      scope,
+      "'routes.certificate' must be made by RouteCertificate, got something else; use .automatic(), .own(…) or .none()",
+    );
+  }
+  if (kind !== "none" && host === undefined) {
+    throw new ValidationError(
+      scope,
+      "'routes.certificate' must come with 'host', got none; give the name it is for",
+    );
+  }
+  if (kind !== "own") return;
+  validateKind(scope, "routes.certificate.privateKey", key, { kind: "text", isRequired: true });
+  validateSecret(scope, "routes.certificate.privateKey", key);
+  validateKind(scope, "routes.certificate.chain", chain, { kind: "text", isRequired: true });
+  const text = chain as string;
+  if (
+    Token.isUnresolved(text) ||
+    (text.includes("-----BEGIN CERTIFICATE-----") && !text.includes("PRIVATE KEY"))
+  )
+    return;
+  throw new ValidationError(
+    scope,
+    "'routes.certificate.chain' must hold certificates in PEM and no key, got another text; give the content of the file, in UTF-8",
+  );
+}
+
+/** The properties of a task that its routes depend on or change. */
+interface RoutedTask {
+  readonly routes: TaskRoute[];
+  readonly ports: number[];
+  readonly hostPorts: number[];
+  readonly healthCheck?: HealthCheck;
+}
+
+/**
+ * Gives each route its port, and the task the ports and the health check that follow from its routes.
+ *
+ * @throws ValidationError when the routes do not fit the other properties
+ */
+export function withRoutes<Task extends RoutedTask>(scope: Construct, task: Task): Task {
+  if (task.routes.length === 0) return task;
+  if (task.hostPorts.length > 0) {
+    throw new ValidationError(
+      scope,
+      `'hostPorts' must not be given with 'routes', got [${task.hostPorts.join(", ")}]; ` +
+        "the routers reach a task on the Weave network, so use 'ports'",
+    );
+  }
+  const routes = task.routes.map((route) => ({ ...route, port: portOf(scope, route, task.ports) }));
+  const ports = [...new Set([...task.ports, ...routedPorts(routes)])];
+  return { ...task, routes, ports, healthCheck: healthCheckOf(scope, routes, task.healthCheck) };
+}
+
+function portOf(scope: Construct, route: TaskRoute, ports: readonly number[]): number | undefined {
+  if (route.redirectTo !== undefined || route.port !== undefined) return route.port;
+  if (ports.length === 1) return ports[0];
+  throw new ValidationError(
+    scope,
+    `'routes.port' must be given unless 'ports' has exactly one, got none for ${titleOf(route)}`,
+  );
+}
+
+/** Without a check, a new replica would get requests before it listens. Mesos has one check for each task. */
+function healthCheckOf(scope: Construct, routes: TaskRoute[], given?: HealthCheck): HealthCheck | undefined {
+  let check = given;
+  for (const { port, healthPath } of routes) {
+    if (port === undefined || healthPath === undefined) continue;
+    check ??= HealthCheck.http(port, healthPath);
+    if (check._asks(port, healthPath)) continue;
+    throw new ValidationError(
+      scope,
+      `'routes.healthPath' must be the same as ${given ? "'healthCheck'" : "that of the other routes"}, got ` +
+        `${JSON.stringify(healthPath)} at port ${port}; a task has one health check, so leave it out`,
+    );
+  }
+  const [port] = routedPorts(routes);
+  return check ?? (port === undefined ? undefined : HealthCheck.tcp(port));
+}

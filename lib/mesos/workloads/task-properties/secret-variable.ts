@@ -1,0 +1,55 @@
+import { TerraformStack, TerraformVariable } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateKind } from "../../../private/property-kinds";
+
+/**
+ * Names that Terraform refuses for a variable.
+ *
+ * @see https://developer.hashicorp.com/terraform/language/values/variables
+ */
+const RESERVED = [
+  "count",
+  "depends_on",
+  "for_each",
+  "lifecycle",
+  "locals",
+  "provider",
+  "providers",
+  "source",
+  "version",
+];
+
+/** A variable whose value is in neither the state nor a saved plan. */
+class SecretVariable extends TerraformVariable {
+  constructor(stack: TerraformStack, name: string) {
+    super(stack, name, { type: "string", sensitive: true });
+    this.addOverride("ephemeral", true);
+    this.overrideLogicalId(name);
+  }
+}
+
+/**
+ * The secret variable of this name in the stack of a construct. The first call declares it.
+ *
+ * @throws ValidationError if Terraform would refuse the name, or another construct of the stack has it as its id
+ */
+export function secretVariable(scope: Construct, name: string): TerraformVariable {
+  validateKind(scope, "name", name, { kind: "text", isRequired: true });
+  const refuse = (rule: string, fix: string) =>
+    new ValidationError(scope, `'name' must ${rule}, got ${JSON.stringify(name)}; ${fix}`);
+  if (!/^[A-Za-z][\w-]*$/.test(name)) {
+    throw refuse(
+      "begin with a letter and have only letters, digits, underscores and hyphens",
+      'give the name of a variable, like "database_password"',
+    );
+  }
+  if (RESERVED.includes(name)) throw refuse("not be a word that Terraform reserves", "choose another one");
+  const stack = TerraformStack.of(scope);
+  const declared = stack.node.tryFindChild(name) ?? new SecretVariable(stack, name);
+  if (declared instanceof SecretVariable) return declared;
+  throw refuse(
+    "not be the id of another construct in the stack",
+    "choose another one, or use TaskSecret.fromTerraform for a variable that you declare yourself",
+  );
+}

@@ -1,0 +1,80 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateIdentifier } from "../../../private/identifier";
+import { warnOfUnknownProperties } from "../../../private/unknown-properties";
+
+/** Options for a secret that is stored in AWS. */
+export interface StoredSecretOptions {
+  /**
+   * Field with the value, like `password`, if the secret is a JSON object. Printable ASCII without backslashes.
+   *
+   * @default - the whole secret is the value
+   */
+  readonly field?: string;
+  /**
+   * ARN of the customer managed KMS key that encrypts the secret. The masters get the right to decrypt with it.
+   *
+   * @default - an AWS managed key encrypts the secret, which needs no further right
+   */
+  readonly keyArn?: string;
+}
+
+/** A secret that is stored in AWS. */
+export interface StoredSecret extends StoredSecretOptions {
+  /** The AWS service that stores the secret, as in its host name, actions and ARNs. */
+  readonly service: "ssm" | "secretsmanager";
+  /** Name of the secret; for Secrets Manager, its name or ARN. */
+  readonly id: string;
+}
+
+/** @see https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_PutParameter.html */
+const PARAMETER = /^(?!\/?(?:aws|ssm))(?=.{1,1011}$)(?:(?:\/[\w.-]+){1,15}|[\w.-]+)$/i;
+
+/** @see https://docs.aws.amazon.com/secretsmanager/latest/apireference/API_CreateSecret.html */
+const SECRET =
+  /^(?:[\w/+=.@-]{1,512}|arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:\d{12}:secret:[\w/+=.@-]{1,512}-\w{6})$/;
+
+const RULES = {
+  ssm: [
+    PARAMETER,
+    'the name of a parameter like "/payments/password": letters, digits and ._-, in at most 15 levels, not beginning with aws or ssm',
+  ],
+  secretsmanager: [
+    SECRET,
+    'the name or the ARN of a secret in Secrets Manager like "payments/password": letters, digits and /_+=.@-',
+  ],
+} as const;
+
+/**
+ * Refuses a name that no secret in AWS can have, and an invalid `field` or `keyArn`.
+ *
+ * @throws ValidationError naming the property, the value and the rule
+ */
+export function validateStoredSecret(
+  scope: Construct,
+  property: string,
+  { service, id, field, keyArn, ...others }: StoredSecret,
+): void {
+  warnOfUnknownProperties(scope, "StoredSecretOptions", others, `${property}.`);
+  const [form, rule] = RULES[service];
+  if (!Token.isUnresolved(id) && !form.test(id)) {
+    throw new ValidationError(scope, `'${property}' must be ${rule}, got ${JSON.stringify(id)}`);
+  }
+  if (field !== undefined && (Token.isUnresolved(field) || !/^[ -[\]-~]+$/.test(field))) {
+    const got = Token.isUnresolved(field) ? "a token" : JSON.stringify(field);
+    throw new ValidationError(
+      scope,
+      `'${property}.field' must be printable ASCII without backslashes, known at synth, got ${got}`,
+    );
+  }
+  if (keyArn !== undefined) validateIdentifier(scope, `${property}.keyArn`, keyArn);
+}
+
+/** Reference that the definition contains instead of the value, in Mesos' format. The launchers resolve it. */
+export function secretReference({ service, id, field }: StoredSecret): {
+  type: "REFERENCE";
+  reference: { name: string; key?: string };
+} {
+  return { type: "REFERENCE", reference: { name: `${service}:${id}`, key: field } };
+}

@@ -1,0 +1,195 @@
+import type { Construct } from "constructs";
+import type { KindOf } from "../../../private/property-kinds";
+import {
+  DefaultsVersion,
+  TASK_DEFAULTS,
+  type TaskDefaults,
+  validateDefaultsVersion,
+} from "./defaults-version";
+import { validateFlag } from "./flag-check";
+import { validateGroupName } from "../placement/groups";
+import { validateCapabilities, validateUlimits } from "./limit-checks";
+import type { FilesArchive } from "./files-archive";
+import { validateFiles, validateMemorySize, validateTmpfs } from "./mount-checks";
+import type { MesosTaskProps } from "./mesos-task-props";
+import { validateAliases, validateExtraHosts, validateLocalHostName } from "./name-checks";
+import { amount, orToken, validatePorts, wholeNumber } from "./number-checks";
+import { validateStopSignal, validateWorkingDirectory } from "./process-checks";
+import { validateClusterAccess, validateNetworks, validateProtection } from "./protection-checks";
+import { Protection } from "./protection-options";
+import { validatePublishedPorts } from "./published-port-checks";
+import { validateRoutes } from "./route-checks";
+import { validateLinkedPorts } from "./task-link";
+import { validateSecrets } from "./task-secret";
+import { validateVolumes } from "./task-volume";
+import {
+  validateImage,
+  validateProgram,
+  validateTaskName,
+  validateTexts,
+  validateUser,
+  validateVariables,
+} from "./text-checks";
+import { UpdateStrategy } from "./update-strategy";
+
+/** Default time limit for the start of a task, in seconds. */
+export const DEFAULT_START_TIMEOUT_SEC = 600;
+
+/** Kind, check and default of one property of a task. */
+export interface TaskRule<Value> {
+  readonly kind: KindOf<Value>;
+  /**
+   * Whether a program must give it.
+   *
+   * @default false
+   */
+  readonly isRequired?: boolean;
+  /**
+   * Refuses values that cannot work, given or default.
+   *
+   * @throws ValidationError naming the property, the value and the rule
+   */
+  check?(scope: Construct, property: string, value: Value): void;
+  /**
+   * Computes the value if a program gives none, from what it gives. That includes the cluster.
+   *
+   * @default - there is no value
+   */
+  default?(given: MesosTaskProps): Value | undefined;
+}
+
+/** A rule for each property. Exactly those that are not optional are required. */
+type TaskRules = {
+  readonly [Name in keyof Required<MesosTaskProps>]: TaskRule<Required<MesosTaskProps>[Name]> &
+    (undefined extends MesosTaskProps[Name]
+      ? { readonly isRequired?: never }
+      : { readonly isRequired: true });
+};
+
+/**
+ * Kind, limits and default of everything a task may declare. `MesosTaskProps` describes the properties; rules about several of them are
+ * in `taskSpec`.
+ *
+ * A changed default restarts live tasks. A better one belongs into a new version in `defaults-version.ts`.
+ */
+export const TASK_RULES = {
+  cluster: { kind: "object", isRequired: true },
+  taskName: { kind: "text", isRequired: true, check: (scope, _, name) => validateTaskName(scope, name) },
+  image: { kind: "text", isRequired: true, check: validateImage },
+  shellCommand: { kind: "text", check: (scope, name, text) => validateTexts(scope, name, [text]) },
+  command: { kind: "texts", check: validateProgram },
+  args: { kind: "texts", check: validateTexts },
+  user: { kind: "text", check: validateUser },
+  workingDirectory: { kind: "text", check: validateWorkingDirectory },
+  stopSignal: { kind: "text", check: validateStopSignal },
+  environment: { kind: "object", check: validateVariables, default: () => ({}) },
+  secrets: { kind: "object", check: validateSecrets, default: () => ({}) },
+  secretsVersion: { kind: "text", check: (scope, name, text) => validateTexts(scope, name, [text]) },
+  cpus: { kind: "number", check: amount(0.01, 1024), default: () => 0.2 },
+  memoryMiB: {
+    kind: "number",
+    check: amount(32, 2 ** 24, "the least Mesos takes"),
+    default: (given) => versionedDefaults(given).memoryMiB,
+  },
+  memoryLimitMiB: { kind: "number", check: wholeNumber(32, 2 ** 24) },
+  ulimits: { kind: "object", check: validateUlimits },
+  capabilities: { kind: "texts", check: validateCapabilities },
+  ports: { kind: "numbers", check: validatePorts, default: () => [] },
+  hostPorts: { kind: "numbers", check: validatePorts, default: () => [] },
+  routes: { kind: "objects", check: validateRoutes, default: () => [] },
+  publishedPorts: { kind: "objects", check: validatePublishedPorts, default: () => [] },
+  drainSec: { kind: "number", check: wholeNumber(0, 120), default: () => 5 },
+  volumes: { kind: "objects", check: validateVolumes, default: () => [] },
+  files: { kind: "object", check: validateFiles },
+  tmpfs: { kind: "objects", check: validateTmpfs },
+  sharedMemoryMiB: { kind: "number", check: validateMemorySize },
+  readOnlyRoot: { kind: "flag" },
+  labels: {
+    kind: "object",
+    check: (scope, name, labels) => validateTexts(scope, name, Object.entries(labels).flat()),
+    default: () => ({}),
+  },
+  application: { kind: "text", check: (scope, property, name) => validateTaskName(scope, name, property) },
+  aliases: { kind: "texts", check: validateAliases },
+  localHostName: { kind: "text", check: validateLocalHostName },
+  extraHosts: { kind: "object", check: validateExtraHosts },
+  links: { kind: "objects", check: validateLinkedPorts, default: () => [] },
+  protection: { kind: "number", check: validateProtection, default: defaultProtection },
+  networks: { kind: "texts", check: validateNetworks },
+  clusterAccess: { kind: "numbers", check: validateClusterAccess },
+  startAfterJobs: { kind: "texts", check: validateTexts },
+  startAfterTasks: { kind: "texts", check: validateTexts },
+  restartWith: { kind: "texts", check: validateTexts },
+  mayComplete: { kind: "flag", check: validateFlag },
+  healthCheck: { kind: "object", check: (scope, _, healthCheck) => healthCheck._validate(scope) },
+  killGraceSec: {
+    kind: "number",
+    check: wholeNumber(0, 3600),
+    default: (given) => versionedDefaults(given).killGraceSec,
+  },
+  defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
+  replicas: { kind: "number", check: wholeNumber(1, 1000), default: () => 1 },
+  fixedAddress: { kind: "flag", check: validateFlag, default: defaultFixedAddress },
+  spread: { kind: "flag", default: () => false },
+  agentGroup: { kind: "text", check: validateGroupName },
+  updateStrategy: {
+    kind: "number",
+    // With host ports the old replica stops first: otherwise the new one might find no agent with a free port. Only one may use a volume.
+    default: ({ hostPorts = [], volumes = [] }) =>
+      hostPorts.length + volumes.length > 0 ? UpdateStrategy.STOP_FIRST : UpdateStrategy.START_FIRST,
+  },
+  startTimeoutSec: {
+    kind: "number",
+    check: orToken(wholeNumber(1, 86400)),
+    default: () => DEFAULT_START_TIMEOUT_SEC,
+  },
+} satisfies TaskRules;
+
+/** The defaults in the version of a task or its cluster. A version that does not exist is refused later, by its own rule. */
+export function versionedDefaults({ cluster, defaultsVersion }: MesosTaskProps): TaskDefaults {
+  const version = defaultsVersion ?? cluster._launcher.defaultsVersion;
+  return TASK_DEFAULTS[version in TASK_DEFAULTS ? version : DefaultsVersion.V1];
+}
+
+type Versioned = Pick<MesosTaskProps, "cluster" | "defaultsVersion">;
+
+/** A task that keeps an earlier version, so as not to restart, still gets those defaults of its cluster that restart nothing. */
+function hasVersion({ cluster, defaultsVersion }: Versioned, least: DefaultsVersion): boolean {
+  return [defaultsVersion, cluster._launcher.defaultsVersion].some(
+    (one) => one !== undefined && one >= least,
+  );
+}
+
+/** The protection of a task that names none. */
+export function defaultProtection(task: Versioned): Protection {
+  const byVersion = hasVersion(task, DefaultsVersion.V8) ? Protection.ENFORCE : Protection.OFF;
+  return task.cluster._launcher.protection ?? byVersion;
+}
+
+/** Whether a task without `fixedAddress` has one. */
+export function defaultFixedAddress(task: Versioned): boolean {
+  return task.cluster._launcher.fixedAddresses ?? hasVersion(task, DefaultsVersion.V9);
+}
+
+type Rules = typeof TASK_RULES;
+
+/** Names of the properties that always have a value, because there is a default. */
+type Defaulted = {
+  [Name in keyof Rules]: Rules[Name] extends { default(given: MesosTaskProps): infer Value }
+    ? undefined extends Value
+      ? never
+      : Name
+    : never;
+}[keyof Rules];
+
+/** The props of a task with defaults applied, and the content of its `files`. */
+export type CompleteTask = MesosTaskProps &
+  Required<Pick<MesosTaskProps, Defaulted>> &
+  Pick<TaskDefaults, "followsDocker"> & {
+    readonly archive?: FilesArchive;
+    /** Whether `protection` was given, and is no default. */
+    readonly namesProtection?: boolean;
+  };
+
+/** The properties of a complete task that describe its containers: all but the cluster and the time limit for the start. */
+export type TaskSpec = Omit<CompleteTask, "cluster" | "startTimeoutSec">;

@@ -1,0 +1,131 @@
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateSecret } from "../../../private/secret-check";
+import { secretVariable } from "./secret-variable";
+import { type StoredSecret, type StoredSecretOptions, validateStoredSecret } from "./stored-secret";
+import { VARIABLE_NAME } from "./text-checks";
+
+/** A secret value for an environment variable of a task. */
+export class TaskSecret {
+  /**
+   * Declares a sensitive, ephemeral Terraform variable, and takes its value.
+   *
+   * Set it with `TF_VAR_<name>`, or in a file like `secrets.auto.tfvars`. The value is in neither the configuration, the state nor a
+   * saved plan. Calls with the same name in one stack share the variable.
+   *
+   * @param scope the task's stack, or a construct in it
+   * @param name name of the variable, like `database_password`: letters, digits, underscores and hyphens, beginning with a letter
+   * @throws ValidationError if Terraform reserves the name, or another construct of the stack has it as its id
+   */
+  public static fromVariable(scope: Construct, name: string): TaskSecret {
+    return new TaskSecret(secretVariable(scope, name).stringValue);
+  }
+
+  /**
+   * A value that Terraform knows: of a sensitive or ephemeral variable, or of an ephemeral resource.
+   *
+   * Terraform uploads it to the masters over SSH. Neither the value nor a hash of it is in the configuration or the
+   * state. An ephemeral variable keeps it out of saved plans too.
+   *
+   * @param value a Terraform value, like that of an ephemeral variable; a literal text is refused
+   */
+  public static fromTerraform(value: string): TaskSecret {
+    return new TaskSecret(value);
+  }
+
+  /**
+   * A parameter in SSM Parameter Store.
+   *
+   * The master that starts the task reads the value just before the start, with its own IAM role and in its own region.
+   * Terraform knows only the name.
+   *
+   * @param name name of the parameter, like `/payments/password`; may be a Terraform value
+   * @see https://docs.aws.amazon.com/systems-manager/latest/userguide/systems-manager-parameter-store.html
+   */
+  public static fromParameter(name: string, options: StoredSecretOptions = {}): TaskSecret {
+    return new TaskSecret(undefined, { ...options, service: "ssm", id: name });
+  }
+
+  /**
+   * A secret in Secrets Manager.
+   *
+   * The master that starts the task reads the value just before the start, with its own IAM role and in its own region.
+   * Terraform knows only the name.
+   *
+   * @param secretId name or complete ARN of the secret; a Terraform value must be the ARN
+   * @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/intro.html
+   */
+  public static fromSecretsManager(secretId: string, options: StoredSecretOptions = {}): TaskSecret {
+    return new TaskSecret(undefined, { ...options, service: "secretsmanager", id: secretId });
+  }
+
+  /**
+   * The bytes of a file, which Terraform reads when it uploads them.
+   *
+   * @param path from the stack's folder, in which Terraform runs; only letters, digits and `_./-`
+   * @param literal its text, if that is written in a Compose file
+   * @internal
+   */
+  public static _fromFile(path: string, literal?: string): TaskSecret {
+    return new TaskSecret(undefined, undefined, path, literal);
+  }
+
+  private constructor(
+    /**
+     * The value that Terraform uploads to the masters.
+     *
+     * @internal
+     */
+    public readonly _value?: string,
+    /**
+     * The secret in AWS that the masters read themselves.
+     *
+     * @internal
+     */
+    public readonly _stored?: StoredSecret,
+    /**
+     * The file whose bytes Terraform uploads to the masters.
+     *
+     * @internal
+     */
+    public readonly _file?: string,
+    /**
+     * Its text, if that is written in a Compose file. The synth looks for the host names of tasks in it.
+     *
+     * @internal
+     */
+    public readonly _literal?: string,
+  ) {}
+}
+
+/**
+ * Checks the secrets of a task, by the names of their variables. Errors leave out the values, because many people may read the output.
+ *
+ * @throws ValidationError naming the secret and the rule
+ */
+export function validateSecrets(
+  scope: Construct,
+  property: string,
+  secrets: Record<string, TaskSecret>,
+): void {
+  for (const [name, secret] of Object.entries(secrets)) {
+    // Programs such as Elasticsearch have settings with dots in their names. Any variable of a Compose file may become a secret file.
+    if (!(secret._file ? VARIABLE_NAME : /^[A-Za-z_][\w.-]*$/).test(name)) {
+      throw new ValidationError(
+        scope,
+        `'${property}' must have names of letters, digits and _.-, got ${JSON.stringify(name)}`,
+      );
+    }
+    validateTaskSecret(scope, `${property}.${name}`, secret);
+  }
+}
+
+/** @throws ValidationError if the secret is a literal text, or has a name that none in AWS can have */
+export function validateTaskSecret(
+  scope: Construct,
+  property: string,
+  { _value, _stored, _file }: TaskSecret,
+): void {
+  if (_stored !== undefined) validateStoredSecret(scope, property, _stored);
+  else if (_file === undefined) validateSecret(scope, property, _value ?? "");
+}

@@ -1,0 +1,92 @@
+import { TerraformStack } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateKnownList } from "../../../private/known-at-synth";
+import { validateKind } from "../../../private/property-kinds";
+import { validateMemoryLimit } from "./limit-checks";
+import type { MesosTaskProps } from "./mesos-task-props";
+import { validateNameUse } from "./name-checks";
+import { validateCpus } from "./number-checks";
+import { validateNetworkUse } from "./protection-checks";
+import { withPublishedPorts } from "./published-port-checks";
+import { withRoutes } from "./route-checks";
+import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
+import { validateVolumeUse } from "./task-volume";
+import { validateVolumeAgent } from "../placement/volume-agents";
+import { withUploads } from "../volumes/uploads/upload-users";
+
+const RULES = Object.entries<TaskRule<unknown>>(TASK_RULES) as [keyof MesosTaskProps, TaskRule<unknown>][];
+
+/**
+ * Checks the props of a task and applies their defaults.
+ *
+ * @throws ValidationError naming the property, the value and the rule
+ */
+export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask {
+  for (const [name, rule] of RULES) validateKind(scope, name, props[name], rule);
+  validateKnownLists(scope, props);
+  validateStack(scope, props);
+  validateOneCommand(scope, props);
+  validateOneOrigin(scope, props);
+  const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
+  for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
+  validateNameUse(scope, task);
+  validateNetworkUse(scope, task);
+  validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);
+  validateMemoryLimit(scope, task);
+  validateVolumeUse(scope, task);
+  validateVolumeAgent(scope, task);
+  return withPublishedPorts(scope, withRoutes(scope, withUploads(task)));
+}
+
+/** All properties of a task, given or by default. */
+export function withDefaults(props: MesosTaskProps): CompleteTask {
+  const values = RULES.map(([name, rule]) => [name, props[name] ?? rule.default?.(props)]);
+  const { followsDocker } = versionedDefaults(props);
+  const namesProtection = props.protection !== undefined;
+  return { ...Object.fromEntries(values), followsDocker, namesProtection } as CompleteTask;
+}
+
+/** Refuses lists that are tokens: the task would get the text of the token instead of the list. */
+function validateKnownLists(scope: Construct, props: MesosTaskProps): void {
+  for (const [property, { kind }] of RULES) {
+    if (["texts", "numbers", "objects"].includes(kind)) validateKnownList(scope, property, props[property]);
+  }
+}
+
+/**
+ * Refuses a cluster of another stack: cdktf would pass whole resources between the stacks, and the cluster's stack
+ * could no longer be destroyed.
+ */
+function validateStack(scope: Construct, { cluster }: MesosTaskProps): void {
+  const [own, other] = [TerraformStack.of(scope), TerraformStack.of(cluster)];
+  if (own !== other) {
+    throw new ValidationError(
+      scope,
+      `'cluster' must be in the stack ${JSON.stringify(own.node.path)}, got one in ${JSON.stringify(other.node.path)}; ` +
+        "import it into this stack with MesosCluster.fromAttributes",
+    );
+  }
+}
+
+function validateOneCommand(scope: Construct, props: MesosTaskProps): void {
+  const given = (["shellCommand", "command", "args"] as const).filter((name) => props[name] !== undefined);
+  if (given.length > 1) {
+    const names = given.map((name) => `'${name}'`).join(" and ");
+    throw new ValidationError(
+      scope,
+      `at most one of 'shellCommand', 'command' and 'args' may be given, got ${names}`,
+    );
+  }
+}
+
+/** Refuses a variable that has both a plain and a secret value. */
+function validateOneOrigin(scope: Construct, { environment = {}, secrets = {} }: MesosTaskProps): void {
+  const twice = Object.keys(secrets).find((name) => Object.keys(environment).includes(name));
+  if (twice !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'secrets' must have other names than 'environment', got ${JSON.stringify(twice)} in both`,
+    );
+  }
+}

@@ -1,0 +1,148 @@
+import { posix } from "node:path";
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateKnown } from "../../../private/known-at-synth";
+import { validateKind } from "../../../private/property-kinds";
+import type { IVolume } from "../volumes/volume";
+import { UpdateStrategy } from "./update-strategy";
+
+/** A volume of a task, and where the task finds it. */
+export interface TaskVolume {
+  /** The volume, from `addVolume` of the task's cluster, or from `Volume.fromId`. */
+  readonly volume: IVolume;
+  /**
+   * Folder in the container, like `/var/lib/postgresql/data`. An empty volume gets the files that the image has there, with their owners
+   * and modes; of several tasks, the first whose image has files there fills it.
+   *
+   * On an agent that this release has set up, the path may be within that of another mount, and behind the links `/var/run` and
+   * `/var/lock`. It may be behind other symbolic links of the image only if the task has such a mount, or a `subPath`.
+   *
+   * If the image has no such folder, an empty volume belongs to root.
+   */
+  readonly path: string;
+  /**
+   * Whether the task can only read it.
+   *
+   * @default false
+   */
+  readonly readOnly?: boolean;
+  /**
+   * Folder within the volume that the task gets, like `uploads`. It is created if it is missing, and filled from the image like a volume.
+   * The task does not start if a part of it is a file or a symbolic link. It needs an agent that this release has set up.
+   *
+   * @default - the whole volume
+   */
+  readonly subPath?: string;
+  /**
+   * Whether several replicas of the task, or its old and its new version, may write to it at once. Set it only if the program is made for
+   * that: two databases destroy their data. If each mount has this or `readOnly`, the task may have several `replicas`, all on the volume's
+   * agent, and `START_FIRST`. Other tasks that mount the volume do not need it, and two runs of a job never overlap.
+   *
+   * @default false
+   */
+  readonly allowConcurrentWriters?: boolean;
+}
+
+/** The properties of a task that decide whether its replicas use a volume at once. */
+interface Replicated {
+  readonly volumes: readonly TaskVolume[];
+  readonly replicas: number;
+  readonly updateStrategy: UpdateStrategy;
+  readonly spread: boolean;
+  readonly hostPorts: readonly number[];
+}
+
+/** Highest number of mounts of a task: `fill-volumes` of the launcher has an exit code for each. */
+const MOST_VOLUMES = 32;
+
+/** Paths that Mesos mounts in every container. */
+const MOUNTED = ["/dev", "/proc", "/sys", "/mnt/mesos", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"];
+
+/** @throws ValidationError when an entry has no volume, or a path at which none can be mounted */
+export function validateVolumes(scope: Construct, property: string, volumes: TaskVolume[]): void {
+  if (volumes.length > MOST_VOLUMES) {
+    throw new ValidationError(scope, `'${property}' must be at most ${MOST_VOLUMES}, got ${volumes.length}`);
+  }
+  for (const { volume, path, subPath, allowConcurrentWriters = false } of volumes) {
+    if ((volume as Partial<IVolume> | undefined)?._place === undefined) {
+      throw new ValidationError(
+        scope,
+        `'${property}.volume' must be a result of addVolume, got something else; write each entry as { volume, path }`,
+      );
+    }
+    validateMountPath(scope, `${property}.path`, path);
+    if (subPath !== undefined) validateSubPath(scope, `${property}.subPath`, subPath);
+    // A token or the text "false" would count as true.
+    if (typeof (allowConcurrentWriters as unknown) !== "boolean") {
+      const got = Token.isUnresolved(allowConcurrentWriters)
+        ? "a token"
+        : JSON.stringify(allowConcurrentWriters);
+      throw new ValidationError(
+        scope,
+        `'${property}.allowConcurrentWriters' must be true or false, got ${got}`,
+      );
+    }
+  }
+}
+
+/** @throws ValidationError if nothing can be mounted at the path */
+export function validateMountPath(
+  scope: Construct,
+  property: string,
+  path: string,
+  example = 'a folder like "/var/lib/data"',
+): void {
+  validateKind(scope, property, path, { kind: "text", isRequired: true });
+  validateKnown(scope, property, path);
+  const refuse = (rule: string) =>
+    new ValidationError(scope, `'${property}' must ${rule}, got ${JSON.stringify(path)}`);
+  if (!isPlainPath(path)) {
+    throw refuse(`be ${example}, of at most 255 characters, without "..", "." or a final slash`);
+  }
+  const other = MOUNTED.find((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
+  if (other !== undefined)
+    throw refuse(`not contain ${JSON.stringify(other)} or be in it, as that is mounted too`);
+}
+
+function validateSubPath(scope: Construct, property: string, subPath: string): void {
+  validateKind(scope, property, subPath, { kind: "text", isRequired: true });
+  validateKnown(scope, property, subPath);
+  if (isPlainPath(`/${subPath}`)) return;
+  throw new ValidationError(
+    scope,
+    `'${property}' must be a folder like "uploads/images", of at most 254 characters, without "..", "." or a slash at either end, ` +
+      `got ${JSON.stringify(subPath)}; leave it out for the whole volume`,
+  );
+}
+
+function isPlainPath(path: string): boolean {
+  return path.length <= 255 && /^(?:\/[^/\p{Cc}\p{Cs}]+)+$/u.test(path) && posix.normalize(path) === path;
+}
+
+/**
+ * Refuses settings with which two replicas could write to a volume unasked, or could never both run on its agent.
+ *
+ * @throws ValidationError naming the property, the value and the fix
+ */
+export function validateVolumeUse(scope: Construct, task: Replicated): void {
+  const { volumes, replicas, updateStrategy, spread, hostPorts } = task;
+  if (volumes.length === 0 || (replicas === 1 && updateStrategy !== UpdateStrategy.START_FIRST)) return;
+  const [rule, got] =
+    replicas === 1
+      ? ["'updateStrategy' must be STOP_FIRST", "START_FIRST"]
+      : ["'replicas' must be 1", replicas];
+  const refuse = (others: string, fix: string) =>
+    new ValidationError(scope, `${rule} with 'volumes'${others}, got ${got}; ${fix}`);
+  const writer = volumes.find((one) => !one.readOnly && !one.allowConcurrentWriters);
+  if (writer !== undefined) {
+    throw refuse(
+      "",
+      `only one replica may write to ${JSON.stringify(writer.path)}. Make that mount 'readOnly', or set its ` +
+        "'allowConcurrentWriters' if the program is made for that",
+    );
+  }
+  const apart = hostPorts.length > 0 ? "hostPorts" : spread && replicas > 1 ? "spread" : undefined;
+  if (apart !== undefined)
+    throw refuse(` and '${apart}'`, `all replicas run on the agent of the volumes, so leave '${apart}' out`);
+}

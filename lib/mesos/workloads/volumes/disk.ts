@@ -1,0 +1,184 @@
+import { DataAwsEbsSnapshot } from "@cdktf/provider-aws/lib/data-aws-ebs-snapshot";
+import { DataAwsEbsSnapshotIds } from "@cdktf/provider-aws/lib/data-aws-ebs-snapshot-ids";
+import { DataAwsEbsVolume } from "@cdktf/provider-aws/lib/data-aws-ebs-volume";
+import { DataAwsSubnet } from "@cdktf/provider-aws/lib/data-aws-subnet";
+import { EbsVolume } from "@cdktf/provider-aws/lib/ebs-volume";
+import { VolumeAttachment } from "@cdktf/provider-aws/lib/volume-attachment";
+import { type ITerraformDependable, type Postcondition, TerraformLocal } from "cdktf";
+import { Construct } from "constructs";
+import type { Machine } from "../../../machine/machine";
+import { CLUSTER_TAG, tags } from "../../../private/tags";
+import type { VolumeOptions } from "./volume";
+
+/** Properties for `Disk`. */
+export interface DiskProps extends VolumeOptions {
+  readonly clusterName: string;
+  readonly volumeName: string;
+  readonly sizeGiB: number;
+  readonly deviceName: string;
+  readonly machine: Machine;
+  /** Expression for the id of a snapshot from which `cdktf-mesos restore` makes the disk again; otherwise it is empty. */
+  readonly restored: string;
+  /** Resources that are destroyed after the disk. */
+  readonly dependsOn: ITerraformDependable[];
+}
+
+/** Tag of a disk and its snapshots with the name of the volume, the same as in `tools/cluster-client/volumes/snapshots.ts`. */
+const VOLUME_TAG = "cdktf-mesos:volume";
+
+/** The EBS disk of a volume, attached to its agent. AWS makes a snapshot before it deletes the disk, unless the data may go. */
+export class Disk extends Construct {
+  public readonly volume: EbsVolume;
+  public readonly attachment: VolumeAttachment;
+  /** The snapshots of all volumes of this name, the newest first. */
+  private readonly snapshots: DataAwsEbsSnapshotIds;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: DiskProps,
+  ) {
+    super(scope, id);
+    const { clusterName, volumeName, machine } = props;
+    this.snapshots = new DataAwsEbsSnapshotIds(this, "Snapshots", {
+      owners: ["self"],
+      filter: [
+        { name: `tag:${CLUSTER_TAG}`, values: [clusterName] },
+        { name: `tag:${VOLUME_TAG}`, values: [volumeName] },
+      ],
+    });
+    this.volume = this.createVolume();
+    this.attachment = new VolumeAttachment(this, "Attachment", {
+      deviceName: props.deviceName,
+      instanceId: machine.instance.id,
+      volumeId: this.volume.id,
+      // The agent has unmounted it by then. One that hangs would never let go of it.
+      forceDetach: true,
+    });
+  }
+
+  /** Lines that report what the removal of the disk has kept, and how to delete that. */
+  public get kept(): string {
+    const { clusterName, volumeName, deleteOnRemoval } = this.props;
+    if (deleteOnRemoval === true) return "";
+    const region = `--region ${this.snapshots.region}`;
+    const filters = `Name=tag:${CLUSTER_TAG},Values=${clusterName} Name=tag:${VOLUME_TAG},Values=${volumeName}`;
+    return (
+      `The data of the volume ${volumeName} is kept as a snapshot. To delete all its snapshots, also its backups, run:\n` +
+      `  aws ec2 describe-snapshots ${region} --owner-ids self --filters ${filters} --query 'Snapshots[].SnapshotId' --output text` +
+      ` | xargs -r -n 1 aws ec2 delete-snapshot ${region} --snapshot-id\n`
+    );
+  }
+
+  /**
+   * Checks that stop a plan before it changes anything.
+   *
+   * @param isNew expression that is true if this plan adds the volume
+   */
+  public checks(isNew: string): Postcondition[] {
+    const { sizeGiB, machine } = this.props;
+    const [liveSize, zone] = [this.liveSize(), this.declaredZone()];
+    const liveZone = `aws_ebs_volume.${this.volume.friendlyUniqueId}.availability_zone`;
+    return [
+      ...this.keptDataCheck(isNew),
+      this.check(
+        `${liveSize} <= ${sizeGiB}`,
+        `'sizeGiB' must be at least \${${liveSize}}, the size of its disk, got ${sizeGiB}. AWS cannot shrink a disk. ` +
+          "For a smaller one, add another volume, and copy the data with cdktf-mesos backup --to and restore --from.",
+      ),
+      this.check(
+        `${zone} == ${liveZone}`,
+        `its disk is in \${${liveZone}}, but its agent ${machine.name} would now be made in \${${zone}}. Undo the change of the ` +
+          "subnets. Or give the volume an agent in the new zone, and run: npx cdktf-mesos move-volume",
+      ),
+    ];
+  }
+
+  private createVolume(): EbsVolume {
+    const { clusterName, volumeName, sizeGiB, machine, restored, useKeptData, deleteOnRemoval } = this.props;
+    const given = this.readSnapshot("Restored", restored);
+    const kept = useKeptData === true ? `${this.snapshotIds}[0], ` : "";
+    return new EbsVolume(this, "Resource", {
+      availabilityZone: machine.instance.availabilityZone,
+      size: sizeGiB,
+      type: "gp3",
+      encrypted: true,
+      kmsKeyId: machine.declared.volumeKeyArn,
+      snapshotId: `\${try(${given}[0].id, ${kept}null)}`,
+      finalSnapshot: deleteOnRemoval !== true,
+      tags: { ...tags(clusterName, `volume-${volumeName}`), [VOLUME_TAG]: volumeName },
+      // The provider waits for the snapshot, by default for 10 minutes.
+      timeouts: { delete: "12h" },
+      dependsOn: this.props.dependsOn,
+      lifecycle: {
+        // A change of the first four would replace the disk. You may change the type by hand.
+        ignoreChanges: ["availability_zone", "encrypted", "kms_key_id", "snapshot_id", "type"],
+        // checked in the plan, because a restore deletes the old disk first
+        precondition: [this.fitCheck(given)],
+      },
+    });
+  }
+
+  private keptDataCheck(isNew: string): Postcondition[] {
+    const { useKeptData, startEmpty } = this.props;
+    if (startEmpty === true) return [];
+    const ids = this.snapshotIds;
+    const missing =
+      "'useKeptData' is true, but this region has no snapshot of a volume with this name and cluster. For an empty volume, remove it.";
+    const found =
+      `an earlier volume of this name has left data, last in the snapshot \${try(${ids}[0], "")}. ` +
+      "To use it, set 'useKeptData' of the volume to true. For an empty volume, set 'startEmpty'.";
+    if (useKeptData !== true) return [this.check(`!(${isNew}) || length(${ids}) == 0`, found)];
+    const newest = this.readSnapshot("Newest", `try(${ids}[0], "")`);
+    return [
+      this.check(`!(${isNew}) || length(${ids}) > 0`, missing),
+      this.fitCheck(`[for newest in ${newest} : newest if ${isNew}]`),
+    ];
+  }
+
+  /** Expression for a list with the snapshot whose id an expression gives. It is empty if that id is. */
+  private readSnapshot(id: string, snapshotId: string): string {
+    const snapshot = new DataAwsEbsSnapshot(this, id, { snapshotIds: [`\${${snapshotId}}`] });
+    snapshot.addOverride("count", `\${${snapshotId} == "" ? 0 : 1}`);
+    return `data.aws_ebs_snapshot.${snapshot.friendlyUniqueId}`;
+  }
+
+  /** Checks that the disk can be made from the snapshot in a list. */
+  private fitCheck(snapshots: string): Postcondition {
+    const { sizeGiB } = this.props;
+    return this.check(
+      `alltrue([for one in ${snapshots} : one.volume_size <= ${sizeGiB} && one.state == "completed"])`,
+      `the snapshot must be completed, and of at most ${sizeGiB} GiB. Wait until it is, or deploy a larger 'sizeGiB'.`,
+    );
+  }
+
+  private get snapshotIds(): string {
+    return `data.aws_ebs_snapshot_ids.${this.snapshots.friendlyUniqueId}.ids`;
+  }
+
+  /** Expression for the size that the disk has before this plan. */
+  private liveSize(): string {
+    const filter = [{ name: "volume-id", values: [this.readInPlan("Id", this.volume.id)] }];
+    return `data.aws_ebs_volume.${new DataAwsEbsVolume(this, "Live", { filter }).friendlyUniqueId}.size`;
+  }
+
+  /** Expression for the zone of the agent's next machine. */
+  private declaredZone(): string {
+    const { subnetId, interfaceSubnetId } = this.props.machine.declared.attachment;
+    const id = this.readInPlan("SubnetId", (subnetId ?? interfaceSubnetId) as string);
+    return `data.aws_subnet.${new DataAwsSubnet(this, "Subnet", { id }).friendlyUniqueId}.availability_zone`;
+  }
+
+  /**
+   * A value for a data source that is read in the plan, also if the resource with the value changes.
+   *
+   * @see https://developer.hashicorp.com/terraform/language/v1.10.x/data-sources#data-resource-dependencies
+   */
+  private readInPlan(id: string, value: string): string {
+    return new TerraformLocal(this, id, value).asString;
+  }
+
+  private check(condition: string, message: string): Postcondition {
+    return { condition: `\${${condition}}`, errorMessage: `${this.node.scope?.node.path}: ${message}` };
+  }
+}

@@ -1,0 +1,93 @@
+import { Token } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { keepValue } from "../../../private/kept-value";
+import { validateKind } from "../../../private/property-kinds";
+import { TerraformData } from "../../../private/terraform-data";
+import { instanceIdOf, type MesosHost, nameOf } from "../../ssh/mesos-host";
+import { type HostVolumeProps, type IVolume, PlacedVolume } from "./volume";
+import { firstData, Volumes, type VolumesProps } from "./volumes";
+
+/** Properties for `HostVolumes`. */
+export interface HostVolumesProps extends VolumesProps {
+  readonly agents: readonly MesosHost[];
+  /** Addresses of hosts that do not come back. */
+  readonly gone: readonly string[];
+}
+
+/** The volumes of a cluster on hosts of your own: folders on its agents. */
+export class HostVolumes extends Volumes {
+  constructor(
+    cluster: Construct,
+    id: string,
+    private readonly props: HostVolumesProps,
+  ) {
+    super(cluster, id, props, {
+      GONE_HOSTS: props.gone.join(" "),
+      VOLUME_OWNER: '${try(self.output.owner, "")}',
+    });
+    this.removal.addOverride("input.owner", "${each.value.owner}");
+  }
+
+  /** @throws ValidationError when the name is not valid or is taken, or the host is no agent */
+  public add(name: string, props: HostVolumeProps): IVolume {
+    this.validate(name, props);
+    const machine = this.machineOf(name, props.host);
+    const [host, instanceId] = [nameOf(machine), instanceIdOf(machine)];
+    const agent = this.agent(host, machine);
+    const place = { cluster: this.cluster, host, instanceId, agent, offered: agent.offered };
+    const volume = new PlacedVolume(this, name, this.props.clusterName, place);
+    const { folder } = volume._place;
+
+    const record = new TerraformData(volume, "Record", {
+      dependsOn: [agent.scripts],
+      provisioners: agent.run(`create ${folder} ${firstData(props)} \${self.id}`),
+    });
+    keepValue(record, "host", JSON.stringify(host), (live) => movedFrom(volume, live));
+    agent.add(volume);
+    const mayGo = props.deleteOnRemoval === true;
+    const kept = `The data of the volume ${name} is kept on ${host}. To delete it, run there: sudo rm -r ${folder}\n`;
+    const owner = record.getStringAttribute("id");
+    this.register({
+      volume,
+      machine,
+      record,
+      owner,
+      fate: mayGo ? "delete" : "keep",
+      kept: mayGo ? "" : kept,
+    });
+    return volume;
+  }
+
+  private machineOf(name: string, host: string | undefined): MesosHost {
+    const { cluster } = this;
+    validateKind(cluster, "host", host, { kind: "text" });
+    if (Token.isUnresolved(host)) {
+      throw new ValidationError(
+        cluster,
+        `'host' of the volume "${name}" must be known at synth, got a token`,
+      );
+    }
+    const { agents } = this.props;
+    const machine = agents.find((agent) => host === undefined || nameOf(agent) === host);
+    if (machine !== undefined) return machine;
+    const named = agents.filter((agent) => agent.host === host).map((agent) => JSON.stringify(nameOf(agent)));
+    const fix =
+      named.length > 0
+        ? `an agent with a name is known by that: ${named.join(" or ")}`
+        : "keep an agent in the list as long as it holds a volume";
+    throw new ValidationError(
+      cluster,
+      `'host' of the volume "${name}" must be one of 'agents', got ${JSON.stringify(host)}; ${fix}`,
+    );
+  }
+}
+
+/** Error message for a live volume with another host. */
+function movedFrom({ node, _place: { host } }: IVolume, live: string): string {
+  return (
+    `${node.path}: 'host' is ${host}, but the volume's data is on ${live}, and a deploy does not move it. Set 'host' to ${live} ` +
+    `('volumeHost' of a ComposeApplication, or in the app's context.hosts). If that host only has another address now, give it the 'name' ${live}. ` +
+    "To move the volume with its data, make no other edit, and run:\n  npx cdktf-mesos move-volume"
+  );
+}

@@ -1,0 +1,227 @@
+import * as fs from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import {
+  Annotations,
+  App,
+  Aspects,
+  dependable,
+  type ITerraformDependable,
+  Lazy,
+  type LocalExecProvisioner,
+  TerraformOutput,
+  TerraformStack,
+} from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../../errors";
+import { bundledLibrary } from "../../../../machine/programs";
+import { sha256 } from "../../../../private/hash";
+import { terraformLiteral } from "../../../../private/terraform-literal";
+import { machineList } from "../../../ssh/host-keys";
+import { sharingScript } from "../../../ssh/local-scripts";
+import { instanceIdOf } from "../../../ssh/mesos-host";
+import type { IVolume } from "../volume";
+import type { VolumeHost } from "../volume-host";
+import { cachedDigests } from "./digest-cache";
+import { listSource } from "./source-files";
+import { uploadEntries, versionOf } from "./upload-entries";
+import { liesIn, sizeText, type UploadEntry, type UploadManifest } from "./upload-format";
+
+/** Properties for `VolumeUpload`. */
+export interface VolumeUploadProps {
+  /** A volume of this stack. */
+  readonly volume: IVolume;
+  /** The folder or single file in the volume. */
+  readonly subPath: string;
+  /** Absolute path of a folder or a file. If it is missing, nothing is uploaded or removed. */
+  readonly source: string;
+  /** Name for plans and messages, like `./wp-content`. */
+  readonly name: string;
+  /** Whether a path, relative to the source, is left out. Terraform's files always are. */
+  readonly isExcluded?: (path: string) => boolean;
+  /** Whether a task may write to any part of it. */
+  readonly isWritable: boolean;
+}
+
+/** A service or a job that mounts some of an upload. */
+export interface UploadUser {
+  readonly taskName: string;
+  /** The paths in the volume that it mounts. */
+  readonly subPaths: readonly string[];
+  /** Exists once its update has succeeded. */
+  readonly updated: ITerraformDependable;
+  /** The builds of its image. If one fails, the old version keeps its files. */
+  readonly builds: readonly ITerraformDependable[];
+  /** The cluster's `repair`. */
+  readonly repair: string;
+}
+
+/** Beginning of the output of an upload, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
+const OUTPUT = "mesos_upload_";
+
+const DECLARED = new WeakMap<IVolume, VolumeUpload[]>();
+
+/** Number of skipped paths that a warning names. */
+const MOST_NAMED = 5;
+
+/**
+ * Files of this computer in a volume. A deploy uploads what has changed here, and leaves what tasks have written. Declare it before the
+ * tasks that mount it, which find it by their `volumes`.
+ */
+export class VolumeUpload extends Construct {
+  /** The uploads into a volume that are declared so far. */
+  public static into(volume: IVolume): readonly VolumeUpload[] {
+    return DECLARED.get(volume) ?? [];
+  }
+
+  /** Exists once the agent has the files. */
+  public readonly uploaded: NullResource;
+  /** The folder with the manifest and the program, relative to the stack's folder. */
+  public readonly path: string;
+  /** Exists once all users are updated. Until then, one that fails undoes the upload. */
+  private readonly settled: NullResource;
+  private readonly agent: VolumeHost;
+  private readonly manifest: Omit<UploadManifest, "mounted">;
+  private readonly users: UploadUser[] = [];
+
+  /** @throws ValidationError if the volume belongs to another stack, another upload has the path, or the source is too large */
+  constructor(
+    scope: Construct,
+    id: string,
+    public readonly props: VolumeUploadProps,
+  ) {
+    super(scope, id);
+    const { volume, name } = props;
+    this.agent = validatePlace(this, props);
+    this.manifest = readSource(this, props);
+    const { version } = this.manifest;
+    this.path = `assets/${TerraformStack.of(this).getLogicalId(this.node)}/${version}`;
+    this.uploaded = new NullResource(this, "Resource", {
+      triggers: {
+        // cdktf would take a `${` for a template even if it is escaped.
+        upload: name.replace(/[{}\p{Cc}]/gu, "?"),
+        version,
+        volume: volume.volumeId,
+        instance_id: instanceIdOf(this.agent.machine),
+        // A user that has undone the upload repeats it in the next deploy, unless it has left the code.
+        users: Lazy.stringValue({
+          produce: () =>
+            this.users
+              .map(({ taskName }) => taskName)
+              .sort()
+              .join(" "),
+        }),
+        repair: Lazy.stringValue({ produce: () => terraformLiteral(this.users[0]?.repair ?? "") }),
+      },
+      dependsOn: [this.agent.offered],
+      provisioners: [this.run("upload")],
+    });
+    this.settled = this.createSettled();
+    DECLARED.set(volume, [...VolumeUpload.into(volume), this]);
+    Aspects.of(this).add({ visit: (node) => node === this && this.write() });
+  }
+
+  /** Its files, links and folders. */
+  public get entries(): readonly UploadEntry[] {
+    return this.manifest.entries;
+  }
+
+  /** Variables for the script `upload-files`. The time of the plan tells one deploy from the next. */
+  public get environment(): Record<string, string> {
+    return {
+      MESOS_UPLOADS_HOST: machineList([this.agent.machine]),
+      MESOS_UPLOADS_RUN: "${plantimestamp()}",
+      SSH_TIMEOUT_SEC: `${this.agent.ssh.connectTimeoutSec}`,
+    };
+  }
+
+  /** Registers a service or a job. */
+  public addUser(user: UploadUser): void {
+    const { uploaded, settled } = this;
+    this.users.push(user);
+    uploaded.dependsOn = [...(uploaded.dependsOn ?? []), ...user.builds.map(dependable)];
+    settled.dependsOn = [...(settled.dependsOn ?? []), dependable(user.updated)];
+  }
+
+  private createSettled(): NullResource {
+    const settled = new NullResource(this, "Settled", {
+      triggers: { uploaded: this.uploaded.id, settled: this.path },
+      provisioners: [this.run("settle")],
+    });
+    new TerraformOutput(this, "Output", {
+      description: "Deployed version of an upload, for the command cdktf-mesos",
+      value: { folder: this.manifest.folder, asset: settled.getStringAttribute("triggers.settled") },
+    }).overrideLogicalId(`${OUTPUT}${sha256(this.node.path).slice(0, 8)}`);
+    return settled;
+  }
+
+  private run(verb: string): LocalExecProvisioner {
+    return {
+      type: "local-exec",
+      command: `${sharingScript(this, "upload-files")} ${verb} ${this.path}`,
+      environment: { ...this.agent.environment, ...this.environment },
+    };
+  }
+
+  private write(): void {
+    const { outdir, manifest: stacks } = App.of(this);
+    const folder = join(outdir, stacks.forStack(TerraformStack.of(this)).workingDirectory, this.path);
+    const { root, leftOut } = this.manifest;
+    const inner = VolumeUpload.into(this.props.volume)
+      .map(({ props }) => props.subPath)
+      .filter((path) => path !== root && liesIn(path, root));
+    const mounted = this.users.flatMap(({ subPaths }) => subPaths);
+    const manifest: UploadManifest = { ...this.manifest, leftOut: [...leftOut, ...inner], mounted };
+    fs.rmSync(dirname(folder), { recursive: true, force: true });
+    fs.mkdirSync(folder, { recursive: true });
+    fs.writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest), { mode: 0o600 });
+    // The project may declare that its files with .js are ES modules.
+    fs.copyFileSync(join(bundledLibrary(), "machine/upload-bundle/upload.js"), join(folder, "upload.cjs"));
+  }
+}
+
+function validatePlace(scope: Construct, { volume, subPath, name }: VolumeUploadProps): VolumeHost {
+  const { agent } = volume._place;
+  if (agent === undefined || TerraformStack.of(agent) !== TerraformStack.of(scope)) {
+    throw new ValidationError(
+      scope,
+      `'volume' must belong to this stack to get the files of ${JSON.stringify(name)}, got ${JSON.stringify(volume.volumeId)} ` +
+        "of another one; declare the application in the stack of its cluster, or put the files into the image",
+    );
+  }
+  const other = VolumeUpload.into(volume).find(({ props }) => props.subPath === subPath);
+  if (other === undefined) return agent;
+  throw new ValidationError(
+    scope,
+    `'volume' must get ${JSON.stringify(subPath)} from one source, got another in ${other.node.path}; give each application its own volume`,
+  );
+}
+
+function readSource(scope: Construct, props: VolumeUploadProps): Omit<UploadManifest, "mounted"> {
+  const { volume, subPath: root, source, name, isWritable, isExcluded } = props;
+  const outdir = resolve(App.of(scope).outdir);
+  const upload = { name, source, root, isWritable, folder: volume._place.folder };
+  try {
+    const files = listSource(source, (path) => join(source, path) === outdir || isExcluded?.(path) === true);
+    const skipped = files.skipped.map(({ path, reason }) => `${JSON.stringify(join(name, path))} ${reason}`);
+    const rest = skipped.length > MOST_NAMED ? `, and ${skipped.length - MOST_NAMED} more` : "";
+    if (skipped.length > 0)
+      Annotations.of(scope).addWarning(
+        `these paths are not uploaded: ${skipped.slice(0, MOST_NAMED).join(", ")}${rest}`,
+      );
+    const cache = join(
+      outdir,
+      "upload-digests",
+      `${sha256(`${scope.node.path} ${source}`).slice(0, 16)}.json`,
+    );
+    const listed = uploadEntries(upload, files, cachedDigests(source, files.entries, cache));
+    const { length } = listed.entries.filter(({ content }) => content !== "folder");
+    const total = `${length} ${length === 1 ? "file" : "files"} (${sizeText(files.bytes)})`;
+    return { ...upload, ...listed, total, version: versionOf(listed.entries, upload.folder) };
+  } catch (error) {
+    throw new ValidationError(
+      scope,
+      `${JSON.stringify(name)} cannot be uploaded: ${(error as Error).message}`,
+    );
+  }
+}

@@ -1,0 +1,153 @@
+import { join } from "node:path";
+import { Resource as NullResource } from "@cdktf/provider-null/lib/resource";
+import {
+  dependable,
+  type ITerraformDependable,
+  Lazy,
+  type RemoteExecProvisioner,
+  type TerraformAsset,
+} from "cdktf";
+import { Construct } from "constructs";
+import { scriptDirectory } from "../../../machine/script-directory";
+import { onNode, uploadDirectory, UPLOADS } from "../../ssh/connection";
+import { sshEnvironment } from "../../ssh/host-keys";
+import type { MesosHost } from "../../ssh/mesos-host";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+
+/** Properties for `VolumeHost`. */
+export interface VolumeHostProps {
+  readonly machine: MesosHost;
+  readonly ssh: ResolvedSshAccess;
+  /** Whether the machine may be replaced by one without the folders of its volumes. */
+  readonly isOnAws: boolean;
+  /** Resources that exist once the host is an agent. */
+  readonly ready: readonly ITerraformDependable[];
+  /** The resource that releases volumes. A volume gets no data before that knows it. */
+  readonly removal: ITerraformDependable;
+}
+
+/** An agent that runs the jobs of scheduled backups. */
+export interface BackupAgent {
+  /** Name of a resource of Mesos that only this agent offers, and that no task takes whole. */
+  readonly resource: string;
+  /** Number of the cluster's agents whose first backup was declared earlier. */
+  readonly rank: number;
+}
+
+/** The part of an `IVolume` that its agent needs. */
+interface HeldVolume {
+  readonly _place: Readonly<Record<"host" | "folder" | "resource", string>>;
+}
+
+/** Upload folder for the files, below the home directory of the SSH user. */
+const UPLOAD = `${UPLOADS}/volumes`;
+
+/** An agent that holds volumes. It gets their script with the first one, so other hosts stay as they are. */
+export class VolumeHost extends Construct {
+  /** Directory of the node's own files. */
+  public static readonly ROOT = "/opt/cdktf-mesos";
+  /** Exists once the host has the script. */
+  public readonly scripts: NullResource;
+  /** Exists once the agent offers all its volumes. */
+  public readonly offered: NullResource;
+  /** Each volume as an argument of the script. */
+  private readonly volumes: string[] = [];
+  private backups?: BackupAgent;
+
+  constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: VolumeHostProps,
+  ) {
+    super(scope, id);
+    const { machine, ssh, ready, removal, isOnAws } = props;
+    const files = sharedFiles(scope, "Files", "agent");
+    const instance = { instance_id: machine.instanceId ?? machine.host, files: files.assetHash };
+    const volumes = Lazy.stringValue({ produce: () => [...this.volumes].sort().join(" ") });
+
+    this.scripts = new NullResource(this, "Scripts", {
+      triggers: instance,
+      dependsOn: [...ready],
+      provisioners: onNode(this, ssh, machine, [
+        ...uploadDirectory(files.path, UPLOAD),
+        remote(`sudo bash ${UPLOAD}/bin/volumes install`, `rm -r ${UPLOAD}`),
+      ]),
+    });
+    this.offered = new NullResource(this, "Offer", {
+      triggers: { ...instance, volumes },
+      dependsOn: [this.scripts, removal],
+      provisioners: this.run(`offer ${isOnAws ? "await" : "require"} ${volumes}`),
+    });
+  }
+
+  /** Its machine. */
+  public get machine(): MesosHost {
+    return this.props.machine;
+  }
+
+  /** Environment in which our local scripts log in to it. */
+  public get environment(): Record<string, string> {
+    return { ...sshEnvironment(this.ssh, [this.machine]), LAUNCHER_ROOT: VolumeHost.ROOT };
+  }
+
+  /** The login to its machine. */
+  public get ssh(): ResolvedSshAccess {
+    return this.props.ssh;
+  }
+
+  /**
+   * Has the agent offer a volume.
+   *
+   * @param disk id, device and size of its disk, with colons between them
+   */
+  public add({ _place: { resource, folder } }: HeldVolume, disk?: string): void {
+    this.volumes.push([resource, folder, ...(disk === undefined ? [] : [disk])].join(":"));
+  }
+
+  /** Has the agent offer the resource with the shares of a volume. It does so anyway, unless an earlier release has put the volume on it. */
+  public offerShares(resource: string): void {
+    if (!this.volumes.includes(resource)) this.volumes.push(resource);
+  }
+
+  /** Has the agent of a volume run the jobs of scheduled backups, once `offered` exists. */
+  public allowBackups({ _place: { host } }: HeldVolume): BackupAgent {
+    if (this.backups !== undefined) return this.backups;
+    const { machine, ssh } = this.props;
+    const scope = this.node.scope as Construct;
+    const files = sharedFiles(scope, "BackupFiles", "backups");
+    // for packages.sh, which installs a package so that it goes with the node
+    const libraries = sharedFiles(scope, "PackageFiles", "../routes/node/lib");
+    const upload = `${UPLOADS}/backups`;
+    const installed = new NullResource(this, "Backups", {
+      triggers: { instance_id: machine.instanceId ?? machine.host, files: files.assetHash },
+      dependsOn: [this.scripts],
+      provisioners: onNode(this, ssh, machine, [
+        ...uploadDirectory(files.path, upload),
+        { type: "file", source: `${libraries.path}/packages.sh`, destination: `${upload}/packages.sh` },
+        remote(`sudo bash ${upload}/bin/install-backups`, `rm -r ${upload}`),
+      ]),
+    });
+    // On a new machine, a run that is due starts as soon as the resource is offered.
+    this.offered.dependsOn = [...(this.offered.dependsOn ?? []), dependable(installed)];
+    const earlier = scope.node.children.filter((one) => one instanceof VolumeHost && one.backups);
+    this.backups = { resource: `backups@${host}`, rank: earlier.length };
+    this.volumes.push(this.backups.resource);
+    return this.backups;
+  }
+
+  /** Provisioners that run the script with these arguments. */
+  public run(args: string): ReturnType<typeof onNode> {
+    const { ssh, machine } = this.props;
+    return onNode(this, ssh, machine, [remote(`sudo ${VolumeHost.ROOT}/bin/volumes ${args}`)]);
+  }
+}
+
+function remote(...commands: string[]): RemoteExecProvisioner {
+  return { type: "remote-exec", inline: ["set -eu", ...commands] };
+}
+
+/** The one copy of the files that all hosts of a cluster get. */
+function sharedFiles(scope: Construct, id: string, folder: string): TerraformAsset {
+  const found = scope.node.tryFindChild(id) as TerraformAsset | undefined;
+  return found ?? scriptDirectory(scope, id, join(__dirname, folder));
+}

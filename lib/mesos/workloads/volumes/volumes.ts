@@ -1,0 +1,173 @@
+import { dependable, type ITerraformDependable, Lazy, TerraformOutput, Token } from "cdktf";
+import { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { validateOwnerName } from "../../../private/owner-name";
+import { validateKind } from "../../../private/property-kinds";
+import { TerraformData } from "../../../private/terraform-data";
+import { machineList } from "../../ssh/host-keys";
+import type { MesosHost } from "../../ssh/mesos-host";
+import { onDestroy } from "../../ssh/on-destroy";
+import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import type { IVolume, VolumeOptions } from "./volume";
+import { VolumeHost } from "./volume-host";
+
+/** Properties for `Volumes`. */
+export interface VolumesProps {
+  readonly clusterName: string;
+  readonly ssh: ResolvedSshAccess;
+  /** The resource that is created first of the whole cluster, and destroyed last. */
+  readonly first: TerraformData;
+  /** Resources that exist once the machines are a cluster. */
+  readonly ready: readonly ITerraformDependable[];
+  /** Whether the machines are gone for good. If so, a destroy does not contact them. */
+  readonly forget: boolean;
+}
+
+/** A volume, with what its removal and the command `cdktf-mesos` need to know. */
+export interface RegisteredVolume {
+  readonly volume: IVolume;
+  readonly machine: MesosHost;
+  /** Exists once the volume was created on its agent. */
+  readonly record: TerraformData;
+  /** Whether its folder is deleted with it. */
+  readonly fate: "keep" | "delete";
+  /** Lines that report what its removal has kept, and how to delete that; empty if nothing is kept. */
+  readonly kept: string;
+  /** A changed value releases the volume from its agent. */
+  readonly mount?: string;
+  /** The id by which its agent knows who has it, if another stack could take it over. */
+  readonly owner?: string;
+  /** More members of its entry in the output. */
+  readonly facts?: Readonly<Record<string, unknown>>;
+}
+
+/** Beginning of the output that lists the volumes of a cluster, the same as in `tools/cluster-client/volumes/deployed-volumes.ts`. */
+const OUTPUT = "mesos_volumes_";
+
+/**
+ * The volumes of a cluster, on AWS or not.
+ *
+ * Its two resources have a key for each volume. They exist even if there are none, because Terraform runs no provisioner of a block that
+ * has left the configuration.
+ */
+export abstract class Volumes extends Construct {
+  /** Releases a volume that leaves the code or is destroyed, and deletes a folder that may go. */
+  public readonly removal: TerraformData;
+  /** Lists the data that is kept, as the last step of a destroy. */
+  public readonly report: TerraformData;
+  private readonly volumes: RegisteredVolume[] = [];
+
+  /** @param environment more variables for the script `release-volume` */
+  protected constructor(
+    protected readonly cluster: Construct,
+    id: string,
+    private readonly common: VolumesProps,
+    private readonly environment:
+      { readonly GONE_HOSTS: string; readonly VOLUME_OWNER: string } | { readonly ON_AWS: string },
+  ) {
+    super(cluster, id);
+    this.removal = this.createRemoval();
+    this.report = new TerraformData(this, "Kept", {
+      input: "${each.value}",
+      provisioners: [
+        {
+          type: "local-exec",
+          when: "destroy",
+          command: 'printf %s "$KEPT"',
+          environment: { KEPT: "${self.output}" },
+        },
+      ],
+    });
+    this.forEachVolume(this.report, ({ kept }) => kept);
+  }
+
+  /** @throws ValidationError when the name is not valid or is taken, or the options are no booleans or contradict each other */
+  protected validate(name: string, options: VolumeOptions): void {
+    const { cluster } = this;
+    validateKind(cluster, "volumeName", name, { kind: "text", isRequired: true });
+    validateOwnerName(cluster, "volumeName", name);
+    if (this.node.tryFindChild(name) !== undefined) {
+      throw new ValidationError(cluster, `'volumeName' must be unique on the cluster, got "${name}" again`);
+    }
+    for (const flag of ["deleteOnRemoval", "useKeptData", "startEmpty"] as const) {
+      const value: unknown = options[flag] ?? false;
+      if (typeof value === "boolean") continue;
+      const got = Token.isUnresolved(value) ? "a token" : JSON.stringify(value);
+      throw new ValidationError(
+        cluster,
+        `'${flag}' of the volume "${name}" must be true or false, got ${got}`,
+      );
+    }
+    if (options.useKeptData === true && options.startEmpty === true) {
+      throw new ValidationError(
+        cluster,
+        `at most one of 'useKeptData' and 'startEmpty' may be true, got both for the volume "${name}"`,
+      );
+    }
+  }
+
+  /** The construct of an agent with volumes. The first call for an agent creates it. */
+  protected agent(name: string, machine: MesosHost): VolumeHost {
+    const id = `Host-${name}`;
+    const found = this.node.tryFindChild(id) as VolumeHost | undefined;
+    const isOnAws = "ON_AWS" in this.environment;
+    return found ?? new VolumeHost(this, id, { ...this.common, machine, isOnAws, removal: this.removal });
+  }
+
+  /** Has a volume removed with its resources, and listed in the output. */
+  protected register(volume: RegisteredVolume): void {
+    const { first } = this.common;
+    if (this.volumes.push(volume) === 1) {
+      first.dependsOn = [...(first.dependsOn ?? []), dependable(this.report)];
+      this.createOutput();
+    }
+    // Data that a new volume has refused is not its own, and must not be deleted with it.
+    this.removal.dependsOn = [...(this.removal.dependsOn ?? []), dependable(volume.record)];
+  }
+
+  private createRemoval(): TerraformData {
+    const { ssh, ready, forget } = this.common;
+    // A destroy keeps these also if no deploy has recorded that.
+    const kept = () =>
+      this.volumes.filter(({ fate }) => fate === "keep").map(({ volume }) => volume.volumeName);
+    const removal = onDestroy(this, "Removal", {
+      ...{ ssh, forget },
+      hosts: "${each.value.machine}",
+      root: VolumeHost.ROOT,
+      command: 'release-volume "${self.output.resource}" "${self.output.folder}" "${self.output.fate}"',
+      own: { resource: "${each.value.resource}", folder: "${each.value.folder}", fate: "${each.value.fate}" },
+      environment: {
+        ...this.environment,
+        KEPT_VOLUMES: Lazy.stringValue({ produce: () => kept().join(" ") }),
+      },
+      dependsOn: ready,
+    });
+    this.forEachVolume(removal, ({ volume: { _place: place }, machine, fate, mount, owner }) => ({
+      ...{ machine: machineList([machine]), resource: place.resource, folder: place.folder },
+      ...{ fate, mount, owner },
+    }));
+    return removal;
+  }
+
+  private forEachVolume(resource: TerraformData, value: (volume: RegisteredVolume) => unknown): void {
+    const produce = () => Object.fromEntries(this.volumes.map((one) => [one.volume.volumeName, value(one)]));
+    resource.addOverride("for_each", Lazy.anyValue({ produce }));
+  }
+
+  private createOutput(): void {
+    const entry = ({ volume, machine, record, facts }: RegisteredVolume) => [
+      volume.volumeName,
+      { id: record.getStringAttribute("id"), agent: volume._place.host, host: machine.host, ...facts },
+    ];
+    new TerraformOutput(this, "Output", {
+      description: "Volumes of the cluster, for the command cdktf-mesos",
+      value: Lazy.anyValue({ produce: () => Object.fromEntries(this.volumes.map(entry)) }),
+    }).overrideLogicalId(`${OUTPUT}${this.common.clusterName}`);
+  }
+}
+
+/** Argument of the script `volumes` that selects the data with which a new folder begins. */
+export function firstData({ useKeptData, startEmpty }: VolumeOptions): string {
+  if (useKeptData === true) return "kept";
+  return startEmpty === true ? "fresh" : "empty";
+}
