@@ -4,7 +4,7 @@ import type { DeployedProject } from "../cluster-client/deployed-cluster";
 import { MachineStack } from "../cluster-client/machines/machine-stack";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
 import { replaceMachines } from "../cluster-client/machines/replace-machines";
-import { StackFolder } from "../cluster-client/stack-folder";
+import { StackRunner } from "../terraform/stack-runner";
 import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { foldersOnAws } from "../cluster-client/volumes/deployed-volumes";
 import { CLUSTER_HELP } from "../command-line/help";
@@ -44,12 +44,12 @@ async function replace(
   nodes: readonly string[],
   { accept = false }: { readonly accept?: boolean },
 ): Promise<void> {
-  const folder = new StackFolder(project.folder, project.stack);
+  const runner = StackRunner.open(project.folder, project.stack);
   const template = readStack(stackFolder(project.folder, project.stack));
   const cluster = await project.cluster();
   const machines = [...new Set(nodes)].map((node) => machineNamed(template, node, cluster.name));
   await finishCarrying(cluster);
-  const stack = await MachineStack.plan(folder, cluster);
+  const stack = await MachineStack.plan(runner, cluster);
   const masters = machines.filter(isMaster);
   if (!accept && (masters.length > 1 || masters.some(({ address }) => stack.onlyMasters.includes(address)))) {
     const hasFolders = foldersOnAws(cluster).some(({ machine }) =>

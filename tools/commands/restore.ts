@@ -4,7 +4,7 @@ import type { DeployedCluster, DeployedProject } from "../cluster-client/deploye
 import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
 import { replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, printDependents } from "../cluster-client/service-control";
-import { StackFolder } from "../cluster-client/stack-folder";
+import { StackRunner } from "../terraform/stack-runner";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
@@ -112,13 +112,12 @@ async function prepareDisk(
         `To keep it, first run: npx ${COMMAND} backup ${name}. Then add --accept`,
     );
   }
-  const folder = new StackFolder(project.folder, project.stack).withEnvironment(
+  const runner = StackRunner.open(project.folder, project.stack).withEnvironment(
     allowingLoss([volume], snapshot),
   );
-  await folder.read("init", "-input=false");
   return async (stop) => {
     const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
-    await applyKeepingMachines(folder, [`-replace=${disk.address}`], { before });
+    await applyKeepingMachines(runner, { replaced: [disk.address] }, { before });
     if (disk.kept)
       progress(
         `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,

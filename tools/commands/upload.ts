@@ -3,7 +3,7 @@ import { Command } from "commander";
 import type { UploadManifest } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
 import { deployedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
-import { StackFolder } from "../cluster-client/stack-folder";
+import { StackRunner } from "../terraform/stack-runner";
 import { declaredUploads, UploadSession } from "../cluster-client/volumes/uploads";
 import { CLUSTER_HELP } from "../command-line/help";
 import { stackFolder } from "../stacks/stack-files";
@@ -27,7 +27,7 @@ export const command: Command = new Command("upload")
 
 async function upload(project: DeployedProject, overwrite: readonly string[]): Promise<void> {
   const cluster = await project.cluster();
-  const { template } = new StackFolder(project.folder, project.stack);
+  const { template } = StackRunner.open(project.folder, project.stack);
   const uploads = declaredUploads(template, stackFolder(project.folder, project.stack)).flatMap((one) => {
     const volume = cluster.volumes?.find(({ folder }) => folder === one.manifest.folder);
     return volume === undefined ? [] : { ...one, host: volume.host };

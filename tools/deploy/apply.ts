@@ -4,7 +4,7 @@ import { print } from "../terminal/print";
 import { withConstructPaths } from "../terraform/deploy-log";
 import { startProgress } from "./progress";
 import type { Session, SessionOptions } from "./session";
-import type { PlannedStack, StackRunner } from "./stack-runner";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import { askAgents, askMasters, summarize, summaryLines } from "./summary";
 
 /** Options of commands that change something. */

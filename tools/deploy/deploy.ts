@@ -5,7 +5,7 @@ import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { moveStates } from "./move-states";
 import { Results } from "./progress/results";
 import { inSession } from "./session";
-import type { PlannedStack, StackRunner } from "./stack-runner";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import { UnfinishedMoves } from "./unfinished-moves";
 
 /**

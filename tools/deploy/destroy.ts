@@ -4,7 +4,7 @@ import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { dependentsOf } from "./chosen-stacks";
 import { moveStates } from "./move-states";
 import { inSession, type Session } from "./session";
-import type { PlannedStack, StackRunner } from "./stack-runner";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 
 /**
  * Destroys stacks, each before those that it depends on. It shows all plans first, and asks once.

@@ -4,7 +4,7 @@ import { TerraformFailure } from "../terraform/run-terraform";
 import { showPlan } from "./apply";
 import { moveStates } from "./move-states";
 import { inSession, type SessionOptions } from "./session";
-import type { PlannedStack } from "./stack-runner";
+import type { PlannedStack } from "../terraform/stack-runner";
 import { askAgents, askMasters, summarize } from "./summary";
 import { UnfinishedMoves } from "./unfinished-moves";
 

@@ -17,7 +17,7 @@ import { plural } from "../terminal/plural";
 import { progress } from "../terminal/print";
 import { terraformIn } from "../terraform/command-text";
 import { readStates, StateStore } from "../terraform/state-store";
-import type { StackRunner } from "./stack-runner";
+import type { StackRunner } from "../terraform/stack-runner";
 import { stateMove } from "./state-move-rule";
 
 /** A state that is to be copied, and the one that it replaces. */

@@ -1,16 +1,13 @@
-import * as fs from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { bringBack, setAside } from "../stacks/known-stacks";
 import { type ListedStack, readManifest } from "../stacks/manifest";
 import { stackFolder } from "../stacks/stack-files";
 import { progress } from "../terminal/print";
-import { SafeStop } from "../terraform/safe-stop";
+import { isMereInterrupt, SafeStop } from "../terraform/safe-stop";
 import { chosenStacks } from "./chosen-stacks";
 import { explained } from "./failure";
 import { type RemovedStack, removedStacks } from "./removed-stacks";
-import { StackRunner, type TerraformOptions } from "./stack-runner";
-import { checkVariables } from "./variables";
+import { StackRunner, type TerraformOptions } from "../terraform/stack-runner";
+import { checkVariables } from "../terraform/variables";
 
 /** Options that `deploy`, `diff` and `destroy` share. */
 export interface SessionOptions extends TerraformOptions {
@@ -56,7 +53,6 @@ export async function inSession(
   const project = process.cwd();
   const all = readManifest(project);
   const stop = new SafeStop();
-  const plans = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-plans-"));
   const runners = new Map<string, StackRunner>();
   const broughtBack: string[] = [];
   const runnerOf = ({ name }: ListedStack): StackRunner => {
@@ -65,8 +61,7 @@ export async function inSession(
       broughtBack.push(stackFolder(project, name));
       bringBack(stackFolder(project, name));
     }
-    const runner =
-      runners.get(name) ?? new StackRunner(project, name, options, path.join(plans, name), isRemoved);
+    const runner = runners.get(name) ?? new StackRunner(project, name, { ...options, isRemoved });
     runners.set(name, runner);
     return runner;
   };
@@ -82,13 +77,11 @@ export async function inSession(
     checkVariables(options, templates);
     await work({ project, all, chosen, removed, runnerOf, stop });
   } catch (error) {
-    // Terraform reports an interrupt as errors. Only a state that it could not save matters.
-    if (!stop.signal.aborted || /errored\.tfstate|Failed to (?:save|persist) state/.test(String(error)))
-      throw explained(error, { project, all, names, options });
+    if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, all, names, options });
     progress(afterStop);
     process.exitCode = stop.exitCode;
   } finally {
-    fs.rmSync(plans, { recursive: true, force: true });
+    for (const runner of runners.values()) runner.discardPlan();
     broughtBack.forEach(setAside);
     stop.end();
   }

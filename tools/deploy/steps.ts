@@ -3,14 +3,13 @@ import { deployedProject } from "../cluster-client/chosen-cluster";
 import { clusterOf, type DeployedCluster } from "../cluster-client/deployed-cluster";
 import { type MachineOutput, ownOutputs } from "../cluster-client/outputs/cluster-outputs";
 import { withKeyAgents } from "../cluster-client/ssh/key-agent";
-import { StackFolder } from "../cluster-client/stack-folder";
 import { clusterSummaries } from "../stacks/cluster-summary";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { existingResources, type Plan, type StateResource } from "../terraform/plan";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
 import { inSession, type Session } from "./session";
-import type { PlannedStack, StackRunner } from "./stack-runner";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 
 /** Does the work of a command on the cluster that the command line chooses. The project must be synthesized. */
 export async function inSteps(
@@ -63,8 +62,7 @@ export class Steps {
 
   /** The resources in the state of the cluster's stack. */
   public async state(): Promise<StateResource[]> {
-    const folder = new StackFolder(this.session.project, this.home.name);
-    return existingResources({ prior_state: await folder.show<Plan["prior_state"]>() });
+    return existingResources({ prior_state: await this.home.state<Plan["prior_state"]>() });
   }
 
   /** Plans the cluster's stack, or only some targets. Only the last plan can be applied. */

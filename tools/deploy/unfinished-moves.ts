@@ -11,7 +11,7 @@ import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 import { jsonIn, runTerraform } from "../terraform/run-terraform";
 import type { Session } from "./session";
-import type { PlannedStack, StackRunner } from "./stack-runner";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import { uploadsAmendments } from "./summary/amendments";
 import { type Change, changesOf, scriptCall } from "./summary/changes";
 import type { Answers, Declarations } from "./summary/declarations";

@@ -63,3 +63,25 @@ export class SafeStop {
     );
   }
 }
+
+/**
+ * Guards one command of Terraform in that way. Before and after it, signals have their usual effect.
+ *
+ * @throws Error if a signal has stopped it
+ */
+export async function untilStopped<T>(command: string, work: (stop: SafeStop) => Promise<T>): Promise<T> {
+  const stop = new SafeStop();
+  try {
+    return await work(stop);
+  } catch (error) {
+    if (!isMereInterrupt(stop.signal, error)) throw error;
+    throw new Error(`stopped in terraform ${command}; to continue, run this command again`, { cause: error });
+  } finally {
+    stop.end();
+  }
+}
+
+/** Terraform reports an interrupt as errors. Of these, only a state that it could not save matters. */
+export function isMereInterrupt(signal: AbortSignal, error: unknown): boolean {
+  return signal.aborted && !/errored\.tfstate|Failed to (?:save|persist) state/.test(String(error));
+}

@@ -10,10 +10,8 @@ jest.mock("../../../tools/cluster-client/volumes/volume-data");
 jest.mock("../../../tools/cluster-client/volumes/volume-users");
 jest.mock("../../../tools/cluster-client/service-control");
 jest.mock("../../../tools/terminal/print");
-jest.mock("../../../tools/cluster-client/stack-folder", () => ({
-  StackFolder: class {
-    withEnvironment = () => ({ read: () => Promise.resolve("") });
-  },
+jest.mock("../../../tools/terraform/stack-runner", () => ({
+  StackRunner: { open: () => ({ withEnvironment: () => ({}) }) },
 }));
 
 const VOLUME = {

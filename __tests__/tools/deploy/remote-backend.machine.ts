@@ -1,7 +1,6 @@
 /** The backend `remote`, with the real Terraform. */
 import { writeFileSync } from "node:fs";
-import { withPlan } from "../../../tools/cluster-client/machines/machine-stack";
-import { StackFolder } from "../../../tools/cluster-client/stack-folder";
+import { StackRunner } from "../../../tools/terraform/stack-runner";
 import { SimulatedHcp } from "../../support/simulated-hcp";
 import { failure, printing, projectForEachTest, type StacksProject } from "./stacks-project";
 
@@ -22,8 +21,10 @@ it("a workspace with remote runs is refused with the fix, before another stack i
   for (const command of ["deploy --auto-approve", "diff --skip-synth", "destroy --auto-approve --skip-synth"])
     expect(await project.run(command)).toMatchObject(failure(FIX));
   // as renew and replace do
-  const folder = new StackFolder(project.folder, "hosted", project.env as Record<string, string>);
-  await expect(withPlan(folder, [], () => Promise.resolve())).rejects.toThrow(FIX);
+  const folder = StackRunner.open(project.folder, "hosted", {
+    environment: project.env as Record<string, string>,
+  });
+  await expect(folder.withPlan({}, () => Promise.resolve())).rejects.toThrow(FIX);
 
   expect(project.events()).toEqual([]);
 });

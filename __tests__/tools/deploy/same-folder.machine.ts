@@ -1,7 +1,7 @@
 /** Two commands in one folder, with the real Terraform. */
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
-import { StackFolder } from "../../../tools/cluster-client/stack-folder";
+import { StackRunner } from "../../../tools/terraform/stack-runner";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { failure, projectForEachTest, type StacksProject } from "./stacks-project";
 
@@ -55,13 +55,13 @@ it("a killed deploy blocks a synth only as long as its Terraform runs", async ()
 
 it("renew and the other commands that run Terraform hold the folder, and notice a synth too", async () => {
   await project.run("synth");
-  const folder = new StackFolder(project.folder, "app");
+  const folder = StackRunner.open(project.folder, "app");
   expect(await project.run("synth")).toMatchObject(failure(`(process ${process.pid}) is using the stacks`));
 
   project.declare({ app: { version: "2" } });
   await synth();
 
-  await expect(folder.withEnvironment({}).run("apply", "-auto-approve")).rejects.toThrow(
+  await expect(folder.withEnvironment({}).withPlan({}, () => undefined)).rejects.toThrow(
     "another synth has changed",
   );
 });

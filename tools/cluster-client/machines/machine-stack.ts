@@ -1,13 +1,11 @@
-import * as fs from "node:fs";
-import * as os from "node:os";
-import * as path from "node:path";
 import { masterLosses } from "../../inspect/plan-guard";
 import { allResourcesOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
 import type { DeployedCluster } from "../deployed-cluster";
-import type { StackFolder } from "../stack-folder";
+import { applyShown } from "../apply-shown";
+import type { PlanScope, StackRunner } from "../../terraform/stack-runner";
 import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
 import {
   changedMachines,
@@ -26,24 +24,23 @@ export class MachineStack {
    *
    * @throws Error if Terraform fails
    */
-  public static async plan(folder: StackFolder, cluster: DeployedCluster): Promise<MachineStack> {
-    await folder.read("init", "-input=false");
-    const addresses = (await folder.read("state", "list")).split("\n");
+  public static async plan(runner: StackRunner, cluster: DeployedCluster): Promise<MachineStack> {
+    const addresses = await runner.read("state", "list");
     const instances = addresses.filter((address) => /^(?:module\..+\.)?aws_instance\./.test(address));
-    const allowed = folder.withEnvironment(allowingLoss(foldersOnAws(cluster)));
-    return withPlan(allowed, replacing(instances), async (plan) => {
+    const allowed = runner.withEnvironment(allowingLoss(foldersOnAws(cluster)));
+    return allowed.withPlan({ replaced: instances }, ({ plan = {} }) => {
       const alone = masterLosses(plan).filter(({ masters }) => masters === 1);
       const onlyMasters = alone.flatMap(({ lost }) => lost.map(({ address }) => address));
       const [machines, groups] = [outdatedMachines(plan, cluster.name), outdatedGroups(plan)];
-      const forAgents = targetsBesideAgentCheck(plan, folder.template);
-      return new MachineStack(folder, machines, groups, onlyMasters, targetsBesideSubnets(plan), forAgents);
+      const forAgents = targetsBesideAgentCheck(plan, runner.template);
+      return new MachineStack(runner, machines, groups, onlyMasters, targetsBesideSubnets(plan), forAgents);
     });
   }
 
   private lacksTasks = false;
 
   private constructor(
-    private readonly folder: StackFolder,
+    private readonly runner: StackRunner,
     /** The machines that differ, in the order in which they can be replaced. */
     public readonly outdated: readonly OutdatedMachine[],
     /** Groups that AWS scales, with machines that differ. Terraform cannot replace these. */
@@ -75,23 +72,22 @@ export class MachineStack {
     before?: () => Promise<void>,
   ): Promise<void> {
     const addresses = machines.map(({ address }) => address);
-    const folder = this.folder.withEnvironment(allowingLoss(folders));
-    const options = (targets: readonly string[]) => [...replacing(addresses), ...targeting(targets)];
+    const runner = this.runner.withEnvironment(allowingLoss(folders));
     let targets = this.targetsFor(machines);
     if (folders.length > 0 && machines.some(isMaster)) {
-      const first = await withPlan(folder, options(targets), async (plan) => {
+      const first = await runner.withPlan({ targets, replaced: addresses }, ({ plan = {} }) => {
         refuseOtherChanges(plan, addresses);
-        return targetsBeside(taskResources(folder.template), plan, folder.template);
+        return targetsBeside(taskResources(runner.template), plan, runner.template);
       });
       this.lacksTasks = first.length > 0;
       if (this.lacksTasks) targets = first;
     }
-    await applyKeepingMachines(folder, options(targets), { except: addresses, before });
+    await applyKeepingMachines(runner, { targets, replaced: addresses }, { except: addresses, before });
   }
 
   /** Deploys the tasks that `replace` has left out, if any. */
   public async deployTasks(): Promise<void> {
-    if (this.lacksTasks) await applyKeepingMachines(this.folder, targeting(this.targets));
+    if (this.lacksTasks) await applyKeepingMachines(this.runner, { targets: this.targets });
     this.lacksTasks = false;
   }
 
@@ -112,19 +108,19 @@ export interface ApplyOptions {
 }
 
 /**
- * Applies a plan with these options of Terraform.
+ * Makes a plan, and applies it.
  *
  * @throws Error if it would change machines or remove volumes
  */
 export async function applyKeepingMachines(
-  folder: StackFolder,
-  options: readonly string[],
+  runner: StackRunner,
+  scope: PlanScope,
   { except = [], before }: ApplyOptions = {},
 ): Promise<void> {
-  await withPlan(folder, options, async (plan, file) => {
-    refuseOtherChanges(plan, except);
+  await runner.withPlan(scope, async (planned) => {
+    refuseOtherChanges(planned.plan ?? {}, except);
     await before?.();
-    await folder.run("apply", "-input=false", file);
+    await applyShown(runner, planned);
   });
 }
 
@@ -140,7 +136,7 @@ function refuseOtherChanges(plan: Plan, except: readonly string[]): void {
   const removed = removedVolumes(plan);
   if (removed.length > 0) {
     throw new Error(
-      `the stack would also remove these volumes: ${removed.join(", ")}; declare them again and run npx cdktf-mesos synth, or deploy first`,
+      `the stack would also remove these volumes: ${removed.join(", ")}; declare them again, or deploy first`,
     );
   }
 }
@@ -152,28 +148,4 @@ function taskResources(template: Template): string[] {
       /\/bin\/(?:start-service|deploy-job|upload-files)\b/.test(JSON.stringify(args.provisioner ?? [])),
     )
     .map(({ address }) => address);
-}
-
-function targeting(addresses: readonly string[]): string[] {
-  return addresses.map((address) => `-target=${address}`);
-}
-
-function replacing(addresses: readonly string[]): string[] {
-  return addresses.map((address) => `-replace=${address}`);
-}
-
-/** Makes a plan, calls `use` with it and its file, and removes the file afterwards. */
-export async function withPlan<T>(
-  folder: StackFolder,
-  options: readonly string[],
-  use: (plan: Plan, file: string) => Promise<T>,
-): Promise<T> {
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "sock-shop-renew-"));
-  try {
-    const file = path.join(directory, "plan");
-    await folder.read("plan", "-input=false", `-out=${file}`, ...options);
-    return await use(await folder.show<Plan>(file), file);
-  } finally {
-    fs.rmSync(directory, { recursive: true, force: true });
-  }
 }

@@ -1,7 +1,8 @@
 import { stackNames } from "../../stacks/stack-files";
 import { print } from "../../terminal/print";
+import { applyShown } from "../apply-shown";
 import type { DeployedCluster, DeployedProject } from "../deployed-cluster";
-import { StackFolder } from "../stack-folder";
+import { StackRunner } from "../../terraform/stack-runner";
 import { carryFolders } from "../volumes/carry-folders";
 import { MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "./outdated";
@@ -28,10 +29,7 @@ export async function replaceMachines(
   });
   if (!machines.some(isMaster)) return;
   await stack.deployTasks();
-  for (const other of services) {
-    await other.read("init", "-input=false");
-    await other.run("apply", "-input=false", "-auto-approve");
-  }
+  for (const other of services) await other.withPlan({}, (planned) => applyShown(other, planned));
 }
 
 /** Whether the masters of a cluster are agents too. */
@@ -45,8 +43,8 @@ function outageOfMaster({ masters }: DeployedCluster): string {
   return `${down} will be down until the new machine is ready; it gets the address and the volumes of the old one`;
 }
 
-function otherStacks({ folder, stack }: DeployedProject): StackFolder[] {
+function otherStacks({ folder, stack }: DeployedProject): StackRunner[] {
   return stackNames(folder)
     .filter((name) => name !== stack)
-    .map((name) => new StackFolder(folder, name));
+    .map((name) => StackRunner.open(folder, name));
 }

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { stackOf } from "../../cluster-client/chosen-cluster";
-import { StackFolder } from "../../cluster-client/stack-folder";
+import { StackRunner } from "../../terraform/stack-runner";
 import { printReport } from "../../terminal/print";
 import { textTable } from "../../terminal/text-table";
 import { CLUSTER_TAG } from "../../terraform/plan";
@@ -26,7 +26,7 @@ export const command: Command = new Command("lost-machines")
   .addHelpText("after", HELP)
   .action(async () => {
     const project = process.cwd();
-    const found = await findLostMachines(new StackFolder(project, stackOf(project)));
+    const found = await findLostMachines(StackRunner.open(project, stackOf(project)));
     const lines = found.flatMap(describeMachines);
     const ok = lines.length === 0;
     printReport({ lines: ok ? ["Terraform knows all machines"] : lines, ok });
@@ -46,13 +46,12 @@ interface UnknownMachines {
  *
  * @throws Error if the state or AWS cannot be read, or if a deploy is running, whose machines may not be in the state yet
  */
-async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> {
-  await stack.read("init", "-input=false");
-  const clusters = deployedClusters(await stack.show<State>());
+async function findLostMachines(stack: StackRunner): Promise<UnknownMachines[]> {
+  const clusters = deployedClusters(await stack.state<State>());
   const [first] = clusters;
   if (first === undefined) {
     throw new Error(
-      `the state of the stack ${stack.stack} must have a cluster on AWS, got none; run this in the folder from which you ` +
+      `the state of the stack ${stack.name} must have a cluster on AWS, got none; run this in the folder from which you ` +
         "deployed it, and first npx cdktf-mesos synth if that was renamed. If the state is lost, for example because the first deploy " +
         `was interrupted, search AWS for the tag ${CLUSTER_TAG}: its value is the cluster's name. Delete what has it, and deploy again`,
     );
@@ -64,7 +63,7 @@ async function findLostMachines(stack: StackFolder): Promise<UnknownMachines[]> 
   // Takes the lock that every deploy holds, and changes nothing. The state is read after that, and lists all machines that were
   // created by a deploy before.
   await stack.read("state", "rm", "-dry-run", first.address);
-  const known = knownMachines(await stack.show<State>());
+  const known = knownMachines(await stack.state<State>());
   return found.map(({ cluster, machines }) => unknownMachines(cluster, machines, known));
 }
 

@@ -6,12 +6,11 @@ import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
-import { StackFolder } from "../../cluster-client/stack-folder";
+import { StackRunner } from "../../terraform/stack-runner";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { readStack, stackFolder } from "../../stacks/stack-files";
 import { IS_NEUTRAL } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";
 import { type DeclaredTask, declareVolumes, offersIn, refuseShared } from "./declared-volumes";
@@ -61,23 +60,22 @@ async function moveData(project: DeployedProject): Promise<void> {
     throw error;
   }
   for (const stack of new Set(tasks.map((task) => task.stack)))
-    await makingRoom(await project.cluster(), deploy(new StackFolder(project.folder, stack)));
+    await makingRoom(await project.cluster(), deploy(StackRunner.open(project.folder, stack)));
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 
 /** Deploys the stack of the cluster, but none of its services. */
 async function createVolumes(project: DeployedProject): Promise<void> {
-  const folder = new StackFolder(project.folder, project.stack);
-  const offers = offersIn(readStack(stackFolder(project.folder, project.stack)));
+  const runner = StackRunner.open(project.folder, project.stack);
+  const offers = offersIn(runner.template);
   if (offers.length === 0)
     throw new Error(`the stack ${project.stack} has no volumes; name the one that has with --stack`);
-  await deploy(folder, folder.hasServices ? offers.map((address) => `-target=${address}`) : []);
+  await deploy(runner, runner.hasServices ? offers : []);
 }
 
-async function deploy(folder: StackFolder, options: readonly string[] = []): Promise<void> {
-  progress(`deploying ${folder.stack}`);
-  await folder.read("init", "-input=false");
-  await applyKeepingMachines(folder, options);
+async function deploy(runner: StackRunner, targets: readonly string[] = []): Promise<void> {
+  progress(`deploying ${runner.name}`);
+  await applyKeepingMachines(runner, { targets });
 }
 
 /** Copies the data of a task while it is frozen, and stops its service. */

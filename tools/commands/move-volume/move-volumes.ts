@@ -7,7 +7,7 @@ import { allowingSources, volumeNamed } from "../../cluster-client/volumes/deplo
 import { makeSnapshot, newestSnapshot } from "../../cluster-client/volumes/snapshots";
 import { startUsers, stopUsers, usersOf } from "../../cluster-client/volumes/volume-users";
 import type { ApplyOptions } from "../../deploy/apply";
-import type { PlannedStack } from "../../deploy/stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { inSteps, type Steps } from "../../deploy/steps";
 import { COMMAND } from "../../terminal/command-name";
 import { print, progress } from "../../terminal/print";

@@ -1,8 +1,8 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { withPlan } from "../../cluster-client/machines/machine-stack";
+import { applyShown } from "../../cluster-client/apply-shown";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach } from "../../cluster-client/ssh/run";
-import type { StackFolder } from "../../cluster-client/stack-folder";
+import type { StackRunner } from "../../terraform/stack-runner";
 import { blocksOf, listOf, resourcesOf, type Template } from "../../stacks/template";
 import type { Plan } from "../../terraform/plan";
 
@@ -86,10 +86,10 @@ function settingsIn(text: string): Settings {
  *
  * @throws Error if that fails, or if Terraform would remove anything else on the way
  */
-export async function renewHost(folder: StackFolder, { address }: OutdatedHost): Promise<void> {
-  await withPlan(folder, [`-replace=${address}`, `-target=${address}`], async (plan, file) => {
-    refuseRemovals(plan, address);
-    await folder.run("apply", "-input=false", file);
+export async function renewHost(runner: StackRunner, { address }: OutdatedHost): Promise<void> {
+  await runner.withPlan({ replaced: [address], targets: [address] }, async (planned) => {
+    refuseRemovals(planned.plan ?? {}, address);
+    await applyShown(runner, planned);
   });
 }
 

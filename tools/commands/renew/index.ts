@@ -8,7 +8,7 @@ import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-clie
 import { mastersRunTasks, replaceMachines } from "../../cluster-client/machines/replace-machines";
 import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
 import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
-import { StackFolder } from "../../cluster-client/stack-folder";
+import { StackRunner } from "../../terraform/stack-runner";
 import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { parser } from "../../command-line/parsers";
@@ -68,7 +68,7 @@ async function renew(project: DeployedProject, options: RenewOptions): Promise<v
     await holdReboots(deployed, print);
     await finishCarrying(deployed);
   }
-  const stack = await MachineStack.plan(new StackFolder(project.folder, project.stack), deployed);
+  const stack = await MachineStack.plan(StackRunner.open(project.folder, project.stack), deployed);
   const todo = toReplace(stack, options.accept === true);
   const found = await outdatedHosts(readStack(stackFolder(project.folder, project.stack)), deployed);
   for (const { name, reason } of found) print(`${name}: ${reason}`);
@@ -129,7 +129,7 @@ async function changeAll(
   for (const [index, host] of hosts.entries()) {
     requireTime(between, hosts.slice(index));
     print(`changing ${host.name} in place; ${leftAfter(hosts.length - index - 1)}`);
-    await renewHost(new StackFolder(project.folder, project.stack), host);
+    await renewHost(StackRunner.open(project.folder, project.stack), host);
     await untilHealthy(project);
   }
 }

@@ -10,7 +10,7 @@ import { shellWord } from "../../terminal/shell-word";
 import { type Diagnostic, diagnosticsIn, isCondition } from "../../terraform/diagnostics";
 import { TerraformFailure } from "../../terraform/run-terraform";
 import { Roles } from "../progress/roles";
-import type { VariableOptions } from "../variables";
+import type { VariableOptions } from "../../terraform/variables";
 import { knownCause } from "./known-causes";
 import type { Cause, FailedCommand } from "./cause";
 import { scriptCause, scriptOutputs } from "./script-cause";

@@ -2,7 +2,7 @@ import { print } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
 import { withConstructPaths } from "../../terraform/deploy-log";
 import { diagnosticsIn, isCondition } from "../../terraform/diagnostics";
-import type { PlannedStack } from "../stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { applyLine } from "./apply-line";
 import { LiveBlock } from "./live-block";
 import { PlainLines } from "./plain-lines";

@@ -1,7 +1,7 @@
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
-import type { PlannedStack } from "../stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
 import { declaredElsewhere, isDestroy } from "../summary/moves";
 import { stoppedBy } from "../summary/tasks";

@@ -1,5 +1,5 @@
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import type { PlannedStack } from "../stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { accessItems } from "./access";
 import { changesOf } from "./changes";
 import { costOf, loadPlannedCosts } from "./cost";

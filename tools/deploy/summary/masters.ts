@@ -4,7 +4,7 @@ import { type ClusterOutput, ownOutputs } from "../../cluster-client/outputs/clu
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { onEach } from "../../cluster-client/ssh/run";
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import type { PlannedStack } from "../stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { uploadsAmendments } from "./amendments";
 import { type Change, changesOf, scriptCall, triggersOf } from "./changes";
 import { agreed, type Answers, type Declarations } from "./declarations";

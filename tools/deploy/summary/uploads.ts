@@ -9,7 +9,7 @@ import { readOutputs } from "../../cluster-client/outputs/read-outputs";
 import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
 import { type DeclaredUpload, declaredUploads, UploadSession } from "../../cluster-client/volumes/uploads";
 import { COMMAND } from "../../terminal/command-name";
-import type { PlannedStack } from "../stack-runner";
+import type { PlannedStack } from "../../terraform/stack-runner";
 import { type Change, provisionersOf, type Texts, triggersOf } from "./changes";
 import type { Summary } from "./summary";
 

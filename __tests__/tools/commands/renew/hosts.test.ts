@@ -5,10 +5,12 @@ import { HostCluster } from "../../../../lib";
 import { onEach } from "../../../../tools/cluster-client/ssh/run";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
 import { outdatedHosts, renewHost } from "../../../../tools/commands/renew/hosts";
-import type { StackFolder } from "../../../../tools/cluster-client/stack-folder";
+import { applyShown } from "../../../../tools/cluster-client/apply-shown";
+import type { StackRunner } from "../../../../tools/terraform/stack-runner";
 import type { Template } from "../../../../tools/stacks/template";
 import { testApp } from "../../../support/stacks";
 
+jest.mock("../../../../tools/cluster-client/apply-shown");
 jest.mock("../../../../tools/cluster-client/ssh/run", () => ({ onEach: jest.fn() }));
 
 const [MASTER, AGENT] = ["192.168.1.11", "192.168.1.12"];
@@ -101,29 +103,24 @@ describe("the renewal of a host", () => {
   /** A stack whose plan replaces these resources. */
   function replacing(...addresses: string[]) {
     const changes = addresses.map((address) => ({ address, change: { actions: ["delete", "create"] } }));
-    return {
-      read: jest.fn(),
-      show: jest.fn().mockResolvedValue({ resource_changes: changes }),
-      run: jest.fn(),
-    };
+    jest.mocked(applyShown).mockClear();
+    return { withPlan: jest.fn((_, use) => use({ plan: { resource_changes: changes } })) };
   }
 
   it("applies a plan that is limited to its setup", async () => {
     const folder = replacing(HOST.address, "terraform_data.Mesos_PrivateKey_1");
-    await renewHost(folder as unknown as StackFolder, HOST);
+    await renewHost(folder as unknown as StackRunner, HOST);
 
-    expect(folder.read.mock.calls[0]).toEqual(
-      expect.arrayContaining(["plan", "-replace=null_resource.Node", "-target=null_resource.Node"]),
-    );
-    expect(folder.run).toHaveBeenCalledWith("apply", "-input=false", expect.any(String));
+    expect(folder.withPlan.mock.calls[0]?.[0]).toEqual({ replaced: [HOST.address], targets: [HOST.address] });
+    expect(applyShown).toHaveBeenCalledTimes(1);
   });
 
   it("is refused if it would clean a host", async () => {
     const folder = replacing(HOST.address, "terraform_data.AgentRemoval");
 
-    await expect(renewHost(folder as unknown as StackFolder, HOST)).rejects.toThrow(
+    await expect(renewHost(folder as unknown as StackRunner, HOST)).rejects.toThrow(
       "the stack would also remove or replace terraform_data.AgentRemoval; take that change back for now, or deploy it first",
     );
-    expect(folder.run).not.toHaveBeenCalled();
+    expect(applyShown).not.toHaveBeenCalled();
   });
 });

@@ -1,18 +1,16 @@
+import * as fs from "node:fs";
+import * as os from "node:os";
 import * as path from "node:path";
 import { isInitialized } from "../stacks/data-folder";
-import { readStack, stackFolder } from "../stacks/stack-files";
+import { useFolder } from "../stacks/folder-lock";
+import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
 import { StackSnapshot } from "../stacks/stack-snapshot";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
-import { CHANGED_BACKEND, UNSAVED_PLAN } from "../terraform/backend-errors";
-import { hasChanges, type Plan } from "../terraform/plan";
-import {
-  jsonIn,
-  type RunOptions,
-  runTerraform,
-  TerraformFailure,
-  type TerraformRun,
-} from "../terraform/run-terraform";
+import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
+import { hasChanges, type Plan } from "./plan";
+import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
+import { untilStopped } from "./safe-stop";
 import { variableArguments, type VariableOptions } from "./variables";
 
 /** Options for Terraform from the command line. */
@@ -23,6 +21,22 @@ export interface TerraformOptions extends VariableOptions {
    * @default - 40, and one more for each script that a plan runs, up to 128
    */
   readonly parallelism?: number;
+}
+
+/** Options of a runner. */
+export interface RunnerOptions extends TerraformOptions {
+  /** More environment variables for Terraform. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Whether the stack has left the program. */
+  readonly isRemoved?: boolean;
+}
+
+/** The scope of a plan. */
+export interface PlanScope {
+  /** The only resources to plan, with those that they need. */
+  readonly targets?: readonly string[];
+  /** Resources to replace, even if they have not changed. */
+  readonly replaced?: readonly string[];
 }
 
 /** The plan of a stack. */
@@ -40,8 +54,8 @@ export interface PlannedStack {
 /** Exit code of `plan -detailed-exitcode` if something would change. */
 const CHANGES = 2;
 
-/** Terraform and OpenTofu name this command in each error that it fixes: a new backend, provider, version or module. */
-const NEEDS_INIT = /\b(?:terraform|tofu)\s+init\b/;
+/** Terraform and OpenTofu name this command in each error that it fixes: a new backend, provider, version or module. Only `show` does not. */
+const NEEDS_INIT = /\b(?:terraform|tofu)\s+init\b|Failed to load plugin schemas/;
 
 /** With Terraform's default of 10, services that wait for each other would start in waves. Each script takes some memory. */
 const PARALLELISM = { least: 40, most: 128 };
@@ -51,28 +65,101 @@ const PLAIN = ["-input=false", "-no-color"];
 /** The last `init` that was begun. They take turns, because a plugin cache is not safe for several at once. */
 let lastInit: Promise<unknown> = Promise.resolve();
 
-/** Plans a synthesized stack, and applies exactly that plan. */
+/** Runs Terraform for a synthesized stack: it reads the state, makes a plan, and applies exactly that plan. */
 export class StackRunner {
+  /**
+   * The runner for a command outside of a deploy's session. No other command can synthesize until this process exits.
+   *
+   * @throws Error if the stack was not synthesized, or if Terraform could not save its state during the last deploy
+   */
+  public static open(project: string, name: string, options: RunnerOptions = {}): StackRunner {
+    useFolder(outputFolder(project));
+    const folder = stackFolder(project, name);
+    if (!hasStack(folder)) throw new Error(`there is no stack ${JSON.stringify(name)} in ${project}`);
+    const unsaved = path.join(folder, "errored.tfstate");
+    if (fs.existsSync(unsaved)) {
+      throw new Error(
+        `the last deploy could not save its Terraform state, which is now only in ${path.relative(process.cwd(), unsaved)}; ` +
+          "run npx cdktf-mesos synth, which prints the commands that save it",
+      );
+    }
+    return new StackRunner(project, name, options);
+  }
+
   public readonly folder: string;
   public readonly template: Template;
   private readonly snapshot: StackSnapshot;
+  private planFolder?: string;
   private isInitDone = false;
   private isMoving = false;
 
-  /**
-   * @param planFile where the plan is kept; it has the values of variables, so no other user may read it
-   * @param isRemoved whether the stack has left the program
-   */
   constructor(
     private readonly project: string,
     public readonly name: string,
-    private readonly options: TerraformOptions,
-    private readonly planFile: string,
-    private readonly isRemoved = false,
+    private readonly options: RunnerOptions = {},
+    snapshot?: StackSnapshot,
   ) {
     this.folder = path.resolve(stackFolder(project, name));
     this.template = readStack(this.folder);
-    this.snapshot = new StackSnapshot(this.folder);
+    this.snapshot = snapshot ?? new StackSnapshot(this.folder);
+  }
+
+  /** A runner of the same stack, whose Terraform gets these environment variables too. */
+  public withEnvironment(more: Readonly<Record<string, string>>): StackRunner {
+    const environment = { ...this.options.environment, ...more };
+    return new StackRunner(this.project, this.name, { ...this.options, environment }, this.snapshot);
+  }
+
+  /** Whether it has services, which new masters must get too. */
+  public get hasServices(): boolean {
+    return JSON.stringify(this.template).includes("/bin/start-service");
+  }
+
+  /**
+   * Runs a command that changes nothing, after `init` if that is needed.
+   *
+   * @returns the lines of its standard output
+   * @throws TerraformFailure; Error after Ctrl-C
+   */
+  public read(command: string, ...rest: string[]): Promise<readonly string[]> {
+    return untilStopped(command, async ({ signal }) => {
+      const run = await this.runAfterInit([command, ...rest], signal);
+      if (run.code !== 0) throw new TerraformFailure(this.name, command, run);
+      return run.output;
+    });
+  }
+
+  /**
+   * Reads the state.
+   *
+   * @throws TerraformFailure; Error after Ctrl-C
+   */
+  public async state<T>(): Promise<T> {
+    return jsonIn<T>(await this.read("show", "-json", "-no-color"));
+  }
+
+  /**
+   * Makes a plan outside of a session, calls `use` with it, and discards it afterwards.
+   *
+   * @throws TerraformFailure; Error after Ctrl-C
+   */
+  public async withPlan<T>(
+    { targets, replaced }: PlanScope,
+    use: (planned: PlannedStack) => T | Promise<T>,
+  ): Promise<T> {
+    try {
+      return await use(
+        await untilStopped("plan", ({ signal }) => this.plan(false, signal, targets, replaced)),
+      );
+    } finally {
+      this.discardPlan();
+    }
+  }
+
+  /** Deletes the file of the last plan. */
+  public discardPlan(): void {
+    if (this.planFolder !== undefined) fs.rmSync(this.planFolder, { recursive: true, force: true });
+    this.planFolder = undefined;
   }
 
   /**
@@ -138,7 +225,7 @@ export class StackRunner {
     if (destroys) args.push("-destroy");
     let run = await this.runAfterInit(args, signal);
     // The stacks that it reads drop the outputs for it when it leaves the program. Its own state still has their values.
-    if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.isRemoved)
+    if (run.code === 1 && destroys && /remote[_ ]state/.test(run.errors.join(" ")) && this.options.isRemoved)
       run = await this.runAfterInit([...args, "-refresh=false"], signal);
     this.snapshot.requireUnchanged();
     if (run.code !== 0 && run.code !== CHANGES) throw new TerraformFailure(name, "plan", run);
@@ -167,13 +254,22 @@ export class StackRunner {
     await this.run(["apply", ...PLAIN, ...this.settings(scripts.length), this.planFile], options);
   }
 
+  /** A plan has the values of variables, so it is in a folder that no other user can read. */
+  private get planFile(): string {
+    this.planFolder ??= fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-plans-"));
+    return path.join(this.planFolder, this.name);
+  }
+
+  private start(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
+    return runTerraform(args, { environment: this.options.environment, ...options, folder: this.folder });
+  }
+
   private async runAfterInit(args: readonly string[], signal: AbortSignal): Promise<TerraformRun> {
-    const { folder } = this;
     await this.prepare(signal);
-    const run = await runTerraform(args, { folder, signal });
+    const run = await this.start(args, { signal });
     if (run.code !== 1 || this.isInitDone || !NEEDS_INIT.test(run.errors.join(" "))) return run;
     await this.init(signal);
-    return runTerraform(args, { folder, signal });
+    return this.start(args, { signal });
   }
 
   private async init(signal: AbortSignal): Promise<void> {
@@ -181,7 +277,7 @@ export class StackRunner {
     const args = ["init", ...PLAIN];
     const turn = lastInit.then(async () => {
       progress(`${this.name}: running terraform init, which may download providers`);
-      const run = await runTerraform(args, { folder: this.folder, signal });
+      const run = await this.start(args, { signal });
       if (run.code === 0) return;
       // the lock file has a version of a provider that the stack no longer allows
       if (!run.errors.join(" ").includes("-upgrade")) throw new TerraformFailure(this.name, "init", run);
@@ -209,7 +305,7 @@ export class StackRunner {
   }
 
   private async run(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
-    const run = await runTerraform(args, { ...options, folder: this.folder });
+    const run = await this.start(args, options);
     if (run.code !== 0) throw new TerraformFailure(this.name, args[0] ?? "", run);
     return run;
   }

@@ -1,18 +1,18 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { StackFolder } from "../../../tools/cluster-client/stack-folder";
+import { StackRunner } from "../../../tools/terraform/stack-runner";
 
 it("renew and lost-machines stop while the state is only in errored.tfstate", () => {
   const project = mkdtempSync(join(tmpdir(), "cdktf-mesos-"));
   const folder = join(project, "cdktf.out/stacks/mesos");
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, "cdk.tf.json"), "{}");
-  expect(() => new StackFolder(project, "mesos")).not.toThrow();
+  expect(() => StackRunner.open(project, "mesos")).not.toThrow();
 
   writeFileSync(join(folder, "errored.tfstate"), "{}");
 
-  expect(() => new StackFolder(project, "mesos")).toThrow(
+  expect(() => StackRunner.open(project, "mesos")).toThrow(
     "cdktf.out/stacks/mesos/errored.tfstate; run npx cdktf-mesos synth, which prints the commands that save it",
   );
   rmSync(project, { recursive: true });
