@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-// Runs the TypeScript sources directly, so there is no build that could be stale.
+// An alias of cdktf-mesos.
 require("tsx/cjs");
-require("./programs.ts").cdktfMesosTools();
+require("./program.ts").main("cdktf-mesos-tools", "project");

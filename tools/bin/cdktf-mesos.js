@@ -1,4 +1,4 @@
 #!/usr/bin/env node
 // Runs the TypeScript sources directly, so there is no build that could be stale.
 require("tsx/cjs");
-require("./programs.ts").cdktfMesos();
+require("./program.ts").main("cdktf-mesos");

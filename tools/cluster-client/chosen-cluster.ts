@@ -10,7 +10,7 @@ import { provideTerraform } from "../terraform/provide-terraform";
 import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
 import { jobNames } from "./jobs";
 import { defaultStack } from "./outputs/default-stack";
-import { UnknownService } from "./replicas";
+import { UnknownService } from "./service-names";
 import { withKeyAgents } from "./ssh/key-agent";
 
 /** The options that choose a cluster, and the key for it. */
@@ -58,7 +58,7 @@ export async function messageOf(error: unknown): Promise<string> {
   const jobs = await cluster()
     .then(jobNames)
     .catch((): string[] => []);
-  if (jobs.includes(service))
+  if (jobs.some((job) => `-${job}`.endsWith(`-${service}`)))
     return `${service} is a job, not a service; the commands for jobs are run, logs and status`;
   return jobs.length === 0 ? message : `${message}; jobs: ${jobs.join(", ")}`;
 }

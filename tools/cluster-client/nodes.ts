@@ -1,4 +1,5 @@
 import type { DeployedCluster } from "./deployed-cluster";
+import type { ReplicaStatus } from "./replicas";
 import { onEach } from "./ssh/run";
 
 /**
@@ -45,6 +46,31 @@ export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<str
       agents.filter((host) => !masters.includes(host)),
     ),
   ]);
+}
+
+/** Names of the nodes by the addresses that Mesos knows. A host's own name comes first. Agents that AWS scales have none. */
+export function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
+  const names = nodeNames(cluster);
+  const hosts = [...cluster.masters, ...cluster.agents];
+  const addresses = cluster.nodeAddresses?.length === hosts.length ? cluster.nodeAddresses : hosts;
+  return new Map(
+    hosts.map((host, index) => [
+      addresses[index] ?? host,
+      cluster.ownLogins?.get(host)?.name ?? names.get(host) ?? host,
+    ]),
+  );
+}
+
+/** The replicas with the names of their agents in place of the addresses. */
+export function withAgentNames(
+  cluster: DeployedCluster,
+  replicas: readonly ReplicaStatus[],
+): ReplicaStatus[] {
+  const names = namesByAddress(cluster);
+  return replicas.map((replica) => ({
+    ...replica,
+    mesos: replica.mesos.map((task) => ({ ...task, agent: names.get(task.agent) ?? task.agent })),
+  }));
 }
 
 /** Each host once: the agents that are no masters, then the masters. */

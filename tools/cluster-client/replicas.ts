@@ -2,6 +2,7 @@ import { COMMAND } from "../terminal/command-name";
 import { shellWord } from "../terminal/shell-word";
 import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
+import { serviceName } from "./service-names";
 import { onMaster } from "./ssh/run";
 
 /** Status of one replica of a service, as a master reports it. */
@@ -9,6 +10,8 @@ export interface ReplicaStatus {
   /** Id of its task. */
   readonly task: string;
   readonly service: string;
+  /** Absent if it has none, and on masters of an earlier release. */
+  readonly application?: string;
   /** Image it should run; null if its task has none. */
   readonly image: string | null;
   /** `inactive` if it was stopped or has completed, `failed` if Mesos refuses it. In earlier releases, the state of its systemd unit. */
@@ -125,26 +128,13 @@ export function replicasOf(cluster: DeployedCluster, service: string): ReplicaSt
 }
 
 /**
- * Picks the replicas of a service from a list.
+ * Picks the replicas of a service from a list, by its full or its short name.
  *
  * @throws Error that lists their services, when this is none of them
  */
 export function replicasAmong(all: readonly ReplicaStatus[], service: string): ReplicaStatus[] {
-  const replicas = all.filter((replica) => replica.service === service);
-  if (replicas.length > 0) return replicas;
-  throw new UnknownService(service, [...new Set(all.map((replica) => replica.service))].sort());
-}
-
-/** The user has named a service that is not deployed. */
-export class UnknownService extends Error {
-  constructor(
-    public readonly service: string,
-    known: readonly string[],
-  ) {
-    super(
-      `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
-    );
-  }
+  const name = serviceName(service, all);
+  return all.filter((replica) => replica.service === name);
 }
 
 /**

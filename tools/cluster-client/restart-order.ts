@@ -1,7 +1,7 @@
 import { isStopped, type ReplicaStatus } from "./replicas";
 
-/** A service, and all that restart with it directly or through others, each after those that it follows. Stopped ones stay stopped. */
-export function restartOrder(replicas: readonly ReplicaStatus[], service: string): string[] {
+/** Services, and all that restart with them directly or through others, each after those that it follows. Stopped ones stay stopped. */
+export function restartOrder(replicas: readonly ReplicaStatus[], ...services: string[]): string[] {
   const followers = new Map<string, Set<string>>();
   for (const replica of replicas.filter((one) => !isStopped(one)))
     for (const name of replica.restarts_with ?? [])
@@ -14,6 +14,6 @@ export function restartOrder(replicas: readonly ReplicaStatus[], service: string
     [...(followers.get(name) ?? [])].reverse().forEach(visit);
     lastFirst.push(name);
   };
-  visit(service);
+  [...services].reverse().forEach(visit);
   return lastFirst.reverse();
 }

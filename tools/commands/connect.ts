@@ -41,7 +41,7 @@ async function connect(
   const port = ports.local ?? (remote < FIRST_FREE_PORT ? remote + 8000 : remote);
   await forwardPort(cluster, {
     port,
-    target: `${serviceHost(service)}:${remote}`,
+    target: `${serviceHost(replica.service)}:${remote}`,
     address: `localhost:${port}`,
   });
 }

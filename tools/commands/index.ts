@@ -1,64 +1,87 @@
-/**
- * All commands, in the order of the help. To add one, write the file `NAME.ts` or `NAME/index.ts` here, export a `command` from it,
- * and add its name to a list.
- */
+/** All commands. To add one, write the file `NAME.ts` or `NAME/index.ts` here, export a `command` from it, and add its row. */
 import { createRequire } from "node:module";
 import type { Command } from "commander";
 
 const require = createRequire(__filename);
 
-/** Commands for a deployed cluster. The programs `cdktf-mesos` and `sock-shop` have them. */
-export const CLUSTER_COMMANDS: readonly string[] = [
-  "status",
-  "logs",
-  "events",
-  "start",
-  "stop",
-  "restart",
-  "images",
-  "rollback",
-  "connect",
-  "renew",
-  "replace",
-  "backup",
-  "restore",
-  "move-data",
-  "move-volume",
-  "add-masters",
-  "upload",
-  "ssh",
-  "open",
-  "console",
-  "run",
-  "exec",
-  "health",
-  "alerts",
-  "silence",
-  "lost-machines",
-];
+/**
+ * A `cluster` command works on a deployed cluster: it takes `--stack`, `--cluster` and `--key`, and exits with 2 after an error. A
+ * `project` command exits with 1.
+ */
+type Kind = "cluster" | "project";
 
-/** Commands that need no deployed cluster. The programs `cdktf-mesos` and `cdktf-mesos-tools` have them. */
-export const TOOL_COMMANDS: readonly string[] = [
-  "new",
-  "compose",
-  "deploy",
-  "diff",
-  "destroy",
-  "synth",
-  "provider",
-  "rehearse",
-  "lab",
-  "guide",
-  "plan-guard",
-  "reach",
-  "draw",
-  "image",
-];
+/** The groups of the help, in its order. A summary has at most 58 characters, so that it takes one line. */
+const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summary: string][]>> = {
+  "Get started": [
+    ["new", "project", "Create a project, for a Compose file or an example"],
+    ["deploy", "project", "Create or update the cluster and its services"],
+    ["status", "cluster", "Show services, volumes, routes, jobs and problems"],
+    ["open", "cluster", "Print the URLs of your application"],
+    ["diff", "project", "Show what a deploy would change"],
+    ["destroy", "project", "Remove everything that was deployed"],
+  ],
+  Services: [
+    ["ps", "cluster", "List the replicas of services"],
+    ["logs", "cluster", "Print the output of services"],
+    ["exec", "cluster", "Run a command in a running container"],
+    ["run", "cluster", "Run a command in a new container, or a job"],
+    ["restart", "cluster", "Restart services, one replica at a time"],
+    ["stop", "cluster", "Stop services"],
+    ["start", "cluster", "Start stopped services"],
+    ["connect", "cluster", "Forward a local port to a service"],
+    ["images", "cluster", "List the versions of images"],
+    ["rollback", "cluster", "Return to an earlier version of an image"],
+  ],
+  Data: [
+    ["backup", "cluster", "Back up volumes, or list their backups"],
+    ["restore", "cluster", "Restore a volume from a backup"],
+    ["upload", "cluster", "Settle conflicts between your files and a volume's"],
+    ["move-volume", "cluster", "Move a volume to another agent"],
+    ["move-data", "cluster", "Move the data in a container into a new volume"],
+  ],
+  Monitoring: [
+    ["events", "cluster", "Print what has started, ended or failed, and why"],
+    ["health", "cluster", "Request each health check from inside the cluster"],
+    ["alerts", "cluster", "List the alerts, or send a test message"],
+    ["silence", "cluster", "Pause the messages about alerts"],
+    ["console", "cluster", "Open the Mesos web UI"],
+  ],
+  "Machines and maintenance": [
+    ["ssh", "cluster", "Open a shell on a machine"],
+    ["renew", "cluster", "Bring machines up to date, one at a time"],
+    ["replace", "cluster", "Replace a broken machine"],
+    ["add-masters", "cluster", "Grow from one master to three"],
+    ["lost-machines", "cluster", "Find machines on AWS that Terraform does not know"],
+    ["image", "project", "Build a machine image, so that machines boot faster"],
+  ],
+  "Checks and tests": [
+    ["compose", "project", "Check whether a Compose file can run"],
+    ["rehearse", "project", "Deploy to simulated machines, without an account"],
+    ["synth", "project", "Run your program, and write its stacks"],
+    ["reach", "project", "Show who can connect to what"],
+    ["draw", "project", "Draw the stacks as a diagram"],
+    ["plan-guard", "project", "Refuse a plan that would lose the masters' quorum"],
+    ["provider", "project", "Run a command against a simulated AWS"],
+    ["lab", "project", "Deploy to machines that boot on this computer"],
+    ["guide", "project", "Run the steps of a guide"],
+    ["load-test", "cluster", "Simulate customers of Sock Shop"],
+  ],
+  Help: [["completion", "project", "Print the script for completion in bash, zsh or fish"]],
+};
 
-/** Commands that only the program `sock-shop` has. */
-export const SHOP_COMMANDS: readonly string[] = ["load-test"];
+/** A row of the table. */
+export interface ListedCommand {
+  readonly name: string;
+  readonly kind: Kind;
+  readonly group: string;
+  readonly summary: string;
+}
 
-/** Loads a command. A program loads only the lists that it needs, so that it starts quickly. */
+export const COMMANDS: readonly ListedCommand[] = Object.entries(GROUPS).flatMap(([group, rows]) =>
+  rows.map(([name, kind, summary]) => ({ name, kind, group, summary })),
+);
+
+/** Loads a command. The program loads only the one that it runs, so that it starts quickly. */
 export function loadCommand(name: string): Command {
   return (require(`./${name}`) as { readonly command: Command }).command;
 }

@@ -6,6 +6,7 @@ import { launcherScript } from "../cluster-client/launcher-directory";
 import {
   declaredReplicas,
   hasCompleted,
+  isStopped,
   replicasAmong,
   replicasOf,
   replicaName,
@@ -13,26 +14,46 @@ import {
 } from "../cluster-client/replicas";
 import { restartOrder } from "../cluster-client/restart-order";
 import { becomesHealthy, onLaunchers, resume, printDependents } from "../cluster-client/service-control";
-import { CLUSTER_HELP } from "../command-line/help";
-import { print } from "../terminal/print";
+import { serviceNames } from "../cluster-client/service-names";
+import { clusterHelp } from "../command-line/help";
+import { print, warn } from "../terminal/print";
 
 /** How long the old task of a replica may take to end, in seconds. Normally it ends within its grace period. */
 const END_SEC = 60;
 
 export const command: Command = new Command("restart")
   .description(
-    "Restart the replicas of a service one by one, each once the previous one is healthy. A stopped or completed service is started. Those that restart with it follow.",
+    "Restart services, one replica at a time, each once the one before is healthy. " +
+      "A stopped or completed service starts if you name it. The services that restart with one follow it.",
   )
-  .argument("<service>")
-  .addHelpText("after", CLUSTER_HELP)
-  .action(async (service: string) => restart(await cluster(), service));
+  .argument("[service...]", "default: all, except those that are stopped or have completed")
+  .option("--no-deps", "leave out the services that restart with them")
+  .addHelpText(
+    "after",
+    clusterHelp("all are healthy again", "a replica did not become healthy, so the rest were not restarted"),
+  )
+  .action(async (typed: string[], { deps }: { deps: boolean }) => restart(await cluster(), typed, deps));
 
-/** Restarts a service, and then those that restart with it. The exit code is 1 if a replica is late. */
-async function restart(cluster: DeployedCluster, service: string): Promise<void> {
+async function restart(
+  cluster: DeployedCluster,
+  typed: readonly string[],
+  withFollowers: boolean,
+): Promise<void> {
   const all = declaredReplicas(cluster);
-  for (const next of restartOrder(all, service)) {
-    if (next !== service) print(`${next} restarts with ${service}`);
-    if (!(await restartReplicas(cluster, next, replicasAmong(all, next)))) return;
+  const active = all.filter((replica) => !isStopped(replica) && !hasCompleted(replica));
+  const chosen = serviceNames(typed, typed.length > 0 ? all : active);
+  if (typed.length === 0)
+    for (const service of serviceNames([], all.filter(isStopped))) print(`${service} stays stopped`);
+  if (chosen.length === 0) print("no service runs");
+  const order = restartOrder(all, ...chosen).filter((name) => withFollowers || chosen.includes(name));
+  for (const [index, next] of order.entries()) {
+    if (!chosen.includes(next))
+      print(
+        `${next} restarts with ${chosen.filter((name) => restartOrder(all, name).includes(next)).join(", ")}`,
+      );
+    if (await restartReplicas(cluster, next, replicasAmong(all, next))) continue;
+    if (index + 1 < order.length) warn(`not restarted: ${order.slice(index + 1).join(", ")}`);
+    return;
   }
 }
 

@@ -10,7 +10,7 @@ import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
 import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { switchData, unpack } from "../cluster-client/volumes/volume-data";
 import { startUsers, stopUsers, usersOf } from "../cluster-client/volumes/volume-users";
-import { CLUSTER_HELP } from "../command-line/help";
+import { clusterHelp } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 
@@ -30,7 +30,7 @@ AWS that has it in a folder.
 With a snapshot, AWS keeps a final snapshot of the old disk. This command takes
 another before it stops the services, so that the final one is fast. With
 deleteOnRemoval there are none.
-${CLUSTER_HELP}`;
+${clusterHelp("the data is restored", "the data is restored, but a service did not become healthy")}`;
 
 export const command: Command = new Command("restore")
   .description("Give a volume the data of a backup, and restart its services.")

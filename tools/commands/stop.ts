@@ -1,29 +1,37 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { launcherScript } from "../cluster-client/launcher-directory";
-import { replicasOf } from "../cluster-client/replicas";
+import { declaredReplicas } from "../cluster-client/replicas";
 import { onLaunchers } from "../cluster-client/service-control";
-import { CLUSTER_HELP } from "../command-line/help";
+import { serviceNames } from "../cluster-client/service-names";
+import { clusterHelp } from "../command-line/help";
 import { declarationsOn } from "../deploy/summary/masters";
 import { leftBy } from "../deploy/summary/moves";
 import { print, warn } from "../terminal/print";
 
 export const command: Command = new Command("stop")
   .description(
-    "Stop a service. It stays stopped, even if a master reboots, until you start it, " +
-      "a deploy changes it, or you deploy with a new value of TF_VAR_repair.",
+    "Stop services. Each stays stopped, even if a master reboots, until you start it, " +
+      "a deploy changes it, or you run deploy --repair.",
   )
-  .argument("<service>")
-  .option("--remove", "remove a service or job that belongs to no stack")
-  .addHelpText("after", CLUSTER_HELP)
-  .action(async (service: string, options: { remove?: boolean }) =>
-    (options.remove ? remove : stop)(await cluster(), service),
-  );
+  .argument("[service...]")
+  .addOption(new Option("--all", "stop all services").conflicts("remove"))
+  .option("--remove", "remove services or jobs that belong to no stack")
+  .addHelpText(
+    "after",
+    clusterHelp("all are stopped", "a master could not be reached, and may start them again"),
+  )
+  .action(async (typed: string[], options: { all?: boolean; remove?: boolean }) => {
+    // An empty variable in a script must not stop everything.
+    if ((typed.length === 0) !== (options.all === true))
+      throw new Error("name the services to stop, or use --all");
+    const deployed = await cluster();
+    if (options.remove) for (const name of typed) await remove(deployed, name);
+    else for (const service of serviceNames(typed, declaredReplicas(deployed))) await stop(deployed, service);
+  });
 
-/** Stops all replicas of a service. The exit code is 1 if a master could not be reached, which may start the service again. */
 async function stop(cluster: DeployedCluster, service: string): Promise<void> {
-  replicasOf(cluster, service);
   const missed = await onLaunchers(cluster, launcherScript("pause-service", service));
   print(`${service} is stopped`);
   warnOfMissed(missed, service);

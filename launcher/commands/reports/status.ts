@@ -1,3 +1,4 @@
+import { LABELS } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
@@ -25,6 +26,8 @@ import { type Absence, absenceOf, recentLackOfMemory } from "./absence";
 export interface ReplicaStatus extends Partial<Absence> {
   readonly task: string;
   readonly service: string;
+  /** Absent if it has none. */
+  readonly application?: string;
   readonly image: string | null;
   /** `inactive` if it was stopped by hand or has completed, `failed` if Mesos has refused it. Earlier releases had a unit for each task. */
   readonly unit: "active" | "inactive" | "failed";
@@ -151,6 +154,7 @@ function knownHere(
   return {
     task: task.id,
     service: service.name,
+    application: definition?.labels?.labels?.find(({ key }) => key === LABELS.names)?.value?.split(" ")[0],
     image: imageOf(definition) ?? null,
     unit: service.isPaused || isComplete ? "inactive" : record.isGivenUp ? "failed" : "active",
     restarts: Math.max(0, record.tries - 1),

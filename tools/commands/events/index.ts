@@ -6,7 +6,8 @@ import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { jobNames } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { replicasOf } from "../../cluster-client/replicas";
+import { declaredReplicas } from "../../cluster-client/replicas";
+import { serviceOrJobName } from "../../cluster-client/service-names";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { streamOn } from "../../cluster-client/ssh/stream";
 import { WHERE_TO_RUN } from "../../command-line/help";
@@ -69,16 +70,20 @@ export const command: Command = new Command("events")
 async function events(
   cluster: DeployedCluster,
   service: string | undefined,
-  { follow, since, json }: EventsOptions,
+  options: EventsOptions,
 ): Promise<void> {
+  const { follow, since, json } = options;
   // the name becomes a part of a command
-  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service)) replicasOf(cluster, service);
+  if (service !== undefined && !/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(service))
+    return events(cluster, await deployedName(cluster, service), options);
   const command = launcherScript("events", ...(service === undefined ? [] : [service]));
   const merged = await askMasters(cluster, command);
   const past = merged.take();
-  // a service that was removed has events, a misspelt one has none
-  if (service !== undefined && past.length === 0 && !(await jobNames(cluster)).includes(service))
-    replicasOf(cluster, service);
+  // a service that was removed has events; a short name has none, and neither has a misspelt one
+  if (service !== undefined && past.length === 0) {
+    const name = await deployedName(cluster, service);
+    if (name !== service) return events(cluster, name, options);
+  }
   // Only the merged event has the right time: a master that was down notices an end late.
   const isShown = ({ time }: ClusterEvent) => time >= (since ?? 0);
   const show = (some: readonly ClusterEvent[]) => {
@@ -90,6 +95,10 @@ async function events(
   show(past);
   if (follow === true) return followMasters(cluster, `${command} --follow`, merged, show);
   if (!past.some(isShown)) warn(`no events${since === undefined ? "" : ` since ${localTime(since)}`}`);
+}
+
+async function deployedName(cluster: DeployedCluster, typed: string): Promise<string> {
+  return serviceOrJobName(typed, declaredReplicas(cluster), await jobNames(cluster));
 }
 
 async function askMasters(cluster: DeployedCluster, command: string): Promise<MergedEvents> {

@@ -1,23 +1,29 @@
 import { Command, Option } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { askJobs } from "../../cluster-client/jobs";
+import { askJobs, jobNames } from "../../cluster-client/jobs";
 import { launcherScript } from "../../cluster-client/launcher-directory";
-import { replicasOf } from "../../cluster-client/replicas";
+import { declaredReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
+import { serviceNames, serviceOrJobName } from "../../cluster-client/service-names";
 import { loginShellLine } from "../../cluster-client/ssh/login-shell";
 import { onEach, onMaster } from "../../cluster-client/ssh/run";
 import { sshArgs } from "../../cluster-client/ssh/ssh-args";
 import { sshUntilInterrupted } from "../../cluster-client/ssh/ssh-until-interrupted";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { pastTime, wholeNumber } from "../../command-line/parsers";
-import { warn } from "../../terminal/print";
-import { keptLogs } from "./search-by-time";
+import { COMMAND } from "../../terminal/command-name";
+import { localTime } from "../../terminal/past-time";
+import { print, warn } from "../../terminal/print";
+import { keptLines, lastOfEach } from "./search-by-time";
 
 /** Options of the `logs` command. */
 interface LogsOptions {
   readonly follow?: boolean;
   /** Number of lines from each record and file. */
-  readonly lines: number;
+  readonly tail?: number;
+  /** The earlier name of `tail`. */
+  readonly lines?: number;
+  readonly timestamps?: boolean;
   /** Number of a job's last runs to print. */
   readonly runs?: number;
   /** Prints what was written since this time instead, in seconds since 1970. */
@@ -26,53 +32,125 @@ interface LogsOptions {
   readonly until?: number;
 }
 
+const DEFAULT_LINES = 10;
+
 const HELP = `
-A date is in your time zone unless it ends with one, such as Z. --since and
---until do not search agents that AWS scales; on those, run
+--since, --until, --timestamps and --tail all read the output that agents keep,
+which includes replicas that have ended, and print each line with its time. They
+do not search agents that AWS scales; on those, run
 sudo journalctl --namespace=mesos-tasks.
+
+A date is in your time zone unless it ends with one, such as Z.
+
+Examples:
+  $ npx ${COMMAND} logs --follow
+  $ npx ${COMMAND} logs web db --tail 100
+  $ npx ${COMMAND} logs web --since 2h
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("logs")
-  .description(
-    "Print the last lines of a service's output, and of what the launcher knows of its tasks. " +
-      "With --since or --until, print all that its replicas wrote in that time, also those that have ended.",
+  .description("Print the last lines that services wrote, and what the launcher knows of their tasks.")
+  .argument("[service...]", "or jobs, for the output of their last run (default: all services)")
+  .option("-f, --follow", "keep printing new output until Ctrl-C")
+  .option(
+    "-n, --tail <number>",
+    `number of lines from each log, or all (default: ${DEFAULT_LINES}, or all with a time)`,
+    (text) => (text === "all" ? Infinity : wholeNumber(text)),
   )
-  .argument("<service>", "or a job, for the output of its last run")
-  .option("-f, --follow", "keep printing the output of its tasks until Ctrl-C")
-  .option("-n, --lines <number>", "number of lines from each log", wholeNumber, 10)
-  .option("--runs <number>", "number of a job's last runs to print (default: 1)", wholeNumber)
-  .addOption(period("since", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time"))
-  .addOption(period("until", "end (default: now)"))
+  .addOption(new Option("--lines <number>").argParser(wholeNumber).hideHelp())
+  .option("--since <time>", "start, like 90m, 2h, 1d or 2026-12-21T10:00 in local time", pastTime)
+  .addOption(new Option("--until <time>", "end (default: now)").argParser(pastTime).conflicts("follow"))
+  .option("-t, --timestamps", "print the time of each earlier line")
+  .addOption(
+    new Option("--runs <number>", "number of a job's last runs to print (default: 1)")
+      .argParser(wholeNumber)
+      .conflicts(["since", "until", "timestamps"]),
+  )
+  // as in Docker Compose; the output has no colours
+  .addOption(new Option("--no-color").hideHelp())
   .addHelpText("after", HELP)
-  .action(async (service: string, options: LogsOptions) => logs(await cluster(), service, options));
+  .action(async (typed: string[], options: LogsOptions) => logs(await cluster(), typed, options));
 
-/**
- * Prints what the launchers have recorded of a service on all masters but those on standby, and the output of its tasks. With a time, prints all
- * that its tasks wrote then. Of a job, it prints the output of its last runs.
- */
-async function logs(
+async function logs(cluster: DeployedCluster, typed: readonly string[], options: LogsOptions): Promise<void> {
+  const hasPeriod = (options.since ?? options.until) !== undefined;
+  const lines = options.tail ?? options.lines ?? (hasPeriod ? Infinity : DEFAULT_LINES);
+  const readsKept = hasPeriod || options.timestamps || lines === Infinity;
+  if (readsKept) await printKept(cluster, typed, lines, options);
+  if (!readsKept || options.follow) await printLast(cluster, typed, readsKept ? 0 : lines, options);
+}
+
+/** Prints the output that agents keep. With full names, this also works for a removed service, and while no master answers. */
+async function printKept(
   cluster: DeployedCluster,
-  service: string,
-  { follow, lines, runs, since, until }: LogsOptions,
+  typed: readonly string[],
+  count: number,
+  { since = 0, until = Math.ceil(Date.now() / 1000) }: LogsOptions,
 ): Promise<void> {
-  if (since !== undefined || until !== undefined) {
-    const now = Math.ceil(Date.now() / 1000);
-    return keptLogs(cluster, service, { since: since ?? 0, until: until ?? now });
+  const read = (names: readonly string[]) =>
+    names.length > 0 ? keptLines(cluster, names, { since, until }) : [];
+  let names = [...new Set(typed)];
+  let lines = await read(names.filter((name) => /^[a-z0-9-]+$/.test(name)));
+  const found = new Set(lines.map((line) => /^\S+ (\S+)-\d+ /.exec(line)?.[1]));
+  if (typed.length === 0 || typed.some((name) => !found.has(name))) {
+    const [replicas, jobs] = [declaredReplicas(cluster), await jobNames(cluster)];
+    const full = typed.map((name) => (found.has(name) ? name : serviceOrJobName(name, replicas, jobs)));
+    names = orAll(full, replicas);
+    if (names.join() !== typed.join()) lines = await read(names);
   }
-  const { jobs, master = "" } = await askJobs(cluster);
-  if (jobs.some(({ job }) => job === service)) {
-    const command = launcherScript("job-log", service, String(lines), String(runs ?? 1));
-    return printLog({ ...cluster, masters: [master] }, command, follow);
+  if (lines.length === 0)
+    warn(`${names.join(", ")} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
+  else if (count > 0) print(lastOfEach(lines, count).join("\n"));
+}
+
+/** Prints the output of the last runs. For services, the records of all launchers that are not on standby come first. */
+async function printLast(
+  cluster: DeployedCluster,
+  typed: readonly string[],
+  lines: number,
+  { follow, runs }: LogsOptions,
+): Promise<void> {
+  const { jobs: states, master = "" } = await askJobs(cluster);
+  const [replicas, jobs] = [declaredReplicas(cluster), states.map(({ job }) => job)];
+  const names = orAll(
+    typed.map((name) => serviceOrJobName(name, replicas, jobs)),
+    replicas,
+  );
+  const services = names.filter((name) => !jobs.includes(name));
+  if (runs !== undefined && services.length > 0)
+    throw new Error(
+      `--runs is for jobs, and ${services[0]} is a service; for its earlier output, use --since`,
+    );
+  if (follow && names.length > 1 && services.length < names.length)
+    throw new Error("--follow takes either services or one job");
+  for (const job of names.filter((name) => jobs.includes(name))) {
+    const command = launcherScript("job-log", job, String(lines), String(runs ?? 1));
+    await printLog({ ...cluster, masters: [master] }, command, follow);
   }
-  replicasOf(cluster, service);
-  if (runs !== undefined)
-    throw new Error(`--runs is for jobs, and ${service} is a service; for its earlier output, use --since`);
-  const units = await onEach(cluster, cluster.masters, launcherScript("unit-log", service, String(lines)));
-  for (const { host, status, stdout, stderr } of units) {
+  if (services.length === 0) return;
+  const forEach = (script: string) =>
+    services.map((name) => launcherScript(script, name, String(lines))).join(" && ");
+  for (const { host, status, stdout, stderr } of await onEach(
+    cluster,
+    cluster.masters,
+    forEach("unit-log"),
+  )) {
     process.stdout.write(stdout);
     if (status !== 0) warn(`${host}: ${stderr}`);
   }
-  return printLog(cluster, launcherScript("task-log", service, String(lines)), follow);
+  // A launcher of an earlier release takes one service at a time.
+  await printLog(
+    cluster,
+    follow ? launcherScript("task-log", services.join(","), String(lines)) : forEach("task-log"),
+    follow,
+  );
+  if (process.exitCode && services.length > 1)
+    warn("if the masters have an earlier release, deploy first, or follow one service");
+}
+
+function orAll(names: readonly string[], replicas: readonly ReplicaStatus[]): string[] {
+  if (names.length > 0) return [...new Set(names)];
+  if (replicas.length === 0) throw new Error("the cluster has no services; for a job, give its name");
+  return serviceNames([], replicas);
 }
 
 async function printLog(cluster: DeployedCluster, command: string, follow?: boolean): Promise<void> {
@@ -82,11 +160,4 @@ async function printLog(cluster: DeployedCluster, command: string, follow?: bool
     ...sshArgs(cluster, host),
     loginShellLine(`${command} follow`),
   ]);
-}
-
-/** An option for a time in the past, which excludes the options for the last lines. */
-function period(name: string, description: string): Option {
-  return new Option(`--${name} <time>`, description)
-    .argParser(pastTime)
-    .conflicts(["follow", "lines", "runs"]);
 }

@@ -1,10 +1,9 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { jobNames } from "../../cluster-client/jobs";
-import { replicasOf } from "../../cluster-client/replicas";
 import { onEach, type RemoteRun } from "../../cluster-client/ssh/run";
 import { COMMAND } from "../../terminal/command-name";
 import { localTime } from "../../terminal/past-time";
-import { print, warn } from "../../terminal/print";
+import { warn } from "../../terminal/print";
+import { shellWord } from "../../terminal/shell-word";
 import { withoutExecutor } from "./executor-lines";
 
 /** A part of the past, in seconds since 1970. */
@@ -14,28 +13,36 @@ export interface Period {
 }
 
 /**
- * Prints what all replicas of a service wrote in a period, also those that have ended, in the order of time.
+ * The lines that all replicas of these services wrote in a period, also those that have ended, in the order of time.
  *
- * @throws Error if the service is unknown, or no agent has kept logs
+ * @throws Error if no agent has kept logs
  */
-export async function keptLogs(
+export async function keptLines(
   cluster: DeployedCluster,
-  service: string,
+  services: readonly string[],
   { since, until }: Period,
-): Promise<void> {
+): Promise<string[]> {
   if (since >= until) throw new Error("--since must be before --until, and not in the future");
-  // the name becomes a part of a command
-  if (!/^[a-z0-9-]+$/.test(service)) replicasOf(cluster, service);
-  const command = `sudo /opt/cdktf-mesos/bin/kept-logs ${service} ${since} ${until}`;
-  const runs = await onEach(cluster, cluster.agents, command);
+  const commands = services.map(
+    (name) => `sudo /opt/cdktf-mesos/bin/kept-logs ${shellWord(name)} ${since} ${until}`,
+  );
+  const runs = await onEach(cluster, cluster.agents, commands.join(" && "));
   const failed = runs.filter(({ status }) => status !== 0).map(reason);
   if (failed.length === runs.length) throw new Error(failed.join("; ") || "the cluster has no agents");
   for (const words of failed) warn(words);
-  const lines = withoutExecutor(mergeByTime(runs.map(({ stdout }) => stdout)));
-  if (lines.length > 0) return print(lines.join("\n"));
-  // a service that was removed has logs, a misspelt one has none
-  if (!(await jobNames(cluster)).includes(service)) replicasOf(cluster, service);
-  warn(`${service} wrote nothing from ${localTime(since)} to ${localTime(until)}`);
+  return withoutExecutor(mergeByTime(runs.map(({ stdout }) => stdout)));
+}
+
+/** The last of these lines, so many of each replica. */
+export function lastOfEach(lines: readonly string[], count: number): string[] {
+  const counts = new Map<string, number>();
+  const isKept = (line: string) => {
+    const replica = line.split(" ", 2)[1] ?? "";
+    const later = counts.get(replica) ?? 0;
+    counts.set(replica, later + 1);
+    return later < count;
+  };
+  return [...lines].reverse().filter(isKept).reverse();
 }
 
 function reason({ host, stderr }: RemoteRun): string {

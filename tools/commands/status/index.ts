@@ -5,6 +5,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
 import { leftRemarks } from "../../cluster-client/left-tasks";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
+import { withAgentNames } from "../../cluster-client/nodes";
 import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import { type PortState, portStates, portTable } from "../../cluster-client/published-ports";
 import {
@@ -21,7 +22,7 @@ import {
   volumeRemarks,
   volumeTable,
 } from "../../cluster-client/volumes/volume-states";
-import { CLUSTER_HELP } from "../../command-line/help";
+import { clusterHelp } from "../../command-line/help";
 import { COMMAND } from "../../terminal/command-name";
 import { printReport, type Report, warn } from "../../terminal/print";
 import { launcherRemarks, machineRemarks } from "./machine-problems";
@@ -50,10 +51,11 @@ If any service is protected, a line below the tables names those that are not.
 Each refused connection gets a line with its fix, within about a minute.
 
 In a pipe or a file, the table has the words that scripts rely on: copy, well,
-sick, starts and not (STATE). Its last line is then like "2 of 3 are well".
+sick, starts and not (STATE). Its last line is then like "2 of 3 are well",
+and it shows agents by their addresses instead of their names.
 
 --json prints an array with these fields for each replica:
-  task, service, image, restarts
+  task, service, application, image, restarts
   unit             active, inactive (stopped) or failed (Mesos refuses it)
   state            last state that the launcher saw
   launcher_down    true if the launcher does not run on the master that answers
@@ -94,7 +96,13 @@ export const command: Command = new Command("status")
   )
   .option("--watch", "repeat it every 2 seconds until Ctrl-C")
   .addHelpText("after", JSON_HELP)
-  .addHelpText("after", CLUSTER_HELP)
+  .addHelpText(
+    "after",
+    clusterHelp(
+      "all replicas are healthy, and no job has failed or is late",
+      "one is unhealthy or outdated, a job has failed or is late, or nothing runs",
+    ),
+  )
   .action(async (options: StatusOptions) => status(await cluster(), options));
 
 /** Prints the status of all replicas and jobs. The exit code is 0 if all replicas are healthy and no job has failed or is late, otherwise 1. */
@@ -140,7 +148,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
       ? [JSON.stringify(replicas.map((replica) => withStates(replica, volumes, routes, ports)))]
       : statusLines(
           WORDS,
-          replicas,
+          WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
           remarks,
           volumeTable(volumes),
           routeTable(routes),

@@ -10,8 +10,8 @@ import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import type { StatusWords } from "./words";
 
-/** Maximum width of the table, in columns. */
-const TABLE_WIDTH = 80;
+/** An image is shortened to fit the terminal, but not below this many columns. */
+const LEAST_IMAGE_WIDTH = 15;
 
 /**
  * The table of all replicas, with remarks below it. Scripts read the last line, which is the number of healthy replicas.
@@ -26,29 +26,8 @@ export function statusLines(
   others: readonly string[] = [],
   ...tables: (readonly string[])[]
 ): string[] {
-  const head = [words.replica, "state", "health", "agent", "address", "restarts"];
-  const sorted = [...definitions].sort((one, other) =>
-    one.task.localeCompare(other.task, "en", { numeric: true }),
-  );
-  const replicas = [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
+  const replicas = newestDefinitions(definitions);
   const lastLine = words.lastLine(replicas.filter(isHealthy).length, replicas.length);
-  const rows = replicas.flatMap((replica) =>
-    rowsOf(words, replica).map((cells, index) => ({
-      cells,
-      image: shortImage(replica.service, replica.mesos[index]?.image ?? replica.image),
-    })),
-  );
-  const rest = Math.max(
-    ...textTable(
-      head,
-      rows.map(({ cells }) => cells),
-    ).map((line) => line.length),
-  );
-  const room = Math.max("image".length, TABLE_WIDTH - rest - "  ".length);
-  const table = textTable(
-    [...head, "image"],
-    rows.map(({ cells, image }) => [...cells, image.length > room ? `${image.slice(0, room - 1)}…` : image]),
-  );
   const remarks = [
     ...absenceLines(words, replicas),
     ...unservedLines(replicas),
@@ -56,8 +35,43 @@ export function statusLines(
     ...unreachableLines(replicas),
     ...others,
   ];
-  const parts = [table, ...tables, remarks].filter((lines) => lines.length > 0);
+  const parts = [replicaTable(words, replicas), ...tables, remarks].filter((lines) => lines.length > 0);
   return [...parts.flatMap((lines) => [...lines, ""]), lastLine];
+}
+
+/** The newest definition of each replica, in the order of their names. */
+export function newestDefinitions(definitions: readonly ReplicaStatus[]): ReplicaStatus[] {
+  const sorted = [...definitions].sort((one, other) =>
+    one.task.localeCompare(other.task, "en", { numeric: true }),
+  );
+  return [...new Map(sorted.map((replica) => [replicaName(replica), replica])).values()];
+}
+
+/** A row for each task of these replicas, and for each replica without one. */
+export function replicaTable(
+  words: StatusWords,
+  replicas: readonly ReplicaStatus[],
+  columns: number = process.stdout.columns || Infinity,
+): string[] {
+  const head = [words.replica, "state", "health", "agent", "address", "restarts"];
+  const rows = replicas.flatMap((replica) =>
+    rowsOf(words, replica).map((cells, index) => ({
+      cells,
+      image: replica.mesos[index]?.image ?? replica.image,
+    })),
+  );
+  const rest = textTable(
+    head,
+    rows.map(({ cells }) => cells),
+  );
+  const room = Math.max(
+    LEAST_IMAGE_WIDTH,
+    columns - Math.max(...rest.map((line) => line.length)) - "  ".length,
+  );
+  return textTable(
+    [...head, "image"],
+    rows.map(({ cells, image }) => [...cells, shortImage(image, room)]),
+  );
 }
 
 /** Why replicas run nowhere: a line for each reason. */
@@ -133,12 +147,11 @@ function stateOf({ declared, reachable, state }: TaskStatus): string {
   return reachable === false ? "unreachable" : plain(state);
 }
 
-/** An image without its registry and folders, and without its name if that is the service's. */
-function shortImage(service: string, image: string | null): string {
-  const name = image?.replace(/^.*\//, "") ?? "-";
-  return /^[:@]/.test(name.slice(service.length)) && name.startsWith(service)
-    ? name.slice(service.length)
-    : name;
+/** An image without its registry and folders. If that is too wide, its middle is left out, so that name and version still show. */
+function shortImage(image: string | null, width: number): string {
+  const name = image?.replace(/^.*\//, "").replace(/@sha256:(\w{12})\w+$/, "@$1") ?? "-";
+  const end = Math.floor(width / 2);
+  return name.length > width ? `${name.slice(0, width - end - 1)}…${name.slice(-end)}` : name;
 }
 
 function plain(state: string): string {

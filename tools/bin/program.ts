@@ -1,0 +1,91 @@
+/** The program `cdktf-mesos`. The other two in this folder are aliases of it. */
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { Command, type CommanderError, program } from "commander";
+import { addClusterOptions, commandIn } from "../command-line/cluster-options";
+import { requireUnixLineEnds } from "../command-line/require-unix-line-ends";
+import { COMMANDS, type ListedCommand, loadCommand } from "../commands";
+import { ignoreClosedOutput } from "../terminal/closed-output";
+import { progress } from "../terminal/print";
+
+const require = createRequire(__filename);
+
+/** The exit code after an error, for each kind of command. */
+const FAILED = { cluster: 2, project: 1 } as const;
+
+const HELP = `
+Run commands in your project's folder. COMMAND --help shows the options and the
+exit codes of each. 0 always means success; other codes differ by command.`;
+
+/**
+ * Runs the command line.
+ *
+ * @param name the program or alias that the user typed
+ * @param usualKind decides the exit code if no command is named
+ */
+export function main(name: string, usualKind: ListedCommand["kind"] = "cluster"): void {
+  const named = commandIn(process.argv.slice(2));
+  const chosen = COMMANDS.find((one) => one.name === named);
+  const kind = chosen?.kind ?? usualKind;
+  const exit = ({ exitCode }: CommanderError): never => process.exit(exitCode === 0 ? 0 : FAILED[kind]);
+  describeProgram(name).exitOverride(exit);
+  for (const listed of COMMANDS) {
+    const command = listed === chosen ? fullCommand(listed).exitOverride(exit) : new Command(listed.name);
+    const hidden = listed.name === "load-test" && name !== "sock-shop";
+    program.addCommand(command.summary(listed.summary).helpGroup(`${listed.group}:`), { hidden });
+  }
+  program.commandsGroup("Help:").helpCommand("help [command]", "Show the options of a command");
+  // a deploy or a rehearsal must finish, even if nobody reads its output
+  if (kind === "project") ignoreClosedOutput();
+  else exitAtClosedOutput();
+  program.parseAsync().catch(async (error: unknown) => {
+    // loaded only here, so that commands start faster
+    const { messageOf } =
+      require("../cluster-client/chosen-cluster") as typeof import("../cluster-client/chosen-cluster");
+    progress(`${name}: ${await messageOf(error)}`);
+    process.exitCode = FAILED[kind];
+  });
+}
+
+function describeProgram(name: string): Command {
+  const { version } = JSON.parse(readFileSync(join(__dirname, "../package.json"), "utf8")) as {
+    version: string;
+  };
+  return addClusterOptions(program)
+    .name(name)
+    .usage("COMMAND [options]")
+    .description("Run your application on a Mesos cluster.")
+    .version(version)
+    .enablePositionalOptions()
+    .configureHelp({ subcommandTerm: (command) => command.name(), visibleOptions: () => [] })
+    .addHelpText("after", `${HELP}\n--version prints the version, which is ${version}.`)
+    .showHelpAfterError("Add --help to see the commands.")
+    .hook("preAction", () => requireUnixLineEnds(__filename));
+}
+
+/** Loads a command. The options that choose a cluster may come before or after its name. */
+function fullCommand({ name, kind }: ListedCommand): Command {
+  const command = loadCommand(name).showHelpAfterError("Add --help to see the options.");
+  const own = command.options.length;
+  if (kind === "cluster") addClusterOptions(command);
+  for (const option of command.options.slice(own))
+    command.on(`option:${option.name()}`, (value: string) => program.setOptionValue(option.name(), value));
+  command
+    .version(program.version() ?? "")
+    .options.at(-1)
+    ?.hideHelp();
+  return command.hook("preAction", () => {
+    const [option] = Object.keys(program.opts());
+    if (kind === "project" && option !== undefined)
+      command.error(`error: ${name} has no option '--${option}'`);
+  });
+}
+
+/** The reader of the output may close the pipe, as `head` does. */
+function exitAtClosedOutput(): void {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    process.exit();
+  });
+}

@@ -1,0 +1,61 @@
+/** Short names on the command line: `web` for `blog-cluster-web`. */
+
+/** A service, or anything else whose name may begin with that of an application. */
+export interface Named {
+  readonly service: string;
+  /** Absent if it has none, or if that is unknown. Any beginning of the name may then be left out. */
+  readonly application?: string;
+}
+
+/**
+ * The full name that the user means. A full name always means itself, and a short one may be spelt as in the Compose file.
+ *
+ * @returns undefined if nothing has this name
+ * @throws Error that lists the full names, if it could mean several
+ */
+export function fullName(typed: string, known: readonly (Named | string)[]): string | undefined {
+  const all = known.map((one): Named => (typeof one === "string" ? { service: one } : one));
+  if (all.some(({ service }) => service === typed)) return typed;
+  const end = `-${typed.toLowerCase().replace(/[_.-]+/g, "-")}`;
+  const matches = all.filter(({ service, application }) =>
+    application === undefined ? service.endsWith(end) : service === application + end,
+  );
+  const names = [...new Set(matches.map(({ service }) => service))].sort();
+  if (names.length > 1)
+    throw new Error(`${JSON.stringify(typed)} could mean ${names.join(" or ")}; use the full name`);
+  return names[0];
+}
+
+/**
+ * Like `fullName`, for a service that must exist.
+ *
+ * @throws UnknownService if it does not
+ */
+export function serviceName(typed: string, known: readonly (Named | string)[]): string {
+  const name = fullName(typed, known);
+  if (name === undefined) throw new UnknownService(typed, serviceNames([], known));
+  return name;
+}
+
+/** Like `serviceName`, where a job will do too. */
+export function serviceOrJobName(typed: string, services: readonly Named[], jobs: readonly string[]): string {
+  return fullName(typed, [...services, ...jobs]) ?? serviceName(typed, services);
+}
+
+/** The full names of these services, each once. If none is named, those of all, in alphabetical order. */
+export function serviceNames(typed: readonly string[], known: readonly (Named | string)[]): string[] {
+  if (typed.length > 0) return [...new Set(typed.map((name) => serviceName(name, known)))];
+  return [...new Set(known.map((one) => (typeof one === "string" ? one : one.service)))].sort();
+}
+
+/** The user has named a service that is not deployed. */
+export class UnknownService extends Error {
+  constructor(
+    public readonly service: string,
+    known: readonly string[],
+  ) {
+    super(
+      `SERVICE must be a deployed service, got ${JSON.stringify(service)}; deployed: ${known.join(", ") || "none"}`,
+    );
+  }
+}

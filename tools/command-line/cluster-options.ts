@@ -1,0 +1,22 @@
+import type { Command } from "commander";
+
+/** The options that choose a cluster, and the key for it. */
+const OPTIONS: Readonly<Record<string, readonly [value: string, description: string]>> = {
+  "--stack": ["<name>", "stack with the cluster, if several have one"],
+  "--cluster": ["<name>", "name of the cluster, if there are several"],
+  "--key": ["<file>", "private key for SSH (default: the one that a deploy uses)"],
+};
+
+export function addClusterOptions(command: Command): Command {
+  for (const [flag, [value, description]] of Object.entries(OPTIONS))
+    command.option(`${flag} ${value}`, description);
+  return command;
+}
+
+/** The name of the command among the program's arguments. It may follow these options, and `help`. */
+export function commandIn(words: readonly string[]): string | undefined {
+  return words.find(
+    (word, index) =>
+      !word.startsWith("-") && word !== "help" && !Object.hasOwn(OPTIONS, words[index - 1] ?? ""),
+  );
+}
