@@ -85,8 +85,7 @@ describe("newProject", () => {
 describe("the cache of packages", () => {
   const environment = process.env;
   const cached = () => fs.readdirSync(join(parent, "cache/cdktf-mesos/packages"));
-  const tarballs = (folder: string) =>
-    ["a.tgz", "b.tgz"].map((name) => write(`${folder}/${name}`, gzipSync(folder + name)));
+  const tarball = (folder: string) => write(`${folder}/a.tgz`, gzipSync(folder));
   beforeEach(() => (process.env = { ...environment, XDG_CACHE_HOME: join(parent, "cache") }));
   afterEach(() => (process.env = environment));
 
@@ -108,13 +107,13 @@ describe("the cache of packages", () => {
     expect(new Set(hashes).size).toBe(changes.length);
   });
 
-  it("returns the tarballs of the same hash only", () => {
-    const [first, second] = [tarballs("first"), tarballs("second")];
+  it("returns the tarball of the same hash only", () => {
+    const [first, second] = [tarball("first"), tarball("second")];
     addToCache("1", first);
 
     expect(takeCached("2", second)).toBe(false);
     expect(takeCached("1", second)).toBe(true);
-    expect(second.map((file) => fs.readFileSync(file))).toEqual(first.map((file) => fs.readFileSync(file)));
+    expect(fs.readFileSync(second)).toEqual(fs.readFileSync(first));
   });
 
   it.each([
@@ -122,30 +121,30 @@ describe("the cache of packages", () => {
     (file: string) => fs.truncateSync(file, 20),
     (file: string) => fs.truncateSync(file, 0),
   ])("repairs an entry with a missing or damaged file (%#)", (damage) => {
-    addToCache("1", tarballs("first"));
-    damage(join(parent, "cache/cdktf-mesos/packages/1-b.tgz"));
+    addToCache("1", tarball("first"));
+    damage(join(parent, "cache/cdktf-mesos/packages/1-a.tgz"));
 
-    expect(takeCached("1", tarballs("second"))).toBe(false);
-    addToCache("1", tarballs("second"));
-    expect(takeCached("1", tarballs("third"))).toBe(true);
+    expect(takeCached("1", tarball("second"))).toBe(false);
+    addToCache("1", tarball("second"));
+    expect(takeCached("1", tarball("third"))).toBe(true);
   });
 
   it("keeps the ten newest files", () => {
     for (let age = 1; age <= 10; age++)
       fs.utimesSync(write(`cache/cdktf-mesos/packages/old-${age}`), 0, 100 - age);
 
-    addToCache("1", tarballs("first"));
+    addToCache("1", tarball("first"));
 
     expect(cached()).toHaveLength(10);
-    expect(cached()).toEqual(expect.arrayContaining(["1-a.tgz", "1-b.tgz", "old-8"]));
+    expect(cached()).toEqual(expect.arrayContaining(["1-a.tgz", "old-9"]));
   });
 
   it("is left out if it cannot be written", () => {
     write("cache");
 
-    addToCache("1", tarballs("first"));
+    addToCache("1", tarball("first"));
 
-    expect(takeCached("1", tarballs("second"))).toBe(false);
+    expect(takeCached("1", tarball("second"))).toBe(false);
   });
 });
 
@@ -167,7 +166,7 @@ describe("the packages of a clone", () => {
   beforeEach(() => write("clone/package-lock.json", JSON.stringify({ packages })));
 
   it("are copied if the project needs them, with their commands", async () => {
-    write("clone/tools/package.json", JSON.stringify({ dependencies: { ssh2: "1" } }));
+    write("clone/package.json", JSON.stringify({ dependencies: { ssh2: "1" } }));
     for (const place of Object.keys(packages)) write(`clone/${place}/run`);
     fs.mkdirSync(join(parent, "clone/node_modules/.bin"));
     for (const name of ["cdktf", "jest"])

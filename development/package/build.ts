@@ -1,6 +1,6 @@
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { stageLibrary, stageTools } from "../../tools/new-project/stage";
+import { addCommands, stageLibrary, stageTools } from "../../tools/new-project/stage";
 import { command } from "./command";
 import { checkInStep, readManifest } from "./manifest";
 import { buildWheel } from "./python";
@@ -11,7 +11,7 @@ const REPOSITORY = join(__dirname, "../..");
 const DIST = join(REPOSITORY, "dist");
 
 /**
- * Compiles the library with jsii, and packs it and the tools to `dist/`; with `--python` also as a wheel. With `--source-code` it
+ * Compiles the library with jsii, and packs it with the commands to `dist/`; with `--python` also as a wheel. With `--source-code` it
  * also writes the source code of the packages for Java, C# and Go.
  */
 function build(): void {
@@ -22,7 +22,7 @@ function build(): void {
   const library = join(DIST, "package");
   stageLibrary(REPOSITORY, library);
   compileLibrary(library);
-  pack(library);
+  packWithCommands(library);
   if (python || sourceCode) {
     compileSamples(library);
     const generated = join(DIST, sourceCode ? "source-code" : "python-package");
@@ -40,11 +40,20 @@ function build(): void {
   pack(tools);
 }
 
-/** Removes the packages of earlier builds: the manual's commands install all that are in `dist/`, whatever their version. */
+/** Removes the packages of earlier builds: the manual's commands match every version in `dist/`. */
 function removePackages(extensions: readonly string[]): void {
   const files = existsSync(DIST) ? readdirSync(DIST) : [];
   for (const file of files.filter((name) => extensions.some((extension) => name.endsWith(extension))))
     rmSync(join(DIST, file));
+}
+
+/** Packs a copy, because the tools of jsii go on to read the library alone. */
+function packWithCommands(library: string): void {
+  const copy = join(DIST, "npm-package");
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(library, copy, { recursive: true });
+  addCommands(REPOSITORY, copy);
+  pack(copy);
 }
 
 function pack(stage: string): void {

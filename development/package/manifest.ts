@@ -5,8 +5,8 @@ import { join } from "node:path";
 export interface Manifest {
   readonly name: string;
   readonly version: string;
-  readonly files?: readonly string[];
-  readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly bin?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
 }
 
 /** Reads the package.json of a folder. */
@@ -22,22 +22,13 @@ export function tarball({ name, version }: Manifest): string {
 /**
  * Makes sure that the two packages can be installed side by side.
  *
- * @throws Error if their versions differ, or the versions of a peer dependency that both have
+ * @throws Error if their versions differ
  */
 export function checkInStep(library: Manifest, tools: Manifest): void {
-  const differing = Object.entries(tools.peerDependencies ?? {}).filter(
-    ([peer, range]) => (library.peerDependencies?.[peer] ?? range) !== range,
-  );
   if (library.version !== tools.version) {
     throw new Error(
       `${tools.name} has the version ${JSON.stringify(tools.version)}, ${library.name} ${JSON.stringify(library.version)}; ` +
         "set both with: npm version --no-git-tag-version --workspaces --include-workspace-root X.Y.Z",
-    );
-  }
-  for (const [peer, range] of differing) {
-    throw new Error(
-      `${tools.name} asks for ${peer} ${JSON.stringify(range)}, ${library.name} for ` +
-        `${JSON.stringify(library.peerDependencies?.[peer])}; write the same range into both package.json`,
     );
   }
 }

@@ -35,9 +35,9 @@ export function inEmptyProject(trial: (project: string) => void): void {
   }
 }
 
-/** Installs both packages from `dist/` with the README's command. */
+/** Installs the package from `dist/` with the manual's command. */
 export function installPackages(project: string): void {
-  runCommands(project, commandsBelow("In your own stack", readPage("README.md")));
+  runCommands(project, commandsBelow("Packages from a clone", readPage("docs/install.md")));
 }
 
 /** Runs commands of the manual with bash. */

@@ -1,5 +1,6 @@
 import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { readManifest } from "./manifest";
 
 /**
  * Makes sure that every script of the library is executable in the installed package, because machines run them.
@@ -14,8 +15,13 @@ export function checkScripts(source: string, installed: string): void {
   for (const path of scripts) accessSync(join(installed, path), constants.X_OK);
 }
 
-/** Makes sure that the installed library has what only a build puts there: the launcher's bundle, and its own `yaml` and `pako`. */
-export function checkBundled(installed: string): void {
+/** Makes sure that a project has the whole package, with its commands and with what only a build puts there. */
+export function checkInstalled(repository: string, project: string): void {
+  const installed = join(project, "node_modules/cdktf-mesos");
+  checkScripts(join(repository, "lib"), join(installed, "lib"));
+  checkWhole(join(repository, "tools"), join(installed, "tools"));
+  for (const name of Object.keys(readManifest(repository).bin ?? {}))
+    accessSync(join(project, "node_modules/.bin", name), constants.X_OK);
   accessSync(join(installed, "lib/mesos/launcher/launcher.js"));
   accessSync(join(installed, "node_modules/yaml/dist/index.js"));
   accessSync(join(installed, "node_modules/pako/dist/pako.cjs.js"));
@@ -41,8 +47,8 @@ export function checkWhole(source: string, installed: string): void {
 }
 
 function filesBelow(directory: string): string[] {
-  return readdirSync(directory, { recursive: true, encoding: "utf8" }).filter((path) =>
-    statSync(join(directory, path)).isFile(),
+  return readdirSync(directory, { recursive: true, encoding: "utf8" }).filter(
+    (path) => !path.startsWith("node_modules/") && statSync(join(directory, path)).isFile(),
   );
 }
 

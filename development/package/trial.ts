@@ -9,7 +9,7 @@ import { tryPython } from "./try-python";
 
 type Trials = Readonly<Record<string, (project: string) => void>>;
 
-/** These share a project, in which the README's command has installed both packages. The last one moves it to cdktn. */
+/** These share a project, in which the manual's command has installed the package. The last one moves it to cdktn. */
 const INSTALLED: Trials = { packed: tryPacked, examples: tryExamples, compose: tryCompose, cdktn: tryCdktn };
 
 /** Each of these begins in an empty folder. */

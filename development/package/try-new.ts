@@ -5,6 +5,15 @@ import { rehearse } from "./rehearse";
 
 /** Creates a project from the clone, as the README does, and rehearses it unchanged. CI cannot pull the base image of its Dockerfile. */
 export function tryNew(project: string): void {
-  command(REPOSITORY, process.execPath, join(REPOSITORY, "tools/bin/cdktf-mesos.js"), "new", project);
+  command(
+    REPOSITORY,
+    process.execPath,
+    join(REPOSITORY, "tools/bin/cdktf-mesos.js"),
+    "new",
+    project,
+    "--address",
+    "198.51.100.4",
+    "--public",
+  );
   rehearse(project, ["--no-build"]);
 }

@@ -1,18 +1,20 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { command } from "./command";
 import { programs } from "./documented";
-import { checkTypes, readmeProgram, readPage, REPOSITORY, synthesize } from "./project";
-import { checkBundled, checkScripts, checkWhole } from "./shipped-files";
+import { readManifest, tarball } from "./manifest";
+import { checkTypes, readmeProgram, readPage, REPOSITORY, runCommands, synthesize } from "./project";
+import { checkInstalled, checkWhole } from "./shipped-files";
 import { networkProgram, tryProvider } from "./simulated-cloud";
 
 const TOOLS = join(REPOSITORY, "tools");
 
 /**
- * Compares the installed packages with this repository, runs every program of the README, and deploys a network with the tools. The
+ * Compares the installed package with this repository, runs every program of the README, and deploys a network with the tools. The
  * README's program is deployed after the move to cdktn.
  */
 export function tryPacked(project: string): void {
-  checkInstalled(join(project, "node_modules"));
+  checkInstalled(REPOSITORY, project);
 
   const ofReadme = programs(readPage("README.md"));
   const network = networkProgram();
@@ -26,6 +28,7 @@ export function tryPacked(project: string): void {
   rmSync(join(project, "cdktf.out"), { recursive: true });
   const count = tryProvider(project);
   process.stdout.write(`cdktf-mesos-tools provider: ${count} resources deployed, unchanged, destroyed\n`);
+  tryToolsPackage(project);
 }
 
 /** Synthesizes the README's program, unchanged, in a project of ES modules. */
@@ -37,12 +40,10 @@ function tryEsModule(project: string): void {
   rmSync(folder, { recursive: true });
 }
 
-function checkInstalled(modules: string): void {
-  checkScripts(join(REPOSITORY, "lib"), join(modules, "cdktf-mesos/lib"));
-  checkBundled(join(modules, "cdktf-mesos"));
-  const installed = join(modules, "cdktf-mesos-tools");
-  const folders = readdirSync(TOOLS, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name !== "node_modules")
-    .map(({ name }) => name);
-  for (const folder of folders) checkWhole(join(TOOLS, folder), join(installed, folder));
+/** Adds `cdktf-mesos-tools`, as the instructions of earlier releases do. Both packages then offer the same commands. */
+function tryToolsPackage(project: string): void {
+  runCommands(project, `npm install ../cdktf-mesos/dist/${tarball(readManifest(TOOLS))}`);
+  checkInstalled(REPOSITORY, project);
+  checkWhole(TOOLS, join(project, "node_modules/cdktf-mesos-tools"));
+  command(project, "node_modules/cdktf-mesos-tools/bin/cdktf-mesos-tools.js", "synth", "--help");
 }

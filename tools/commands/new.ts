@@ -29,7 +29,7 @@ A deploy closes the hosts' other ports.
 Otherwise the cluster is the cheapest machine on AWS that fits, and its price is printed. On a terminal, you are asked for the
 options that you leave out. Elsewhere, main.ts gets placeholders.
 
-The library and these tools are copied into vendor/, so every clone of the project can install them with npm ci. All other
+The package cdktf-mesos is copied into vendor/, so every clone of the project can install it with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
 
 Examples:

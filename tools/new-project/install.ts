@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { lockedPackages, type Versions, withDependencies } from "./lock-file";
 import type { Origin } from "./packages";
-import { readJson } from "./read-json";
+import { readJson, writeJson } from "./json-file";
 import { runStep } from "./run-step";
 
 /** Packages that a project needs besides ours. It gets the versions with which the library is tested. */
@@ -18,9 +18,7 @@ const NEEDED = [
 export async function copyInstalled(project: string, origin: Origin, signal: AbortSignal): Promise<void> {
   if (!origin.isClone) return;
   const [from, to] = [path.join(origin.library, "node_modules"), path.join(project, "node_modules")];
-  const { dependencies } = readJson<{ dependencies: Versions }>(
-    path.join(origin.library, "tools/package.json"),
-  );
+  const { dependencies } = readJson<{ dependencies: Versions }>(path.join(origin.library, "package.json"));
   const names = withDependencies(lockedPackages(origin), [...NEEDED, ...Object.keys(dependencies)]);
   const present = [...names, ".bin"].filter((name) =>
     fs.lstatSync(path.join(from, name), { throwIfNoEntry: false })?.isDirectory(),
@@ -36,22 +34,29 @@ export async function copyInstalled(project: string, origin: Origin, signal: Abo
 /**
  * Adds the dependencies to a project's package.json, and installs them.
  *
- * @param ours dependencies on the library and the tools
+ * @param tarball our package, in the project
  */
 export async function install(
   project: string,
   origin: Origin,
-  ours: Versions,
+  tarball: string,
   signal: AbortSignal,
 ): Promise<void> {
   const file = path.join(project, "package.json");
-  const tested = readJson<{ devDependencies: Versions }>(path.join(origin.library, "package.json"));
-  const needed = Object.entries(tested.devDependencies).filter(([name]) => NEEDED.includes(name));
-  const dependencies = { ...Object.fromEntries(needed), ...ours };
-  fs.writeFileSync(file, `${JSON.stringify({ ...readJson<object>(file), dependencies }, undefined, 2)}\n`);
+  const tested = readJson<Record<"dependencies" | "devDependencies", Versions>>(
+    path.join(origin.library, "package.json"),
+  );
+  const needed = Object.entries({ ...tested.dependencies, ...tested.devDependencies }).filter(([name]) =>
+    NEEDED.includes(name),
+  );
+  const dependencies = {
+    ...Object.fromEntries(needed),
+    "cdktf-mesos": `file:${path.relative(project, tarball)}`,
+  };
+  writeJson(file, { ...readJson<object>(file), dependencies });
   // With the origin's versions, npm finds all packages in its cache. It drops those that it does not need.
   const lock = { lockfileVersion: 3, packages: { "": {}, ...lockedPackages(origin) } };
-  fs.writeFileSync(path.join(project, "package-lock.json"), JSON.stringify(lock, undefined, 2));
+  writeJson(path.join(project, "package-lock.json"), lock);
   const quick = ["--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"];
   await runStep(project, ["npm", "install", "--include=dev", ...quick], signal);
 }

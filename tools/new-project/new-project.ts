@@ -9,8 +9,9 @@ import type { ClusterPlan } from "./cluster-plan";
 import { type ComposeSource, routeLines } from "./compose-program";
 import { inspectCompose } from "./inspect-compose";
 import { copyInstalled, install } from "./install";
-import { findOrigin, vendorPackages } from "./packages";
+import { findOrigin, type Origin, packOrigin, VENDOR } from "./packages";
 import { planCluster } from "./plan-cluster";
+import { inSteps } from "./steps";
 import { realSurroundings } from "./surroundings";
 import { applicationName, SECRETS_FILE, writeTemplate } from "./template-files";
 
@@ -36,6 +37,7 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
   const project = path.resolve(folder);
   const origin = findOrigin();
   const step = (text: string) => print(timedLine(process.uptime(), text));
+  if (compose) step(`reading ${compose.join(", ")}`);
   const source = compose && composeSource(compose, project, print);
   const undo = claim(project, folder);
   let plan: ClusterPlan;
@@ -43,13 +45,7 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
     plan = await planCluster(options, source?.inspection, realSurroundings(print, signal));
     step(`writing ${source ? "main.ts" : "main.ts, web/ and new passwords"} to ${project}`);
     writeTemplate(project, plan, source);
-    step("packing cdktf-mesos and its tools into vendor/");
-    const work = [copyInstalled(project, origin, signal), vendorPackages(project, origin, signal)] as const;
-    // if one fails, the other must end before its files are removed
-    await Promise.allSettled(work);
-    const [, ours] = await Promise.all(work);
-    step("installing packages with npm");
-    await install(project, origin, ours, signal);
+    await addPackages(project, origin, options);
   } catch (error) {
     undo();
     const reason = signal.aborted ? "interrupted" : (error as Error).message;
@@ -57,6 +53,21 @@ export async function newProject(options: NewProjectOptions): Promise<void> {
   }
   step("done");
   printAdvice(plan, options);
+}
+
+function addPackages(project: string, origin: Origin, { print, signal }: NewProjectOptions): Promise<void> {
+  return inSteps(print, async (step) => {
+    step(`packing cdktf-mesos into ${VENDOR}/`);
+    const work = [
+      copyInstalled(project, origin, signal),
+      packOrigin(origin, path.join(project, VENDOR), step, signal),
+    ] as const;
+    // if one fails, the other must end before its files are removed
+    await Promise.allSettled(work);
+    const [, tarball] = await Promise.all(work);
+    step("installing packages with npm");
+    await install(project, origin, tarball, signal);
+  });
 }
 
 function printAdvice(

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { cacheFolder } from "../system/programs";
 import { isStray } from "../system/stray-files";
 
-/** Number of tarballs that are kept. Each has less than 1 MB. */
+/** Number of tarballs that are kept. Each has about 3 MB. */
 const KEPT = 10;
 
 const folder = () => path.join(cacheFolder(), "packages");
@@ -26,30 +26,26 @@ export function hashSources(root: string, sources: readonly string[]): string {
   return hash.digest("hex").slice(0, 32);
 }
 
-/** Writes tarballs from the cache to these paths. @returns whether it had all of them, undamaged */
-export function takeCached(hash: string, tarballs: readonly string[]): boolean {
+/** Writes a tarball from the cache to this path. @returns whether the cache had it, undamaged */
+export function takeCached(hash: string, tarball: string): boolean {
   try {
-    for (const tarball of tarballs) {
-      const content = fs.readFileSync(entryOf(hash, tarball));
-      // this verifies the checksum
-      gunzipSync(content);
-      fs.writeFileSync(tarball, content);
-    }
+    const content = fs.readFileSync(entryOf(hash, tarball));
+    // this verifies the checksum
+    gunzipSync(content);
+    fs.writeFileSync(tarball, content);
     return true;
   } catch {
     return false;
   }
 }
 
-/** Adds tarballs to the cache, and removes the oldest ones. Other runs see either a whole file or none. */
-export function addToCache(hash: string, tarballs: readonly string[]): void {
+/** Adds a tarball to the cache, and removes the oldest ones. Other runs see either a whole file or none. */
+export function addToCache(hash: string, tarball: string): void {
   try {
     fs.mkdirSync(folder(), { recursive: true, mode: 0o700 });
-    for (const tarball of tarballs) {
-      const draft = path.join(folder(), randomUUID());
-      fs.writeFileSync(draft, fs.readFileSync(tarball));
-      fs.renameSync(draft, entryOf(hash, tarball));
-    }
+    const draft = path.join(folder(), randomUUID());
+    fs.writeFileSync(draft, fs.readFileSync(tarball));
+    fs.renameSync(draft, entryOf(hash, tarball));
     const newestFirst = fs
       .readdirSync(folder())
       .map((name) => path.join(folder(), name))

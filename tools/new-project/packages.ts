@@ -2,9 +2,9 @@ import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
 import { addToCache, hashSources, takeCached } from "./package-cache";
-import { readJson } from "./read-json";
+import { readJson } from "./json-file";
 import { runStep } from "./run-step";
-import { DOCUMENTS, stageLibrary, stageTools } from "./stage";
+import { addCommands, DOCUMENTS, stageLibrary } from "./stage";
 
 /** The source of the library and the tools. */
 export interface Origin {
@@ -15,7 +15,7 @@ export interface Origin {
 
 const TOOLS = path.dirname(__dirname);
 
-/** All that the packages of a clone are made from. The lock file stands for the versions of the compilers. */
+/** All that the package of a clone is made from. The lock file stands for the versions of the compilers. */
 const SOURCES = [
   "lib",
   "launcher",
@@ -27,8 +27,8 @@ const SOURCES = [
   ...DOCUMENTS,
 ];
 
-/** Folder of a project with the two packages. */
-const VENDOR = "vendor";
+/** Folder of a project with the package. */
+export const VENDOR = "vendor";
 
 /**
  * Finds the library that belongs to these tools.
@@ -49,57 +49,56 @@ export function findOrigin(): Origin {
 }
 
 /**
- * Packs the library and the tools into a project, so that it needs neither the clone nor a registry that has them.
+ * Packs the library with its commands, so that a project needs neither the clone nor a registry that has them.
  *
- * @returns the dependencies on them, as in package.json
+ * @param folder receives the tarball
+ * @param step announces work that takes long
+ * @returns the path of the tarball
  */
-export async function vendorPackages(
-  project: string,
+export async function packOrigin(
   { library, isClone }: Origin,
+  folder: string,
+  step: (text: string) => void,
   signal: AbortSignal,
-): Promise<Record<string, string>> {
+): Promise<string> {
   signal.throwIfAborted();
-  const vendor = path.join(project, VENDOR);
-  fs.mkdirSync(vendor);
-  const packages = [library, TOOLS].map((folder) => {
-    const { name, version } = readJson<{ name: string; version: string }>(path.join(folder, "package.json"));
-    return { name, file: `${VENDOR}/${name}-${version}.tgz` };
-  });
-  const tarballs = packages.map(({ file }) => path.join(project, file));
-  if (isClone) await packClone(library, vendor, tarballs, signal);
-  else await pack([library, TOOLS], vendor, signal);
-  return Object.fromEntries(packages.map(({ name, file }) => [name, `file:${file}`]));
+  fs.mkdirSync(folder, { recursive: true });
+  const { name, version } = readJson<{ name: string; version: string }>(path.join(library, "package.json"));
+  const tarball = path.join(folder, `${name}-${version}.tgz`);
+  if (isClone) await packClone(library, tarball, step, signal);
+  else await pack(library, folder, signal);
+  return tarball;
 }
 
-/** Compiles and packs a clone, unless the cache has the tarballs of the same sources. */
+/** Compiles and packs a clone, unless the cache has the tarball of the same sources. */
 async function packClone(
   clone: string,
-  vendor: string,
-  tarballs: readonly string[],
+  tarball: string,
+  step: (text: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const hash = hashSources(clone, SOURCES);
-  if (takeCached(hash, tarballs)) return;
+  if (takeCached(hash, tarball)) return;
+  step("compiling the library, once for this version");
   const stage = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-new-"));
   try {
-    await pack(await stageClone(clone, stage, signal), vendor, signal);
+    await pack(await stageClone(clone, stage, signal), path.dirname(tarball), signal);
   } finally {
     fs.rmSync(stage, { recursive: true, force: true });
   }
   // a file that was saved meanwhile must not be cached under the earlier hash
-  if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarballs);
+  if (hashSources(clone, SOURCES) === hash) addToCache(hash, tarball);
 }
 
-async function pack(folders: readonly string[], vendor: string, signal: AbortSignal): Promise<void> {
-  await runStep(vendor, ["npm", "pack", "--json", "--ignore-scripts", ...folders], signal);
+async function pack(source: string, folder: string, signal: AbortSignal): Promise<void> {
+  await runStep(folder, ["npm", "pack", "--json", "--ignore-scripts", source], signal);
 }
 
-/** Prepares both packages. jsii would take minutes, and only languages other than TypeScript need what it adds. */
-async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string[]> {
-  const [library, tools] = [path.join(stage, "library"), path.join(stage, "tools")];
+/** Prepares the package. jsii would take minutes, and only languages other than TypeScript need what it adds. */
+async function stageClone(clone: string, stage: string, signal: AbortSignal): Promise<string> {
+  const library = path.join(stage, "library");
   fs.symlinkSync(path.join(clone, "node_modules"), path.join(stage, "node_modules"));
   stageLibrary(clone, library);
-  stageTools(clone, tools);
   const compilerOptions = {
     noCheck: true,
     noEmit: false,
@@ -110,5 +109,6 @@ async function stageClone(clone: string, stage: string, signal: AbortSignal): Pr
   const config = { extends: path.join(clone, "tsconfig.json"), compilerOptions, include: ["lib"] };
   fs.writeFileSync(path.join(library, "tsconfig.json"), JSON.stringify(config));
   await runStep(library, [process.execPath, require.resolve("typescript/bin/tsc")], signal);
-  return [library, tools];
+  addCommands(clone, library);
+  return library;
 }

@@ -2,13 +2,23 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isStray } from "../system/stray-files";
+import type { Versions } from "./lock-file";
+import { readJson, writeJson } from "./json-file";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
-/** Documents that are published with the code of both packages. */
+/** Documents that are published with the code. */
 export const DOCUMENTS = ["README.md", "LICENSE", "CHANGELOG.md"];
 
 /** Keys of package.json that are only for this repository. */
 const NOT_PUBLISHED = ["workspaces", "scripts", "allowScripts", "overrides"];
+
+/** The keys of package.json that differ between the packages. */
+interface Manifest extends Partial<ImportRoutes> {
+  readonly bin?: Readonly<Record<string, string>>;
+  readonly dependencies?: Versions;
+  readonly peerDependencies?: Versions;
+  readonly bundleDependencies?: readonly string[];
+}
 
 /**
  * Copies the published parts of the library into a separate folder, because jsii writes its output next to the sources, and
@@ -24,36 +34,65 @@ export function stageLibrary(repository: string, stage: string): void {
   // Earlier releases have no bundle.
   if (existsSync(bundler)) execFileSync(process.execPath, [bundler, join(stage, "lib/mesos/launcher")]);
   const manifest = readFileSync(join(repository, "package.json"), "utf8");
-  writeFileSync(join(stage, "package.json"), publishedManifest(manifest, stageReleasedPaths(stage)));
+  writeFileSync(join(stage, "package.json"), libraryManifest(manifest, stageReleasedPaths(stage)));
   // npm packs a bundled package only from the library's own node_modules, and not through a link.
-  const { bundleDependencies = [] } = JSON.parse(manifest) as { bundleDependencies?: string[] };
+  const { bundleDependencies = [] } = JSON.parse(manifest) as Manifest;
   for (const name of bundleDependencies.map((bundled) => join("node_modules", bundled)))
     cpSync(join(repository, name), join(stage, name), { recursive: true, dereference: true });
 }
 
 /**
- * Copies the workspace `tools` into a separate folder, together with the documents of the repository. The `files` in its
- * package.json decide what npm publishes.
+ * Adds the commands and their dependencies to a compiled library, which makes it the package for npm. The packages for other
+ * languages are made without them.
+ */
+export function addCommands(repository: string, stage: string): void {
+  copyTools(repository, join(stage, "tools"));
+  const { bin, dependencies } = readJson<Manifest>(join(repository, "package.json"));
+  amendManifest(stage, { bin, dependencies });
+}
+
+/**
+ * Stages `cdktf-mesos-tools`, a second copy of the commands for projects that depend on that name.
  *
  * @param repository this repository
  * @param stage the folder; it is deleted first
  */
 export function stageTools(repository: string, stage: string): void {
   stageDocuments(repository, stage);
-  // npm packs no links, and one script is a link to that of the library.
-  cpSync(join(repository, "tools"), stage, { recursive: true, dereference: true, filter: isPublished });
+  copyTools(repository, stage);
+  const { dependencies, peerDependencies } = readJson<Manifest>(join(repository, "package.json"));
+  amendManifest(stage, { dependencies, peerDependencies });
 }
 
 /**
- * Returns the published package.json: that of the repository, without the keys that are only for the repository.
+ * Returns the package.json of the library alone. jsii accepts only dependencies that are bundled.
  *
+ * @param text the package.json of the repository
  * @param released routes for the import paths of earlier releases
  */
-export function publishedManifest(text: string, released?: ImportRoutes): string {
-  const own = JSON.parse(text) as Partial<ImportRoutes>;
-  const manifest = released ? { ...own, ...released, exports: { ...own.exports, ...released.exports } } : own;
+export function libraryManifest(text: string, released?: ImportRoutes): string {
+  const own = JSON.parse(text) as Manifest;
+  const bundled = Object.entries(own.dependencies ?? {}).filter(([name]) =>
+    own.bundleDependencies?.includes(name),
+  );
+  const manifest = {
+    ...own,
+    ...(released && { ...released, exports: { ...own.exports, ...released.exports } }),
+    bin: undefined,
+    dependencies: Object.fromEntries(bundled),
+  };
   const published = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
   return `${JSON.stringify(Object.fromEntries(published), undefined, 2)}\n`;
+}
+
+function copyTools(repository: string, target: string): void {
+  // npm packs no links, and one script is a link to that of the library.
+  cpSync(join(repository, "tools"), target, { recursive: true, dereference: true, filter: isPublished });
+}
+
+function amendManifest(stage: string, keys: Manifest): void {
+  const file = join(stage, "package.json");
+  writeJson(file, { ...readJson<object>(file), ...keys });
 }
 
 function isPublished(source: string): boolean {

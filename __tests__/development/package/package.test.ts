@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { checkInStep, readManifest, tarball } from "../../../development/package/manifest";
 import { programs, synthesizes } from "../../../development/package/documented";
 import { checkScripts, checkWhole } from "../../../development/package/shipped-files";
-import { publishedManifest, stageTools } from "../../../tools/new-project/stage";
+import { addCommands, libraryManifest, stageTools } from "../../../tools/new-project/stage";
 
 const REPOSITORY = join(__dirname, "../../..");
 
@@ -21,17 +21,22 @@ describe("programs", () => {
   });
 });
 
-describe("publishedManifest", () => {
-  it("leaves out what serves the repository only", () => {
+describe("libraryManifest", () => {
+  it("leaves out what serves only the repository or the commands", () => {
     const text = JSON.stringify({
       name: "x",
       workspaces: ["tools"],
       scripts: {},
       allowScripts: {},
+      bin: { x: "tools/x.js" },
+      dependencies: { yaml: "1", ssh2: "2" },
+      bundleDependencies: ["yaml"],
       jsii: {},
     });
 
-    expect(JSON.parse(publishedManifest(text))).toEqual({
+    expect(JSON.parse(libraryManifest(text))).toEqual({
+      dependencies: { yaml: "1" },
+      bundleDependencies: ["yaml"],
       name: "x",
       jsii: {},
     });
@@ -39,7 +44,7 @@ describe("publishedManifest", () => {
 });
 
 describe("checkInStep", () => {
-  const library = { name: "library", version: "1.2.0", peerDependencies: { aws: "^21.0.0" } };
+  const library = { name: "library", version: "1.2.0" };
 
   it("holds for what this repository publishes", () => {
     expect(() =>
@@ -47,23 +52,10 @@ describe("checkInStep", () => {
     ).not.toThrow();
   });
 
-  it("lets the tools have peers of their own", () => {
-    const tools = { name: "tools", version: "1.2.0", peerDependencies: { aws: "^21.0.0", cli: "^0.21.0" } };
-
-    expect(() => checkInStep(library, tools)).not.toThrow();
-  });
-
-  it.each([
-    [
-      { name: "tools", version: "1.1.0" },
+  it("refuses different versions", () => {
+    expect(() => checkInStep(library, { name: "tools", version: "1.1.0" })).toThrow(
       'tools has the version "1.1.0", library "1.2.0"; set both with: npm version --no-git-tag-version --workspaces --include-workspace-root X.Y.Z',
-    ],
-    [
-      { name: "tools", version: "1.2.0", peerDependencies: { aws: "^22.0.0" } },
-      'tools asks for aws "^22.0.0", library for "^21.0.0"; write the same range into both package.json',
-    ],
-  ])("refuses %j", (tools, message) => {
-    expect(() => checkInStep(library, tools)).toThrow(new Error(message));
+    );
   });
 });
 
@@ -122,14 +114,26 @@ describe("files of a package", () => {
     );
   });
 
+  it("for npm include every command that a clone has, and its dependencies", () => {
+    writeFileSync(join(installed, "package.json"), JSON.stringify({ name: "library" }));
+
+    addCommands(REPOSITORY, installed);
+
+    const { name, bin = {}, dependencies } = readManifest(installed);
+    const inClone = Object.entries(readManifest(join(REPOSITORY, "tools")).bin ?? {});
+    expect(name).toBe("library");
+    expect(Object.entries(bin)).toEqual(inClone.map(([command, file]) => [command, `tools/${file}`]));
+    expect(Object.values(bin).filter((file) => !existsSync(join(installed, file)))).toEqual([]);
+    expect(dependencies).toHaveProperty("commander");
+  });
+
   it("of the tools are staged with the repository's documents", () => {
     const stage = join(directory, "stage");
     stageTools(REPOSITORY, stage);
 
-    const { files = [] } = readManifest(stage);
-    const missing = [...files, "LICENSE", "README.md"].filter((name) => !existsSync(join(stage, name)));
+    const missing = ["CHANGELOG.md", "LICENSE", "README.md"].filter((name) => !existsSync(join(stage, name)));
 
-    expect(files).toContain("simulation");
+    expect(readManifest(stage).dependencies).toHaveProperty("commander");
     expect(missing).toEqual([]);
     expect(() =>
       checkWhole(join(REPOSITORY, "tools/simulation/rehearsal"), join(stage, "simulation/rehearsal")),
