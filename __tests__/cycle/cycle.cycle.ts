@@ -6,7 +6,7 @@ import { synthesizedMachines } from "../../development/drills/synthesized-user-d
 import { SHOP_VOLUMES } from "../../lib/sock-shop/shop-volumes";
 import { eventually } from "../../tools/simulation/aws/account/eventually";
 import { leftBehind } from "../../tools/simulation/aws/account/leftovers";
-import { plainText } from "../../tools/terraform/deploy-log";
+import { printable } from "../../tools/terminal/printable";
 import {
   type RehearsedProject,
   startRehearsedProject,
@@ -200,9 +200,11 @@ describe("the cycle of a deployment", () => {
       expect({ code, tail: code === 0 ? "" : output.slice(-4000) }).toEqual({ code: 0, tail: "" });
       expect(plans(output)).toEqual([plan]);
       const moved = /drain-agent: moving the tasks of ([\d.]+) to other agents/g;
-      expect(new Set([...plainText(output).matchAll(moved)].map(([, address]) => address)).size).toBe(
-        emptied,
-      );
+      expect(
+        new Set(
+          [...output.split("\n").map(printable).join("\n").matchAll(moved)].map(([, address]) => address),
+        ).size,
+      ).toBe(emptied);
       expect(output).not.toContain("giving up");
       expect(output).not.toContain("(local-exec): its tasks end");
       expect(project.account.machines()).toHaveLength(machines);
@@ -274,7 +276,7 @@ describe("the cycle of a deployment", () => {
     expect((await destroy(["mesos"])).code).toBe(0);
 
     const failed = await cdktf("destroy", ["sock-shop"]);
-    const said = failed.output.split("\n").map(plainText).join("\n");
+    const said = failed.output.split("\n").map(printable).join("\n");
     expect(failed.code).not.toBe(0);
     expect(said).toContain("could be reached");
     expect(said).toContain("Is your address in admin_cidrs?");

@@ -1,4 +1,4 @@
-import { plainText } from "../../tools/terraform/deploy-log";
+import { printable } from "../../tools/terminal/printable";
 
 /** What Terraform would do, or did, in one command, by stack order. */
 export function plans(output: string): string[] {
@@ -13,6 +13,6 @@ export function results(output: string): string[] {
 function matches(output: string, pattern: RegExp): string[] {
   return output
     .split("\n")
-    .map((line) => pattern.exec(plainText(line))?.[1])
+    .map((line) => pattern.exec(printable(line))?.[1])
     .filter((match): match is string => match !== undefined);
 }

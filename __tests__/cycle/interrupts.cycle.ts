@@ -14,7 +14,7 @@ import {
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
 import { cdktfCli, LATE_MODULES } from "../../tools/stacks/cdktf-cli";
-import { plainText } from "../../tools/terraform/deploy-log";
+import { printable } from "../../tools/terminal/printable";
 import { onTerminal } from "../support/on-terminal";
 
 const SOURCE = join(__dirname, "../..");
@@ -114,9 +114,13 @@ describe.each([
       const before = ids();
       const output = await succeeded(start([process.execPath, ...COMMANDS[other]("deploy")]));
 
-      expect(plainText(output).match(/No changes\. Your infrastructure matches/g)).toHaveLength(
-        STACKS.length,
-      );
+      expect(
+        output
+          .split("\n")
+          .map(printable)
+          .join("\n")
+          .match(/No changes\. Your infrastructure matches/g),
+      ).toHaveLength(STACKS.length);
       expect(ids()).toEqual(before);
     });
   });
@@ -152,7 +156,7 @@ async function runUntil(line: RegExp, interrupt: Interrupt, args: readonly strin
   const child = start(interrupt === "a closed terminal" ? onTerminal(...command).flat() : command);
   let isInterrupted = false;
   const run = await outputOf(child, (text) => {
-    if (isInterrupted || !line.test(plainText(text))) return;
+    if (isInterrupted || !line.test(printable(text))) return;
     isInterrupted = true;
     INTERRUPTS[interrupt](child);
   });

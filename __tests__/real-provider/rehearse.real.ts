@@ -77,7 +77,7 @@ describe("a rehearsal with the real provider", () => {
     });
 
     // the network of this test has nothing but loopback, so any request to another server would have failed
-    expect(lines.join("\n")).toContain("Apply complete! Resources: 3 added");
+    expect(lines.join("\n")).toContain("other resources: 3 of 3 done");
     expect(lines.join("\n")).toContain("web is TASK_RUNNING");
     expect(report.machines).toEqual([
       expect.objectContaining({ name: "small-machine", addresses: [expect.stringMatching(/^127\./)] }),

@@ -6,7 +6,7 @@ import type { NodeRole } from "../../lib/mesos/node/node-files";
 import { NODE_SECRETS } from "../../lib/mesos/node/node-secrets";
 import { sha256 } from "../../lib/private/hash";
 import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
-import { deployEvent } from "../../tools/terraform/deploy-log";
+import { applyLine } from "../../tools/terraform/apply-line";
 import { startRehearsal, type Rehearsal } from "../../tools/simulation/rehearsal";
 import type { Machine } from "../../tools/simulation/rehearsal/machine";
 import { serviceStatus } from "../../tools/simulation/rehearsal/service-status";
@@ -183,7 +183,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     const { code, output } = await run(stacks.shop, "apply");
 
     expect({ code, output }).toMatchObject({ code: 0 });
-    const events = output.split("\n").map(deployEvent);
+    const events = output.split("\n").map(applyLine);
     const stable = events.findIndex(
       (event) =>
         // if the database ran before the wait for it began, the message is the second one
@@ -192,7 +192,7 @@ describeTerraform("the app, with keys of an account and a secret", () => {
     );
     const begun = events.findIndex(
       (event) =>
-        event?.kind === "resource" && event.verb === "creating" && /SockShop_Catalogue_/.test(event.resource),
+        event?.kind === "begun" && event.action === "create" && /SockShop_Catalogue_/.test(event.address),
     );
     expect([stable > 0, begun > stable]).toEqual([true, true]);
     const status = await serviceStatus(rehearsal);

@@ -1,4 +1,4 @@
-import type { DeployEvent } from "../../tools/terraform/deploy-log";
+import type { CdktfLine } from "./cdktf-line";
 
 /** An event in the output of a deploy. */
 export interface LogEntry {
@@ -6,7 +6,7 @@ export interface LogEntry {
   readonly at: number;
   /** Number of SSH connections opened until then. */
   readonly connections: number;
-  readonly event: DeployEvent;
+  readonly event: CdktfLine;
 }
 
 /**
@@ -15,7 +15,7 @@ export interface LogEntry {
  * @throws Error if there were fewer than two applies
  */
 export function lastStack(log: readonly LogEntry[]): { seconds: number; connections: number } {
-  const ends = log.filter(({ event }) => event.kind === "summary" && event.text.startsWith("Apply complete"));
+  const ends = log.filter(({ event }) => event.kind === "applied");
   const [before, last] = ends.slice(-2);
   if (before === undefined || last === undefined) {
     throw new Error(`a deploy of two stacks must end two applies, got ${ends.length}`);
@@ -26,7 +26,7 @@ export function lastStack(log: readonly LogEntry[]): { seconds: number; connecti
 /** Seconds from the definition of each service of Sock Shop until it has run for a while, by the name of the service. */
 export function serviceSeconds(log: readonly LogEntry[]): Record<string, number> {
   const created = log.flatMap(({ at, event }) => {
-    if (event.kind !== "resource" || event.verb !== "created") return [];
+    if (event.kind !== "ended" || event.action !== "create") return [];
     const service = /^SockShop\/(\w+)\/Resource$/.exec(event.resource)?.[1];
     const begun = log.find(({ event: other }) => isBegin(other, event.resource));
     return service === undefined || begun === undefined ? [] : [[kebabCase(service), at - begun.at] as const];
@@ -34,8 +34,8 @@ export function serviceSeconds(log: readonly LogEntry[]): Record<string, number>
   return Object.fromEntries(created);
 }
 
-function isBegin(event: DeployEvent, resource: string): boolean {
-  return event.kind === "resource" && event.verb === "creating" && event.resource === resource;
+function isBegin(event: CdktfLine, resource: string): boolean {
+  return event.kind === "begun" && event.action === "create" && event.resource === resource;
 }
 
 function kebabCase(name: string): string {

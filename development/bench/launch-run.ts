@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { deployEvent } from "../../tools/terraform/deploy-log";
+import { cdktfLine } from "./cdktf-line";
 import {
   type RehearsedProject,
   startRehearsedProject,
@@ -143,7 +143,7 @@ async function act(project: RehearsedProject, verb: "deploy" | "destroy", parall
   const start = performance.now();
   const since = () => (performance.now() - start) / 1000;
   await onBothStacks(project, verb, parallelism, (line) => {
-    const event = deployEvent(line);
+    const event = cdktfLine(line);
     if (event !== undefined) log.push({ at: since(), connections: opened(), event });
   });
   return { seconds: since(), connections: opened(), log };

@@ -1,4 +1,4 @@
-import { plainText } from "../../tools/terraform/deploy-log";
+import { printable } from "../../tools/terminal/printable";
 import type { RunOptions, SimulatedProject } from "../../tools/simulation/project/simulated-project";
 
 /** Arguments of `cdktf deploy` and `destroy` for the stack `mesos` alone. */
@@ -33,7 +33,7 @@ export async function cdktf(
   if (code === 0) return output;
   const lines = output
     .split("\n")
-    .map(plainText)
+    .map(printable)
     .filter((line) => line.trim() !== "");
   throw new Error(`cdktf ${args[0]} ended with ${code}:\n${lines.slice(-SHOWN).join("\n")}`);
 }

@@ -30,6 +30,7 @@ interface Options {
   readonly project: string;
   readonly masters: number;
   readonly agents: number;
+  readonly verbose?: boolean;
   readonly keep?: boolean;
   readonly system: SystemName;
   readonly virtual?: boolean;
@@ -77,11 +78,21 @@ export const command: Command = new Command("lab")
   .addOption(programsOption())
   .addOption(imageOption())
   .addOption(noBuildOption())
+  .option("--verbose", "print Terraform's own plan and lines")
   .option("--keep", "keep the machines running until Ctrl-C, and print how to reach them")
   .addHelpText("after", HELP)
-  .action(async (given: string[], { project, image: images, keep = false, ...counts }: Options) => {
+  .action(async (given: string[], { project, image: images, keep = false, ...others }: Options) => {
     const { runLab } = require("../simulation/lab/run-lab") as typeof import("../simulation/lab/run-lab");
     const stacks = given.length > 0 ? given : undefined;
-    const succeeded = await runLab({ source: resolve(project), stacks, images, keep, ...counts, print });
+    const live = process.stdout.isTTY;
+    const succeeded = await runLab({
+      source: resolve(project),
+      stacks,
+      images,
+      keep,
+      ...others,
+      live,
+      print,
+    });
     if (!succeeded) process.exitCode = 1;
   });

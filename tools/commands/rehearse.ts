@@ -46,6 +46,7 @@ interface Options {
   readonly fault?: string;
   readonly keep?: boolean;
   readonly visit?: boolean;
+  readonly verbose?: boolean;
   readonly json?: boolean;
   readonly realProvider?: boolean;
   readonly image: readonly string[];
@@ -69,6 +70,7 @@ export const command: Command = new Command("rehearse")
   .option("--visit", "have a customer place an order in Sock Shop after the deploy; ignored with --fault")
   .addOption(imageOption())
   .addOption(noBuildOption())
+  .option("--verbose", "print Terraform's own plan and lines")
   .option("--fault <name>", "inject a failure; 'list' lists them")
   .option("--real-provider", "use the real AWS provider, which knows every AWS resource")
   .option("--json", "print one JSON document at the end, and everything else to standard error")
@@ -103,6 +105,8 @@ async function run(given: readonly string[], options: Options): Promise<void> {
     visit,
     fault: named,
     realProvider,
+    verbose: options.verbose,
+    live: !json && process.stdout.isTTY,
     print: show,
   });
   if (json) printJson(report);

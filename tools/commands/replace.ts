@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import { deployedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
-import { MachineStack } from "../cluster-client/machines/machine-stack";
+import { MachineStack } from "../deploy/machines/machine-stack";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
-import { replaceMachines } from "../cluster-client/machines/replace-machines";
+import { replaceMachines } from "../deploy/machines/replace-machines";
 import { StackRunner } from "../terraform/stack-runner";
 import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { foldersOnAws } from "../cluster-client/volumes/deployed-volumes";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { deployedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
-import { applyKeepingMachines } from "../cluster-client/machines/machine-stack";
+import { applyKeepingMachines } from "../deploy/machines/machine-stack";
 import { replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, printDependents } from "../cluster-client/service-control";
 import { StackRunner } from "../terraform/stack-runner";

@@ -1,8 +1,10 @@
 /** The steps that `deploy` and `destroy` share: show a plan, ask, and apply it. */
 import { createInterface } from "node:readline/promises";
 import { print } from "../terminal/print";
-import { withConstructPaths } from "../terraform/deploy-log";
+import { withConstructPaths } from "../stacks/construct-paths";
+import { untilStopped } from "../terraform/safe-stop";
 import { startProgress } from "./progress";
+import { sendRawLine } from "./progress/raw-lines";
 import type { Session, SessionOptions } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
 import { askAgents, askMasters, summarize, summaryLines } from "./summary";
@@ -42,7 +44,7 @@ export async function confirm(
  * @param onLine called with each line of Terraform's output
  */
 export async function applyPlan(
-  { stop }: Session,
+  { stop }: Pick<Session, "stop">,
   runner: StackRunner,
   planned: PlannedStack,
   { verbose = false }: ApplyOptions,
@@ -60,6 +62,7 @@ export async function applyPlan(
         // the interrupt has ended ssh too, which is no news about the machine
         if (signal.aborted && /could not be reached at |trying again in /.test(line)) return;
         display.hear(line);
+        sendRawLine(line);
         onLine?.(line);
       },
       onStart: (pid) => (stop.applying = pid),
@@ -69,4 +72,10 @@ export async function applyPlan(
     Object.assign(stop, { tell, applying: undefined });
     display.end(isDone ? "done" : signal.aborted ? "stopped" : "failed");
   }
+}
+
+/** The same outside of a session, for a plan of `StackRunner.withPlan`. It does nothing if the plan has no changes. */
+export async function applyShown(runner: StackRunner, planned: PlannedStack): Promise<void> {
+  if (planned.plan !== undefined)
+    await untilStopped("apply", (stop) => applyPlan({ stop }, runner, planned, {}));
 }

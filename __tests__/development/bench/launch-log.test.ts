@@ -1,12 +1,12 @@
 import { lastStack, type LogEntry, serviceSeconds } from "../../../development/bench/launch-log";
-import { deployEvent } from "../../../tools/terraform/deploy-log";
+import { cdktfLine } from "../../../development/bench/cdktf-line";
 
 const APPLIED = "Apply complete! Resources: 2 added, 0 changed, 0 destroyed.";
 
 /** What a deploy printed, when, and after how many connections. */
 function logOf(...lines: [at: number, line: string, connections?: number][]): LogEntry[] {
   return lines.flatMap(([at, line, connections = 0]) => {
-    const event = deployEvent(line);
+    const event = cdktfLine(line);
     return event === undefined ? [] : [{ at, connections, event }];
   });
 }

@@ -1,10 +1,10 @@
 import type { DeployedProject } from "../../../tools/cluster-client/deployed-cluster";
-import * as machineStack from "../../../tools/cluster-client/machines/machine-stack";
+import * as machineStack from "../../../tools/deploy/machines/machine-stack";
 import { restore } from "../../../tools/commands/restore";
 import { makeSnapshot } from "../../../tools/cluster-client/volumes/snapshots";
 import { startUsers, stopUsers, usersOf } from "../../../tools/cluster-client/volumes/volume-users";
 
-jest.mock("../../../tools/cluster-client/machines/machine-stack");
+jest.mock("../../../tools/deploy/machines/machine-stack");
 jest.mock("../../../tools/cluster-client/volumes/snapshots");
 jest.mock("../../../tools/cluster-client/volumes/volume-data");
 jest.mock("../../../tools/cluster-client/volumes/volume-users");

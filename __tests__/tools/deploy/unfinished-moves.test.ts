@@ -5,7 +5,7 @@ import { MesosJob } from "../../../lib/mesos/workloads/jobs/mesos-job";
 import { Launcher } from "../../../lib/mesos/workloads/deployment/launcher";
 import { MesosTask } from "../../../lib/mesos/workloads/mesos-task";
 import { leftRemarks } from "../../../tools/cluster-client/left-tasks";
-import { applyLine } from "../../../tools/deploy/progress/apply-line";
+import { applyLine } from "../../../tools/terraform/apply-line";
 import { Tracker } from "../../../tools/deploy/progress/tracker";
 import { changesOf } from "../../../tools/deploy/summary/changes";
 import { abandoned, resourcesOf, toTakeBack } from "../../../tools/deploy/unfinished-moves";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BOTH_STACKS, cdktf } from "../../drills/cdktf-command";
 import { LabCluster, runScript } from "../../drills/lab-cluster";
-import { deployEvent } from "../../../tools/terraform/deploy-log";
+import { cdktfLine } from "../cdktf-line";
 import { measureInLab } from "./measure-in-lab";
 
 /** Part of a deploy, in seconds since the deploy began. */
@@ -70,12 +70,12 @@ class Resources {
   private readonly begun = new Map<string, number>();
 
   public hear(line: string): void {
-    const event = deployEvent(line);
-    if (event?.kind !== "resource") return;
+    const event = cdktfLine(line);
+    if (event === undefined || !("action" in event) || event.action !== "create") return;
     const now = Date.now() / 1000 - this.began;
-    if (event.verb === "creating") this.begun.set(event.resource, now);
+    if (event.kind === "begun") this.begun.set(event.resource, now);
     const begin = this.begun.get(event.resource);
-    if (event.verb === "created" && begin !== undefined) {
+    if (event.kind === "ended" && begin !== undefined) {
       this.created.push({ name: event.resource, begin, end: now });
     }
   }

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
-import { mastersRunTasks } from "../../cluster-client/machines/replace-machines";
+import { mastersRunTasks } from "../../deploy/machines/replace-machines";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach } from "../../cluster-client/ssh/run";
 import { feed, outputOf, startScript } from "../../cluster-client/ssh/stream";

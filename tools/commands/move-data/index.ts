@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { deployedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
-import { applyKeepingMachines } from "../../cluster-client/machines/machine-stack";
+import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
 import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";

@@ -1,5 +1,5 @@
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
-import { applyShown } from "../../cluster-client/apply-shown";
+import { applyShown } from "../../deploy/apply";
 import { agentsFirst, nodeNames } from "../../cluster-client/nodes";
 import { onEach } from "../../cluster-client/ssh/run";
 import type { StackRunner } from "../../terraform/stack-runner";

@@ -2,7 +2,7 @@ import { COMMAND } from "../../terminal/command-name";
 import { shellWord } from "../../terminal/shell-word";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import type { Diagnostic } from "../../terraform/diagnostics";
-import { applyLine } from "../progress/apply-line";
+import { applyLine } from "../../terraform/apply-line";
 import type { Role, Roles } from "../progress/roles";
 import { REPORT } from "../progress/script-reader";
 import type { Cause, FailedCommand } from "./cause";

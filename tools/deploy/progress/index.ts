@@ -1,9 +1,9 @@
 import { print } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
-import { withConstructPaths } from "../../terraform/deploy-log";
+import { withConstructPaths } from "../../stacks/construct-paths";
 import { diagnosticsIn, isCondition } from "../../terraform/diagnostics";
 import type { PlannedStack } from "../../terraform/stack-runner";
-import { applyLine } from "./apply-line";
+import { applyLine } from "../../terraform/apply-line";
 import { LiveBlock } from "./live-block";
 import { PlainLines } from "./plain-lines";
 import { type Outcome, timeOf, Tracker } from "./tracker";

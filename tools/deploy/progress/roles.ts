@@ -1,7 +1,7 @@
 /** Finds the machine, service, job or image to which a resource belongs, by the ids of the library's constructs. */
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
-import { constructPaths } from "../../terraform/deploy-log";
+import { constructPaths } from "../../stacks/construct-paths";
 import { CLUSTER_TAG, tagOf, type Values } from "../../terraform/plan";
 
 /** The kinds of things that have a line of progress, in the order of these lines. */

@@ -5,7 +5,7 @@ import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
 import { declaredElsewhere, isDestroy } from "../summary/moves";
 import { stoppedBy } from "../summary/tasks";
-import type { Action, ApplyLine } from "./apply-line";
+import type { Action, ApplyLine } from "../../terraform/apply-line";
 import { KINDS, type Role, Roles } from "./roles";
 import { ScriptReader } from "./script-reader";
 

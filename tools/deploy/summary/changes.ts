@@ -1,7 +1,7 @@
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
 import { naturalOrder } from "../../terminal/natural-order";
-import { constructPaths } from "../../terraform/deploy-log";
+import { constructPaths } from "../../stacks/construct-paths";
 import type { Plan, ResourceChange, Values } from "../../terraform/plan";
 import type { ResourceAction } from "./summary";
 

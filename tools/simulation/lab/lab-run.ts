@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { printFailure, runNarrated } from "../project/narrated-run";
+import { type DisplayOptions, printFailure, runNarrated } from "../project/narrated-run";
 import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { SimulatedProject } from "../project/simulated-project";
 import { readCdktfJson } from "../../stacks/cdktf-json";
@@ -13,7 +13,7 @@ import { openRoutes } from "./open-routes";
 import { stretched } from "./within";
 
 /** Options of a run of the lab. */
-export interface LabRunOptions {
+export interface LabRunOptions extends DisplayOptions {
   /** Folder of the cdktf project. */
   readonly source: string;
   /** The lab's folder. */
@@ -83,10 +83,10 @@ export class LabRun {
   }
 
   private async change(verb: "deploy" | "destroy"): Promise<boolean> {
-    const { stacks: first, print } = this.options;
+    const { stacks: first, verbose, live, print } = this.options;
     if (this.interrupt.happened) return false;
     const stacks = verb === "destroy" ? stacksToDestroy(this.project.project, first) : first;
-    const options = { verb, stacks, print, interrupt: this.interrupt, env: this.settings };
+    const options = { verb, stacks, verbose, live, print, interrupt: this.interrupt, env: this.settings };
     const run = await runNarrated(this.project, options);
     if (run.code !== 0) printFailure(run, print);
     return run.code === 0;

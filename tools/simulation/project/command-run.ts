@@ -1,7 +1,6 @@
-import type { ChildProcessByStdio } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
 
 /** Exit code and complete output of a command. */
 export interface CommandRun {
@@ -14,12 +13,10 @@ export interface CommandRun {
  *
  * @throws Error when the process cannot be started
  */
-export async function outputOf(
-  child: ChildProcessByStdio<null, Readable, Readable>,
-  onLine?: (line: string) => void,
-): Promise<CommandRun> {
+export async function outputOf(child: ChildProcess, onLine?: (line: string) => void): Promise<CommandRun> {
   const lines: string[] = [];
   for (const stream of [child.stdout, child.stderr]) {
+    if (stream === null) continue;
     createInterface(stream).on("line", (line) => {
       lines.push(line);
       onLine?.(line);

@@ -6,6 +6,7 @@ import { temporaryFolder } from "../aws/account/leftovers";
 import type { MachineSummary } from "../aws/account/loopback-cloud";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { awaitLocalScripts } from "../aws/account/stale-processes";
+import { RAW_LINES_VARIABLE } from "../../deploy/progress/raw-lines";
 import { stackFolder, stackNames } from "../../stacks/stack-files";
 import { synthesize } from "../../stacks/synthesize";
 import { privateProgramsFolder } from "../../system/programs";
@@ -60,6 +61,10 @@ export interface SimulatedProjectOptions {
 export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly onLine?: (line: string) => void;
+  /** Called with each of Terraform's own lines while a command of these tools applies a plan. */
+  readonly onRawLine?: (line: string) => void;
+  /** Whether the command writes its standard output to ours, where it may redraw lines. That output is then not collected. */
+  readonly sharesOutput?: boolean;
   /** Called with the started process, so that signals can be sent to it. */
   readonly onStart?: (child: ChildProcess) => void;
 }
@@ -224,13 +229,14 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
     command: string,
     args: readonly string[],
     cwd: string,
-    { env = {}, onLine, onStart }: RunOptions,
+    { env = {}, onLine, onRawLine, sharesOutput, onStart }: RunOptions,
   ): Promise<CommandRun> {
     const child = spawn(command, args, {
       cwd,
-      env: { ...this.environment(), ...env },
-      stdio: ["ignore", "pipe", "pipe"],
+      env: { ...this.environment(), ...env, ...(onRawLine && { [RAW_LINES_VARIABLE]: "true" }) },
+      stdio: ["ignore", sharesOutput ? "inherit" : "pipe", "pipe", ...(onRawLine ? ["ipc" as const] : [])],
     });
+    child.on("message", (line) => typeof line === "string" && onRawLine?.(line));
     onStart?.(child);
     return outputOf(child, onLine);
   }

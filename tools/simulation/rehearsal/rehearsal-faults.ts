@@ -52,7 +52,7 @@ export const REHEARSAL_FAULTS: Readonly<Record<string, RehearsalFault>> = {
   "machine-silent": {
     description: "the machines accept connections but never answer",
     outcome: "fails",
-    texts: ["Cluster/Join/Master1", "Connection timed out during banner exchange"],
+    texts: ["failed while joining the cluster", "Connection timed out during banner exchange"],
     hang: true,
     env: () => SHORT_LOGIN,
   },

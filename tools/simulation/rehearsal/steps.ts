@@ -1,6 +1,11 @@
-import { printLastLines } from "../../terraform/narrator";
 import { namespaceHoldersOf } from "../aws/account/leftovers";
-import { type NarratedRun, printFailure, runNarrated, SKIP_SYNTH } from "../project/narrated-run";
+import {
+  type DisplayOptions,
+  type NarratedRun,
+  printFailure,
+  runNarrated,
+  SKIP_SYNTH,
+} from "../project/narrated-run";
 import { stacksToDestroy } from "../project/stacks-to-destroy";
 import type { Interrupt } from "../../terminal/interrupt";
 import { textTable } from "../../terminal/text-table";
@@ -14,7 +19,7 @@ import { PublishedPorts } from "./router/published-ports";
 import { openShop } from "./shop";
 
 /** Options for the steps of a rehearsal. */
-export interface PlayOptions {
+export interface PlayOptions extends DisplayOptions {
   /** The rehearsal's folder. */
   readonly directory: string;
   /** Stacks, in the order they are deployed. */
@@ -28,9 +33,6 @@ export interface PlayOptions {
 }
 
 type Visit = (url: string, print: (line: string) => void) => Promise<boolean>;
-
-/** Number of lines shown from the output of a command that failed as expected. */
-const SHOWN_IF_EXPECTED = 12;
 
 /** One rehearsal from its first deployment to its destruction, with its results. */
 export class Play {
@@ -143,7 +145,7 @@ export class Play {
 
   private async judge(
     { outcome, texts }: NamedFault,
-    { code, output, narrator, command }: NarratedRun,
+    { code, output, command }: NarratedRun,
   ): Promise<boolean> {
     const { print } = this.options;
     const ended = code === 0 ? "succeeded" : `failed with exit code ${code}`;
@@ -152,7 +154,6 @@ export class Play {
     const said = singleLine(`${output}\n${await this.journals()}`);
     for (const text of texts) print(`${said.includes(text) ? "it printed" : "it did not print"}: ${text}`);
     const printedAll = texts.every((text) => said.includes(text));
-    if (code !== 0) printLastLines(narrator, print, asExpected && printedAll ? SHOWN_IF_EXPECTED : undefined);
     return asExpected && printedAll;
   }
 
@@ -202,20 +203,22 @@ export class Play {
   }
 
   private async change(verb: "deploy" | "destroy", fault?: NamedFault): Promise<NarratedRun> {
-    const { print, stacks: first, directory } = this.options;
+    const { print, stacks: first, directory, verbose, live } = this.options;
     const stacks = verb === "destroy" ? stacksToDestroy(this.project.project, first) : first;
     // what was deployed is what must go; in Python, another synth takes half a minute
     const args = verb === "destroy" ? [SKIP_SYNTH] : [];
     const run = await runNarrated(this.project, {
-      ...{ verb, stacks, args, print, interrupt: this.interrupt },
+      ...{ verb, stacks, args, verbose, print, interrupt: this.interrupt },
+      // the output of a fault is searched for its texts
+      live: live && fault === undefined,
       env: fault?.env?.(directory),
-      onLine: ({ secondsToRunning }, child) => {
-        if (secondsToRunning.size !== fault?.interruptAfter || child.killed) return;
-        print(`Ctrl-C, while ${secondsToRunning.size} tasks run`);
+      onLine: (started, child) => {
+        if (started !== fault?.interruptAfter || child.killed) return;
+        print(`Ctrl-C, while ${started} tasks run`);
         child.kill("SIGINT");
       },
     });
-    for (const [task, seconds] of run.narrator.secondsToRunning) this.secondsToRunning.set(task, seconds);
+    for (const [task, seconds] of run.secondsToRunning) this.secondsToRunning.set(task, seconds);
     return run;
   }
 

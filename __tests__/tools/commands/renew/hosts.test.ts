@@ -5,12 +5,12 @@ import { HostCluster } from "../../../../lib";
 import { onEach } from "../../../../tools/cluster-client/ssh/run";
 import type { DeployedCluster } from "../../../../tools/cluster-client/deployed-cluster";
 import { outdatedHosts, renewHost } from "../../../../tools/commands/renew/hosts";
-import { applyShown } from "../../../../tools/cluster-client/apply-shown";
+import { applyShown } from "../../../../tools/deploy/apply";
 import type { StackRunner } from "../../../../tools/terraform/stack-runner";
 import type { Template } from "../../../../tools/stacks/template";
 import { testApp } from "../../../support/stacks";
 
-jest.mock("../../../../tools/cluster-client/apply-shown");
+jest.mock("../../../../tools/deploy/apply");
 jest.mock("../../../../tools/cluster-client/ssh/run", () => ({ onEach: jest.fn() }));
 
 const [MASTER, AGENT] = ["192.168.1.11", "192.168.1.12"];

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { TerraformStack } from "cdktf";
 import { MesosJob, MesosTask, TaskImage } from "../../../../lib";
 import type { Template } from "../../../../tools/stacks/template";
-import { constructPaths } from "../../../../tools/terraform/deploy-log";
+import { constructPaths } from "../../../../tools/stacks/construct-paths";
 import { testCluster, testStack } from "../../../support/stacks";
 
 /** A stack with its comments, which have the paths of constructs and the summaries of clusters. */

@@ -1,4 +1,4 @@
-import { applyLine } from "../../../../tools/deploy/progress/apply-line";
+import { applyLine } from "../../../../tools/terraform/apply-line";
 import { PlainLines } from "../../../../tools/deploy/progress/plain-lines";
 import { Tracker } from "../../../../tools/deploy/progress/tracker";
 import { addressIn, sampleStack } from "./sample-stack";

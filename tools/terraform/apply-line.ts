@@ -1,4 +1,4 @@
-import { printable } from "../../terminal/printable";
+import { printable } from "../terminal/printable";
 
 /** An action on a resource, as a plan names it. */
 export type Action = "create" | "update" | "delete";

@@ -1,11 +1,11 @@
 import { stackNames } from "../../stacks/stack-files";
 import { print } from "../../terminal/print";
-import { applyShown } from "../apply-shown";
-import type { DeployedCluster, DeployedProject } from "../deployed-cluster";
+import { applyShown } from "../apply";
+import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { StackRunner } from "../../terraform/stack-runner";
-import { carryFolders } from "../volumes/carry-folders";
+import { carryFolders } from "../../cluster-client/volumes/carry-folders";
 import { MachineStack } from "./machine-stack";
-import { isMaster, type NamedMachine } from "./outdated";
+import { isMaster, type NamedMachine } from "../../cluster-client/machines/outdated";
 
 /**
  * Replaces machines with the data of their folder volumes, and gives new masters the services.

@@ -3,10 +3,15 @@ import { allResourcesOf, type Template } from "../../stacks/template";
 import { COMMAND } from "../../terminal/command-name";
 import { targetsBeside, targetsBesideAgentCheck } from "../../terraform/agent-check";
 import type { Plan } from "../../terraform/plan";
-import type { DeployedCluster } from "../deployed-cluster";
-import { applyShown } from "../apply-shown";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { applyShown } from "../apply";
 import type { PlanScope, StackRunner } from "../../terraform/stack-runner";
-import { allowingLoss, type DeployedVolume, foldersOnAws, removedVolumes } from "../volumes/deployed-volumes";
+import {
+  allowingLoss,
+  type DeployedVolume,
+  foldersOnAws,
+  removedVolumes,
+} from "../../cluster-client/volumes/deployed-volumes";
 import {
   changedMachines,
   isMaster,
@@ -14,8 +19,8 @@ import {
   type OutdatedMachine,
   outdatedMachines,
   targetsBesideSubnets,
-} from "./outdated";
-import { type OutdatedGroup, outdatedGroups } from "./scaling-groups";
+} from "../../cluster-client/machines/outdated";
+import { type OutdatedGroup, outdatedGroups } from "../../cluster-client/machines/scaling-groups";
 
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {

@@ -1,0 +1,20 @@
+import { allResourcesOf, type Template } from "./template";
+
+/** Makes a function that adds the path of its construct to the first address in a line of Terraform's output, as cdktf does. */
+export function withConstructPaths(template: Template): (line: string) => string {
+  const paths = constructPaths(template);
+  return (line) =>
+    line.replace(/\b[a-z][a-z0-9_]*\.[\w-]+/, (address) =>
+      paths.has(address) ? `${address} (${paths.get(address)})` : address,
+    );
+}
+
+/** The path of each resource's construct below its stack, by the resource's address. */
+export function constructPaths(template: Template): Map<string, string> {
+  return new Map(
+    allResourcesOf(template).flatMap(({ address, args }) => {
+      const { path } = (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata ?? {};
+      return path === undefined ? [] : [[address, path.slice(path.indexOf("/") + 1)] as const];
+    }),
+  );
+}
