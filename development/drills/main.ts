@@ -8,6 +8,7 @@ import { textTable } from "../../tools/terminal/text-table";
 import { REACHED_HOSTS } from "./access/part";
 import { FIXED_ADDRESSES } from "./addresses/part";
 import { SENT_ALERTS } from "./alerts/part";
+import { EVERYDAY_WORK } from "./applications/everyday/part";
 import { REAL_APPLICATIONS } from "./applications/part";
 import { CHANGED_MACHINES } from "./changes/part";
 import { COMPOSE_FILES } from "./compose/part";
@@ -45,6 +46,7 @@ const PARTS: Readonly<Record<string, Part>> = {
   volumes: KEPT_DATA,
   compose: COMPOSE_FILES,
   applications: REAL_APPLICATIONS,
+  everyday: EVERYDAY_WORK,
   "one-server": ONE_SERVER,
   addresses: FIXED_ADDRESSES,
   isolation: DECLARED_CONNECTIONS,
@@ -82,6 +84,7 @@ Parts, each in a lab of its own:
   compose    runs three Compose files with real programs, and checks their data after restarts, changes and a reboot
   applications
              runs WordPress, Wagtail and four more from Compose files, and checks their data after kills, updates, a restore and a reboot
+  everyday   installs the last commit from a git URL, and types the commands of everyday work against WordPress and Wagtail
   one-server runs WordPress and MariaDB on one host that is master and agent, reboots and renews it, and adds hosts
   addresses  updates and kills services behind nginx and PgBouncer, which look names up once, and counts failed requests
   isolation  has tasks try every port of each other and of the cluster during updates and failures, and compares that with the links

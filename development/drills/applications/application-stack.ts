@@ -22,7 +22,7 @@ import { Site } from "./site";
 const START_SEC = 300;
 
 /** Life of certificates, in seconds: none is renewed in a run. */
-const CERTIFICATE_SEC = 90 * 86_400;
+export const CERTIFICATE_SEC = 90 * 86_400;
 
 /** The stack of `main.ts` in a lab, on one master and one agent. */
 export class ApplicationStack {
@@ -137,7 +137,8 @@ export class ApplicationStack {
 /** `canary-`, as text and at each of the three offsets of Base64. */
 const PASSWORD = /canary-|Y2FuYXJ5|NhbmFyeS|jYW5hcnkt/;
 
-function refusePasswords(place: string, text: string): void {
+/** @throws Error if a text contains a password of an application */
+export function refusePasswords(place: string, text: string): void {
   const at = text.search(PASSWORD);
   if (at >= 0)
     throw new Error(`no password may be in ${place}, got ${text.slice(Math.max(0, at - 80), at + 40)}`);

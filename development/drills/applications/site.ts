@@ -22,7 +22,7 @@ export class Site {
   constructor(
     public readonly application: Application,
     public readonly folder: string,
-    private readonly browser: Browser,
+    public readonly browser: Browser,
   ) {}
 
   /** The property `services` of its `ComposeApplication`. */

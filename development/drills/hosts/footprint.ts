@@ -58,7 +58,7 @@ export async function changedSince(
 const SHOWN = 60;
 
 /** Sets each machine's `address` to the one at which its cluster knows it. */
-export async function takeAddresses(hosts: readonly PlainHost[]): Promise<void> {
+export async function takeAddresses(hosts: readonly Pick<PlainHost, "machine">[]): Promise<void> {
   for (const { machine } of hosts) {
     const facts = await mustSucceed(machine, "cat", "/etc/cdktf-mesos/facts.env");
     machine.knownAs = /^NODE_ADDRESS="(.*)"$/m.exec(facts)?.[1];

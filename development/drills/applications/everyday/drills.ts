@@ -1,0 +1,5 @@
+import type { EverydayDrill } from "./everyday-project";
+import { SERVICES } from "./services";
+
+/** All drills of the part, in the order in which they are played. */
+export const DRILLS: readonly EverydayDrill[] = [...SERVICES];
