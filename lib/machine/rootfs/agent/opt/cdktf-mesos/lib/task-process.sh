@@ -110,6 +110,11 @@ start_task() {
   # The init of s6-overlay must have the process id 1. It keeps the /proc that is there, with other numbers: health checks with a command
   # enter the task's mounts, but not its process ids.
   if [[ $program == /init ]]; then supervise+=(first); else supervise+=(any); fi
+  # The command `run` finds these arguments, and runs them with its own input and output.
+  if [[ -n ${CDKTF_MESOS_HELD:-} ]]; then
+    if [[ $program == /init ]]; then unshare+=(--pid --fork); fi
+    exec perl -e sleep held "${unshare[@]}" "$@"
+  fi
   [[ -n ${settings[HEALTH_CHECK]:-} ]] || exec "${unshare[@]}" "${supervise[@]}" '' "$@"
   prepare_check
   exec "${supervise[@]}" "$TASK_STATE/pid" "${unshare[@]}" "$@"
