@@ -8,6 +8,10 @@ export interface DeployOptions {
   readonly isUnamended: boolean;
   /** `--clock=SECONDS`: the time on the computer that deploys, in seconds since 1970. */
   readonly clock?: number;
+  /** `--pin=WORD`: the pin on the master that has the newest version of the task. */
+  readonly pin?: string;
+  /** `--pull=WORD,…`: pins that take its place, as from `deploy --pull`. */
+  readonly pulls?: readonly string[];
 }
 
 export function deployOptions(words: readonly string[]): DeployOptions {
@@ -17,6 +21,8 @@ export function deployOptions(words: readonly string[]): DeployOptions {
     owner: parseOwner(valueOf("owner")),
     isUnamended: words.includes("--unamended"),
     clock: Number(valueOf("clock")) || undefined,
+    pin: valueOf("pin"),
+    pulls: valueOf("pull")?.split(","),
   };
 }
 

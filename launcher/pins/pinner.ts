@@ -1,29 +1,29 @@
 /**
- * Pins the image of a definition once it has worked: a replica is healthy, or a run of a job has succeeded. Until then, a corrected image
- * in the registry gets its chance. Every master does this from its own view, so a new leader has the pins too.
+ * Pins a tag once its image has worked: a replica is healthy, or a run of a job has succeeded. Until then, a corrected image in the
+ * registry gets its chance. Every master does this from its own view, so a new leader has the pins too.
  */
 import { readPrevious } from "../commands/services/previous";
 import type { Launcher, Part } from "../daemon/part";
 import { jobFile, jobNames } from "../jobs/job-files";
 import { parseRuns } from "../jobs/runs";
-import { readDefinition } from "../model/declared";
+import { readDefinition, type Service } from "../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../model/definition";
-import { isSteady, type Task } from "../model/view";
-import { isDigest, isFloating, keepPins, pinsFolder, readPin, writePin } from "./pins";
-
-/** The file in a task's sandbox to which our `mesos-containerizer` writes the digest of its image. */
-const DIGEST_FILE = "image-digest";
+import { groupBy, isSteady, type Task } from "../model/view";
+import type { Host } from "../system/ports";
+import { historyFile } from "./history";
+import { isDigest, isFloating, pinFile, pinsFolder, pulledDigest, readPin, tagOf, writePin } from "./pins";
+import { reportedDigest, type Start } from "./reported-digest";
 
 /** The pause between two questions for a digest doubles up to this, in seconds. */
 const LONGEST_PAUSE_SEC = 3600;
 
-type Start = Pick<Task, "id" | "hash" | "framework" | "agent">;
-
-/** A definition that lacks a digest. */
+/** A tag of a service or a job that lacks a digest. */
 interface Unpinned {
   readonly name: string;
-  readonly hash: string;
-  readonly isJob: boolean;
+  readonly tag: string;
+  /** Those of its definitions. */
+  readonly hashes: ReadonlySet<string | undefined>;
+  readonly isFloating: boolean;
   /** The framework of the start that was asked about last, the time for the next question, and the pause before it. */
   asked?: { readonly framework: string; readonly nextAt: number; readonly pauseSec: number };
 }
@@ -35,26 +35,15 @@ export function pinsPart(launcher: Launcher): Part {
 
   function reload(name?: string): void {
     const all = () => [...launcher.services.keys(), ...jobNames(host), ...files.list(pinsFolder(host))];
-    for (const one of name === undefined ? new Set(all()) : [name]) read(one);
-  }
-
-  function read(name: string): void {
-    const job = parseJson<TaskInfo>(files.read(jobFile(host, name, "json")));
-    const service = launcher.services.get(name);
-    const installed = service?.installed.map(({ id }) => readDefinition(host, id)) ?? [];
-    const hashes = [job, ...installed, ...readPrevious(host, name)]
-      .filter(isFloating)
-      .flatMap((definition) => labelOf(definition, "definition") ?? []);
-    // A wanted definition may be damaged, and come back with a repair.
-    keepPins(host, name, [...hashes, ...(service?.wanted.map(({ hash }) => hash) ?? [])]);
-    for (const one of unpinned) if (one.name === name) unpinned.delete(one);
-    for (const hash of new Set(hashes))
-      if (!isDigest(readPin(host, name, hash))) unpinned.add({ name, hash, isJob: job !== undefined });
+    for (const one of unpinned) if (name === undefined || one.name === name) unpinned.delete(one);
+    for (const one of name === undefined ? new Set(all()) : [name])
+      for (const lacking of updatePins(host, one, launcher.services.get(one))) unpinned.add(lacking);
   }
 
   function step(): undefined {
+    const tasks = groupBy(unpinned.size === 0 ? [] : launcher.view.tasks, ({ service }) => service);
     for (const one of unpinned) {
-      const start = goodStart(one);
+      const start = launcher.services.has(one.name) ? goodTask(one, tasks.get(one.name)) : goodRun(one);
       if (start === undefined) continue;
       const asked = one.asked?.framework === start.framework ? one.asked : undefined;
       if (asked !== undefined && clock.elapsed() < asked.nextAt) continue;
@@ -67,29 +56,69 @@ export function pinsPart(launcher: Launcher): Part {
     return undefined;
   }
 
-  function goodStart({ name, hash, isJob }: Unpinned): Start | undefined {
-    if (isJob) {
-      const runs = parseRuns(files.read(jobFile(host, name, "runs")));
-      const run = runs.find((one) => one.hash === hash && one.state === "TASK_FINISHED");
-      return run && { ...run, id: run.task.id };
-    }
+  function goodRun({ name, hashes }: Unpinned): Start | undefined {
+    const runs = parseRuns(files.read(jobFile(host, name, "runs")));
+    const run = runs.find(({ hash, state }) => hashes.has(hash) && state === "TASK_FINISHED");
+    return run && { ...run, id: run.task.id };
+  }
+
+  function goodTask({ hashes }: Unpinned, tasks: readonly Task[] = []): Start | undefined {
     // No deploy counts a task as started sooner.
     const seconds = Math.min(periods.CHECKED_SEC, periods.STABLE_SEC);
-    return launcher.view.tasks.find(
-      (task) => task.hash === hash && !task.isFill && isSteady(task, clock.now(), seconds),
+    return tasks.find(
+      (task) => hashes.has(task.hash) && !task.isFill && isSteady(task, clock.now(), seconds),
     );
   }
 
-  async function pin(one: Unpinned, { id, framework, agent }: Start): Promise<void> {
-    if (readPin(host, one.name, one.hash) === undefined) writePin(host, one.name, one.hash, "");
-    const endpoint = launcher.view.agents.find((known) => known.id === agent)?.endpoint;
-    if (endpoint === undefined) return;
-    const file = `/frameworks/${framework}/executors/${id}/runs/latest/${DIGEST_FILE}`;
-    const answer = await host.mesos.read(endpoint, `/files/read?path=${file}&offset=0&length=100`);
-    // The task can change the file, and so choose another image of the same repository, but no more.
-    const digest = parseJson<{ data?: string }>(answer)?.data?.trim() ?? "";
-    if (isDigest(digest) && unpinned.delete(one)) writePin(host, one.name, one.hash, digest);
+  async function pin(one: Unpinned, start: Start): Promise<void> {
+    const { name, tag } = one;
+    if (one.isFloating && readPin(host, name, tag) === undefined) writePin(host, name, tag, "");
+    const digest = await reportedDigest(host, launcher.view, start);
+    if (digest !== undefined && unpinned.delete(one)) writePin(host, name, tag, digest);
   }
 
   return { step, reload };
+}
+
+/** Makes the pins of a service or a job fit its definitions, and returns the tags that lack one. */
+function updatePins(host: Host, name: string, service: Service | undefined): Unpinned[] {
+  const { files } = host;
+  const job = files.read(jobFile(host, name, "json"));
+  const ids = new Set([...(service?.wanted ?? []), ...(service?.installed ?? [])].map(({ id }) => id));
+  const definitions = [
+    ...(job === undefined ? [] : [parseJson<TaskInfo>(job)]),
+    ...[...ids].map((id) => readDefinition(host, id)),
+    ...readPrevious(host, name),
+  ];
+  const byTag = [...groupBy(definitions, (one) => tagOf(one) ?? "")].filter(([tag]) => tag !== "");
+  const lacking = byTag.flatMap(([tag, own]) => updatePin(host, name, tag, own) ?? []);
+  // A damaged definition comes back with a repair.
+  if (definitions.includes(undefined)) return lacking;
+  const folder = `${pinsFolder(host)}/${name}`;
+  const stored = files.list(folder).map((file) => `${folder}/${file}`);
+  const used = [historyFile(host, name), ...byTag.map(([tag]) => pinFile(host, name, tag))];
+  for (const file of stored) if (!used.includes(file)) files.remove(file);
+  if (stored.length > 0 && definitions.length === 0) files.remove(folder);
+  return lacking;
+}
+
+/** @param definitions those with this tag, the wanted ones first */
+function updatePin(
+  host: Host,
+  name: string,
+  tag: string,
+  definitions: readonly (TaskInfo | undefined)[],
+): Unpinned | undefined {
+  const plain = definitions.filter((one) => pulledDigest(one) === undefined);
+  // So the digest outlasts damage to the definitions.
+  if (plain.length === 0) writePin(host, name, tag, pulledDigest(definitions[0]) ?? "");
+  const hashes = new Set(plain.map((one) => labelOf(one, "definition")));
+  if (readPin(host, name, tag) === undefined && isFloating(plain[0])) {
+    // Earlier releases have a pin for each definition with the tag `latest`.
+    const old = [...hashes].flatMap((hash) => host.files.read(`${pinsFolder(host)}/${name}/${hash}`) ?? []);
+    if (old.length > 0) writePin(host, name, tag, old.find(isDigest) ?? "");
+  }
+  return isDigest(readPin(host, name, tag))
+    ? undefined
+    : { name, tag, hashes, isFloating: isFloating(plain[0]) };
 }

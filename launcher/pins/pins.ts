@@ -1,17 +1,21 @@
 /**
- * Pins keep a definition with the tag `latest` at the image that has worked, so that a restart neither changes it nor asks the registry.
+ * Pins keep the tag of a service or a job at the image that has worked. So no restart and no deploy changes the image or asks the
+ * registry, until `deploy --pull` puts another digest into the definition.
  *
- * `pins/NAME/HASH` has the digest for a definition of a service or a job. It is empty if the agent has not reported one, as those of
- * earlier releases do not. A definition without a pin gets the newest image.
+ * `pins/NAME/KEY` has the digest of a tag. For `latest`, it is empty if the agent has not reported one, as those of earlier releases
+ * do not.
  */
-import { readService } from "../model/declared";
+import { isTag, tagKey } from "./format";
 import { imageOf, labelOf, type TaskInfo } from "../model/definition";
 import type { View } from "../model/view";
 import type { Host } from "../system/ports";
 
-type Store = Pick<Host, "files" | "paths">;
+export type Store = Pick<Host, "files" | "paths">;
 
 export const pinsFolder = ({ paths }: Store): string => `${paths.root}/pins`;
+
+export const pinFile = (host: Store, name: string, tag: string): string =>
+  `${pinsFolder(host)}/${name}/${tagKey(tag)}`;
 
 export const isDigest = (text = ""): boolean => /^sha256:[0-9a-f]{64}$/.test(text);
 
@@ -20,45 +24,45 @@ export function isFloating(definition: TaskInfo | undefined): boolean {
   return definition?.container?.mesos?.image?.cached === false;
 }
 
-/** Undefined if the definition has not worked yet. */
-export function readPin(host: Store, name: string, hash: string | undefined): string | undefined {
-  return host.files.read(`${pinsFolder(host)}/${name}/${hash}`);
+/** The image that a deploy has declared, if that is a tag. */
+export function tagOf(definition: TaskInfo | undefined): string | undefined {
+  const name = imageOf(definition) ?? "";
+  const image = labelOf(definition, "declared") === undefined ? name : name.replace(/@.*/, "");
+  return isTag(image) ? image : undefined;
 }
 
-export function writePin(host: Store, name: string, hash: string, digest: string): void {
+/** The digest that a pull or a rollback has put into a definition with a tag. */
+export function pulledDigest(definition: TaskInfo | undefined): string | undefined {
+  return imageOf(definition)?.split("@")[1];
+}
+
+/** The digest with which a definition with a tag starts, if it has one yet. */
+export function digestOf(host: Store, name: string, definition: TaskInfo | undefined): string | undefined {
+  const tag = tagOf(definition);
+  return tag === undefined ? undefined : [pulledDigest(definition), readPin(host, name, tag)].find(isDigest);
+}
+
+export function readPin(host: Store, name: string, tag: string): string | undefined {
+  return host.files.read(pinFile(host, name, tag));
+}
+
+export function writePin(host: Store, name: string, tag: string, digest: string): void {
+  if (readPin(host, name, tag) === digest) return;
   host.files.makeFolder(`${pinsFolder(host)}/${name}`, 0o700);
-  host.files.write(`${pinsFolder(host)}/${name}/${hash}`, digest);
-}
-
-/** Removes the pins of all other definitions of a service or a job, which get the newest image if they are declared again. */
-export function keepPins(host: Store, name: string, hashes: readonly string[]): void {
-  const folder = `${pinsFolder(host)}/${name}`;
-  const stored = host.files.list(folder);
-  const unused = stored.filter((hash) => !hashes.includes(hash));
-  for (const hash of unused) host.files.remove(`${folder}/${hash}`);
-  if (stored.length > 0 && unused.length === stored.length) host.files.remove(folder);
+  host.files.write(pinFile(host, name, tag), digest);
 }
 
 /** A definition of a service or a job, with the image that it must start. */
 export function pinned(host: Store, name: string, definition: TaskInfo, { agents }: View): TaskInfo {
-  if (!isFloating(definition)) return definition;
-  const hash = labelOf(definition, "definition");
-  const own = readPin(host, name, hash);
-  const digest = isDigest(own) ? own : digestOfReplicas(host, name, hash);
-  if (digest !== undefined) return withCachedImage(definition, `${imageOf(definition)}@${digest}`);
+  const tag = tagOf(definition);
+  if (tag === undefined) return definition;
+  const digest = digestOf(host, name, definition);
+  if (digest !== undefined) return withCachedImage(definition, `${tag}@${digest}`);
   // The agent's copy is the one that ran only if the task cannot move. Another agent may have a much older one.
   const staysOnAgent = agents.length === 1 || (definition.container.volumes ?? []).length > 0;
-  return own !== undefined && staysOnAgent
-    ? withCachedImage(definition, `${imageOf(definition)}`)
+  return staysOnAgent && readPin(host, name, tag) !== undefined
+    ? withCachedImage(definition, tag)
     : definition;
-}
-
-/** A replica that is added, or updated after another, gets the image of that one. */
-function digestOfReplicas(host: Store, name: string, hash: string | undefined): string | undefined {
-  const hashes = readService(host, name).wanted.map((one) => one.hash);
-  return hashes.some((one) => one === hash)
-    ? hashes.map((one) => readPin(host, name, one)).find(isDigest)
-    : undefined;
 }
 
 function withCachedImage(definition: TaskInfo, name: string): TaskInfo {

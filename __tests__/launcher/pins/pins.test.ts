@@ -71,83 +71,94 @@ describe("a service with the tag latest", () => {
     sandboxHas(host, "F", FIRST, OLD);
     await host.start(10);
 
-    expect([readPin(host, "web", "h1"), host.started, host.tornDown]).toEqual([OLD, [], []]);
+    expect([readPin(host, "web", "web:latest"), host.started, host.tornDown]).toEqual([OLD, [], []]);
   });
 
   it("is pinned once its agent answers, which is asked less and less often", async () => {
     const asked = sandboxHas(host, "another", FIRST, OLD);
     await host.start(300);
-    expect([readPin(host, "web", "h1"), asked.length < 10]).toEqual(["", true]);
+    expect([readPin(host, "web", "web:latest"), asked.length < 10]).toEqual(["", true]);
 
     sandboxHas(host, "M-0", FIRST, OLD);
     await host.pass(300);
-    expect(readPin(host, "web", "h1")).toBe(OLD);
+    expect(readPin(host, "web", "web:latest")).toBe(OLD);
   });
 
   it("takes nothing but a digest from its sandbox", async () => {
     sandboxHas(host, "M-0", FIRST, `${OLD}/../other`);
     await host.start(10);
 
-    expect(readPin(host, "web", "h1")).toBe("");
+    expect(readPin(host, "web", "web:latest")).toBe("");
   });
 
-  it("gets the newest image with a change, and forgets the pin of the version before", async () => {
+  it("keeps its digest over a change of something else", async () => {
     sandboxHas(host, "M-0", FIRST, OLD);
     await host.start(10);
-    sandboxHas(host, "M-1", NEXT, NEW);
     host.install(latest(NEXT, "h2"));
     await host.client?.reload("web");
     await host.pass(60);
 
-    expect(images()).toEqual([NEWEST, NEWEST]);
-    expect([readPin(host, "web", "h1"), readPin(host, "web", "h2")]).toEqual([undefined, NEW]);
+    expect(images()).toEqual([NEWEST, cached(`web:latest@${OLD}`)]);
+  });
+
+  it("keeps the pin of an earlier release", async () => {
+    host.files.put(`${host.paths.root}/pins/web/h1`, OLD);
+    sandboxHas(host, "M-0", FIRST, NEW);
+    await host.start(10);
+
+    expect([images(), readPin(host, "web", "web:latest")]).toEqual([[cached(`web:latest@${OLD}`)], OLD]);
   });
 
   it("keeps its pin while its definition is damaged", async () => {
-    writePin(host, "web", "h1", OLD);
+    writePin(host, "web", "web:latest", OLD);
     host.files.put(`${host.paths.tasks}/${FIRST}.json`, "");
     await host.start();
 
-    expect(readPin(host, "web", "h1")).toBe(OLD);
+    expect(readPin(host, "web", "web:latest")).toBe(OLD);
   });
 
   it("keeps the pin of the version to which a failed update returns, and none of a removed service", async () => {
     host.state = undefined;
+    host.install(definitionOf(FIRST));
     host.files.put(`${host.paths.tasks}/web.previous`, `${JSON.stringify(latest(NEXT, "h0"))}\n`);
-    for (const name of ["web", "removed"]) writePin(host, name, "h0", OLD);
+    for (const name of ["web", "removed"]) writePin(host, name, "web:latest", OLD);
     await host.start();
 
-    expect([readPin(host, "web", "h0"), host.files.list(`${host.paths.root}/pins`)]).toEqual([OLD, ["web"]]);
+    expect([readPin(host, "web", "web:latest"), host.files.list(`${host.paths.root}/pins`)]).toEqual([
+      OLD,
+      ["web"],
+    ]);
   });
 });
 
-it("nobody is asked about a service with another tag", async () => {
+it("a service with another tag is pinned too, and gives that digest to a new replica", async () => {
   const host = new RunningLauncher();
   host.install(definitionOf(FIRST));
-  const asked = sandboxHas(host, "M-0", FIRST, OLD);
-  await host.start(30);
+  sandboxHas(host, "M-0", FIRST, OLD);
+  await host.start(10);
+  host.install(definitionOf(SECOND, { [LABELS.definition]: "h2" }));
+  await host.client?.reload("web");
+  await host.pass(10);
 
-  expect([host.started, asked, host.files.list(`${host.paths.root}/pins`)]).toEqual([[FIRST], [], []]);
+  expect(host.executes.map(({ definition }) => imageIn(definition))).toEqual([
+    cached("web:1"),
+    cached(`web:1@${OLD}`),
+  ]);
 });
 
 describe("the image of a start", () => {
   const BY_DIGEST = cached(`web:latest@${OLD}`);
 
   // prettier-ignore
-  it.each<[string, Record<string, string>, TaskInfo, number, object]>([
-    ["is that of its own pin", { h1: NEW, h2: OLD }, latest(SECOND, "h2"), 2, BY_DIGEST],
-    ["is that of another replica", { h1: OLD }, latest(SECOND, "h2"), 2, BY_DIGEST],
-    ["is not that of another version", { h1: OLD }, latest(SECOND, "h0"), 2, NEWEST],
-    ["is the newest if another replica has no digest", { h1: "" }, latest(SECOND, "h2"), 1, NEWEST],
-    ["is, without a digest, the copy on the only agent", { h1: "" }, latest(FIRST), 1, cached("web:latest")],
-    ["is, without a digest, the copy on the agent of its volume", { h1: "" }, latest(FIRST, "h1", WITH_VOLUME), 2, cached("web:latest")],
-    ["is never the copy on an agent that may have an older one", { h1: "" }, latest(FIRST), 2, NEWEST],
-    ["is as declared with another tag", { h1: OLD }, definitionOf(FIRST), 2, cached("web:1")],
-  ])("%s", (_, pins, definition, agents, image) => {
+  it.each<[string, string, TaskInfo, number, object]>([
+    ["is that of its pin", OLD, latest(SECOND, "h2"), 2, BY_DIGEST],
+    ["is, without a digest, the copy on the only agent", "", latest(FIRST), 1, cached("web:latest")],
+    ["is, without a digest, the copy on the agent of its volume", "", latest(FIRST, "h1", WITH_VOLUME), 2, cached("web:latest")],
+    ["is never the copy on an agent that may have an older one", "", latest(FIRST), 2, NEWEST],
+    ["is as declared with another tag", OLD, definitionOf(FIRST), 2, cached("web:1")],
+  ])("%s", (_, pin, definition, agents, image) => {
     const host = new TestHost();
-    host.install(latest(FIRST));
-    host.install(latest(SECOND, "h2"));
-    for (const [hash, digest] of Object.entries(pins)) writePin(host, "web", hash, digest);
+    writePin(host, "web", "web:latest", pin);
     const view = viewOf(masterState([], { slaves: [agentJson(1), agentJson(2)].slice(0, agents) }), 0);
 
     expect(imageIn(pinned(host, "web", definition, view))).toEqual(image);

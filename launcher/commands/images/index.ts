@@ -2,10 +2,13 @@ import { nodeLargeFiles } from "../../system/large-files";
 import type { Commands } from "../command";
 import { keepImages } from "./keep-images";
 import { listImages } from "./list-images";
+import { currentPin, listPins } from "./list-pins";
 import { setImage } from "./set-image";
 
 export const IMAGE_COMMANDS: Commands = {
   "keep-images": keepImages(nodeLargeFiles()),
   "list-images": listImages,
+  "list-pins": listPins,
+  "current-pin": currentPin,
   "set-image": setImage,
 };

@@ -1,7 +1,8 @@
+import { isFolderImage } from "../../pins/format";
 import { readDefinition, readServices } from "../../model/declared";
 import { imageOf, labelOf, type TaskInfo } from "../../model/definition";
 import type { Command } from "../command";
-import { declaredJob, isFolderImage, laterThanEarlier, readVersions } from "./versions";
+import { declaredJob, laterThanEarlier, readVersions } from "./versions";
 
 /**
  * Prints what this master knows of images from folders, a line for each fact:

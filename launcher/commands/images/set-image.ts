@@ -1,22 +1,24 @@
+import { isFolderImage } from "../../pins/format";
 import { readDefinition, readService } from "../../model/declared";
-import { imageOf, labelOf, LABELS, parseJson, type Ranges, type TaskInfo } from "../../model/definition";
+import { parseJson, type TaskInfo } from "../../model/definition";
+import { currentOf } from "../../pins/current";
+import { noteImage } from "../../pins/history";
+import { withImage } from "../../pins/other-image";
+import { isDigest, pinFile, tagOf } from "../../pins/pins";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { switchTo } from "../services/roll-back";
 import { isJob, requireUndamaged } from "../services/service-files";
 import { isChangedAfter } from "../services/wanted";
-import { sha256 } from "../upload";
-import { isFolderImage } from "./versions";
-
-/** Size of the range of the resource `spread` that an agent offers, as in lib/mesos/workloads/placement/spread.ts. */
-const SPREAD_NUMBERS = 1_000_000;
 
 /**
  * Gives a service or a job another version of its image, and leaves all else as declared. A service is updated replica by replica; one
- * that is stopped gets the image all the same. That holds until a deploy installs the definition again.
+ * that is stopped gets the image all the same. An image from a folder holds until a deploy installs the definition again, and a digest
+ * of a tag until the next pull.
  */
 export const setImage: Command = {
   usage: "SERVICE_OR_JOB IMAGE GENERATION",
-  accepts: (args) => args.length === 3 && isFolderImage(args[1]) && /^\d{14}$/.test(args[2] ?? ""),
+  accepts: (args) =>
+    args.length === 3 && /^[\w./:@-]+$/.test(args[1] ?? "") && /^\d{14}$/.test(args[2] ?? ""),
   async run(context, [given, image = "", generation]) {
     const name = requireName(given);
     await changing(context, name, () =>
@@ -30,6 +32,7 @@ export const setImage: Command = {
 async function setOfJob(context: Context, job: string, image: string): Promise<void> {
   const file = `${context.paths.jobs}/${job}.json`;
   const definition = withImage(job, parseJson<TaskInfo>(context.files.read(file)), image, false);
+  leaveDigest(context, job, image);
   context.files.write(file, `${JSON.stringify(definition)}\n`);
   await context.launcher.reload(job);
 }
@@ -49,51 +52,21 @@ async function setOfService(
   const definitions = service.wanted.map(({ id }) =>
     withImage(name, readDefinition(context, id), image, true),
   );
+  leaveDigest(context, name, image);
   await switchTo(context, service, definitions, generation);
 }
 
-const isSpread = (resource: TaskInfo["resources"][number]): resource is Ranges => resource.name === "spread";
-
-/**
- * Launchers distinguish versions of a service by hash, so it gets a new one. With `spread` it also needs another number of that
- * resource, or no new task could start beside an old one. A job keeps its hash, by which its runs are counted.
- */
-function withImage(
-  name: string,
-  definition: TaskInfo | undefined,
-  image: string,
-  isService: boolean,
-): TaskInfo {
-  const mesos = definition?.container?.mesos;
-  if (definition === undefined || mesos === undefined)
-    throw new Failure(`${name}: its definition on this master is damaged, or has no image; deploy again`);
-  const { container, resources, labels } = definition;
-  const declared = declaredOf(definition);
-  const [declaredImage, declaredHash = "-", declaredSpread] = declared.split(" ");
-  const isOther = image !== declaredImage;
-  const [hash, spread] =
-    isOther && isService
-      ? [
-          sha256(`${declaredHash} ${image}\n`),
-          parseInt(sha256(`${declaredSpread} ${image}\n`).slice(0, 12), 16) % SPREAD_NUMBERS,
-        ]
-      : [declaredHash, Number(declaredSpread)];
-  const ranges = { range: [{ begin: spread, end: spread }] };
-  const kept = labels.labels
-    .filter(({ key }) => key !== LABELS.declared)
-    .map((label) => (label.key === LABELS.definition ? { ...label, value: hash } : label));
-  const docker = { ...mesos.image.docker, name: image };
-  return {
-    ...definition,
-    container: { ...container, mesos: { ...mesos, image: { ...mesos.image, docker } } },
-    resources: resources?.map((resource) => (isSpread(resource) ? { ...resource, ranges } : resource)),
-    labels: { ...labels, labels: isOther ? [...kept, { key: LABELS.declared, value: declared }] : kept },
-  };
-}
-
-/** The image, the hash and the number of `spread` that the deploy has declared. */
-function declaredOf(definition: TaskInfo): string {
-  const spread = definition.resources?.find(isSpread)?.ranges.range[0]?.begin ?? 0;
-  const hash = labelOf(definition, "definition") ?? "-";
-  return labelOf(definition, "declared") ?? `${imageOf(definition)} ${hash} ${spread}`;
+/** Notes the digest that a tag has now, so that a later rollback can return to it. */
+function leaveDigest(context: Context, name: string, image: string): void {
+  if (isFolderImage(image)) return;
+  const current = currentOf(context, name);
+  const [tag = "", digest] = image.split("@");
+  if (
+    current === undefined ||
+    tag !== tagOf(current.definition) ||
+    (digest !== undefined && !isDigest(digest))
+  )
+    throw new Failure(`${name}: ${image} is no version of its image`);
+  noteImage(context, name, current);
+  if (digest === undefined) context.files.remove(pinFile(context, name, tag));
 }

@@ -4,6 +4,7 @@
  * `etc/versions` has a line `GENERATION IMAGE` for each, the newest first. A version gets there when another one replaces it, and only
  * if it has served: a bad one never pushes a good one out.
  */
+import { isFolderImage } from "../../pins/format";
 import { imageOf, labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { generationAt } from "../../model/ids";
 import type { Host } from "../../system/ports";
@@ -14,11 +15,6 @@ const KEPT = 3;
 export interface Version {
   readonly generation: string;
   readonly image: string;
-}
-
-/** The tag of an image from a folder is a hash. */
-export function isFolderImage(image = ""): boolean {
-  return /^[a-z0-9][a-z0-9./_-]*:[0-9a-f]{16}$/.test(image);
 }
 
 /** An image without its tag. */

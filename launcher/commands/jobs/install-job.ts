@@ -6,6 +6,8 @@ import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { secondsOf } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
+import { chosenPin, installPin, pulledImage } from "../../pins/installation";
+import { withImage } from "../../pins/other-image";
 import type { Host } from "../../system/ports";
 import { giveUpService } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
@@ -49,7 +51,10 @@ async function install(
   const hash = sha256(`${generation} ${upload.definition.replace(/\n+$/, "")}\n`);
   const adapted = asksForLatest(runsAs(uploaded, ""));
   const labels = [...adapted.labels.labels, { key: LABELS.definition, value: hash }];
-  const definition = withSecrets({ ...adapted, labels: { labels } }, upload);
+  const declared = withSecrets({ ...adapted, labels: { labels } }, upload);
+  const pin = chosenPin(context, job, declared, options);
+  const image = pulledImage(pin);
+  const definition = image === undefined ? declared : withImage(job, declared, image, false);
 
   await giveUpService(context, job, options.owner);
   installFiles(context, job, definition, upload);
@@ -61,6 +66,7 @@ async function install(
   dropFormerSharers(context, job, () => volumeResources(old?.resources ?? []));
   files.makeFolder(paths.jobs, 0o700);
   await noteJobVersion(context, job);
+  installPin(context, job, pin);
   const installed = isDamaged(context, jobFile(context, job, "job")) ? undefined : readJob(context, job);
   const declaredAt =
     installed?.hash === hash ? installed.declaredAt : timeOfDeploy(context, generation, options);

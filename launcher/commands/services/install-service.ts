@@ -3,6 +3,8 @@ import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/d
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
 import { dropFormerSharers } from "../../model/sharers";
+import { chosenPin, installPin, pulledImage } from "../../pins/installation";
+import { hashWithImage, withImage } from "../../pins/other-image";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
 import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
@@ -56,9 +58,10 @@ async function install(
   await giveUpJob(context, name, options.owner);
   const service = readService(context, name);
   const amendment = options.isUnamended ? {} : parseAmendment(name, amendmentText(context, name));
-  const wishes = await wishesOf(context, service, upload, amendment, generation);
-  const routes = await prepareRoutes(context, name, upload);
   const first = parseJson<TaskInfo>(upload.definition.split("\n", 1)[0]);
+  const pin = chosenPin(context, name, first && amended(first, amendment), options);
+  const wishes = await wishesOf(context, service, upload, { amendment, image: pulledImage(pin) }, generation);
+  const routes = await prepareRoutes(context, name, upload);
   installFiles(context, name, first, upload);
   takeOver(context, name, "service", options.owner);
   await dropAmendment(context, name, options);
@@ -72,6 +75,7 @@ async function install(
     const [served] = readPrevious(context, name);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
+  installPin(context, name, pin);
   logStopped(context, await installWanted(context, service, wishes, generation));
   await installRoutes(context, name, routes);
   await startTasks(
@@ -85,7 +89,7 @@ async function wishesOf(
   context: Context,
   service: Service,
   upload: Upload,
-  amendment: Amendment,
+  { amendment, image }: { readonly amendment: Amendment; readonly image?: string },
   generation: number,
 ): Promise<Wish[]> {
   const { name } = service;
@@ -95,7 +99,8 @@ async function wishesOf(
   let runs: Runs | undefined;
   for (const line of upload.definition.replace(/\n$/, "").split("\n")) {
     const { replica, uploaded } = parseLine(name, line, generation);
-    const hash = sha256(line);
+    const declaredHash = sha256(line);
+    const hash = image === undefined ? declaredHash : hashWithImage(declaredHash, image);
     const found = installedTask(replica, hash);
     if (found !== undefined) {
       wishes.push({ replica, task: found, hash });
@@ -110,7 +115,11 @@ async function wishesOf(
       );
     runs ??= await askForRuns(context, service);
     const isRoot = ranAsRoot(runs, name, replica, line);
-    const definition = withSecrets(completed(uploaded, { task, hash, amendment, isRoot }), upload);
+    const declared = withSecrets(
+      completed(uploaded, { task, hash: declaredHash, amendment, isRoot }),
+      upload,
+    );
+    const definition = image === undefined ? declared : withImage(name, declared, image, true);
     wishes.push({ replica, task, hash, definition: JSON.stringify(definition) });
   }
   return wishes;

@@ -99,6 +99,34 @@ deploy_options() {
   if [[ -n ${DEPLOY_OPTIONS:-} ]]; then printf ' $([ -x %s/release-service ] && echo %s)' "$root" "$DEPLOY_OPTIONS"; fi
 }
 
+# Adds the digest of a task's tag to DEPLOY_OPTIONS, so that a master that is new, or has missed a pull, installs the same as the others.
+# MESOS_PINS has a word NAME=PINS for each task to which the command cdktf-mesos gives another digest.
+add_pin_options() { # NAME FILE_WITH_ANSWERS
+  local newest given=" $1=([a-z0-9.:,]+) "
+  if [[ " ${MESOS_PINS:-} " =~ $given ]]; then DEPLOY_OPTIONS+=" --pull=${BASH_REMATCH[1]}"; fi
+  if ((${#masters[@]} > 1)) && newest=$(grep -Ex 'pin [0-9]{14} [a-z0-9.:]+' "$2" | LC_ALL=C sort | tail -n 1); then
+    DEPLOY_OPTIONS+=" --pin=${newest##* }"
+  fi
+}
+
+# Prints text for sh that asks a master for that digest.
+pin_question() { # NAME
+  echo "if [ -x $root/current-pin ]; then sudo $root/current-pin $1; fi"
+}
+
+# Runs a command on all masters at once, and adds their answers to a file.
+ask_everywhere() { # COMMAND FILE
+  local ask=ask_machine machine asking=() pid failed=0
+  # Unless Terraform has just uploaded the definitions, this is the first step that needs the masters.
+  if [[ -n ${DEFINITIONS:-} ]]; then ask=ask_patiently; fi
+  for machine in "${masters[@]}"; do
+    "$ask" "$machine" "$1" >>"$2" &
+    asking+=($!)
+  done
+  for pid in "${asking[@]}"; do wait "$pid" || failed=1; done
+  return "$failed"
+}
+
 # Has all masters install the definitions, and puts the one that leads first in $masters.
 install_everywhere() { # COMMAND
   local machine installing=() status failed=0 order=()

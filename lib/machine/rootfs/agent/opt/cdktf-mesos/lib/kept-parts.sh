@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Keeps manifests and configurations of images by their digests. Sourced; holds functions and a path only.
 #
-# The launcher restarts a task with the tag latest by the digest that ran. Mesos does not find that in its store, where the image has the
+# The launcher restarts a task with a tag by the digest that ran. Mesos does not find that in its store, where the image has the
 # tag, and would ask the registry. It does find the layers.
 
 KEPT_PARTS=/var/lib/mesos/store/parts

@@ -1,0 +1,108 @@
+import { readService } from "../../../launcher/model/declared";
+import { currentOf } from "../../../launcher/pins/current";
+import { readHistory } from "../../../launcher/pins/history";
+import { digestOf, writePin } from "../../../launcher/pins/pins";
+import { pinWord } from "../../../tools/cluster-client/pins";
+import { Master, uploaded, UPLOADS } from "../services/master";
+
+const TAG = "postgres:17";
+const digest = (number: number): string => `sha256:${`${number}`.repeat(64)}`;
+const day = (number: number): string => `2026010${number}000000`;
+const pull = (number: number): string =>
+  `--pull=${pinWord({ tag: TAG, digest: digest(number), isPulled: true })}`;
+
+class PinningMaster extends Master {
+  public async declare(
+    date: number,
+    { tag = TAG, version = "1", replicas = 1, option = "--unamended" } = {},
+  ) {
+    const container = { mesos: { image: { docker: { name: tag } } } };
+    const lines = Array.from({ length: replicas }, (_, at) =>
+      uploaded(`web-${at + 1}`, version, { container }),
+    );
+    this.files.put(`${UPLOADS}/web.json`, lines.join("\n"));
+    const run = await this.command("install-service", ["web", `${UPLOADS}/web.json`, day(date), option]);
+    expect(run).toMatchObject({ code: 0 });
+  }
+
+  public serve(): void {
+    this.runs(...this.wanted());
+    this.files.remove(`${this.paths.tasks}/web.previous`);
+  }
+
+  public wanted = () => readService(this, "web").wanted.map(({ id, hash }) => ({ id, hash }));
+  public digest = () => digestOf(this, "web", currentOf(this, "web")?.definition);
+  public history = () =>
+    readHistory(this, "web", TAG)
+      .map(({ image }) => image.slice(-1))
+      .join("");
+}
+
+let master: PinningMaster;
+beforeEach(async () => {
+  master = new PinningMaster();
+  await master.declare(1);
+  master.serve();
+  writePin(master, "web", TAG, digest(1));
+});
+
+async function pulled(number: number, date = number): Promise<void> {
+  await master.declare(date, { option: pull(number) });
+  master.serve();
+}
+
+it("a pull is an update, and later deploys keep its digest and its tasks", async () => {
+  await pulled(2);
+  await master.declare(3, { replicas: 2 });
+  expect(master.wanted().map(({ id }) => id)).toEqual([`web-1-${day(2)}`, `web-2-${day(3)}`]);
+
+  await master.declare(4, { version: "2" });
+  expect([master.digest(), master.history()]).toEqual([digest(2), "1"]);
+});
+
+it("a failed pull returns to the old digest, which the next deploy keeps", async () => {
+  const before = master.wanted();
+  await master.declare(2, { option: pull(2) });
+  const { stdout } = await master.command("previous-version", ["web", day(2)]);
+  await master.command("roll-back", ["web", day(2)], stdout);
+  await master.declare(3);
+
+  expect([master.wanted(), master.digest()]).toEqual([before, digest(1)]);
+});
+
+it.each([false, true])("a new master installs the same as the others; after a pull: %s", async (isPulled) => {
+  if (isPulled) await pulled(2);
+  const { stdout } = await master.command("current-pin", ["web"]);
+  const other = new PinningMaster();
+  await other.declare(3, { option: `--pin=${stdout.trim().split(" ")[2]}` });
+
+  expect([other.wanted()[0]?.hash, other.digest()]).toEqual([master.wanted()[0]?.hash, master.digest()]);
+});
+
+it("another tag has no digest yet, and a return to the first one finds its last", async () => {
+  await pulled(2);
+  await master.declare(3, { tag: "postgres:18", option: pull(3) });
+  expect(master.digest()).toBeUndefined();
+
+  master.serve();
+  await master.declare(4);
+  expect(master.digest()).toBe(digest(2));
+});
+
+it("a rollback outlasts deploys, and keeps the order of the versions until the next pull", async () => {
+  for (const number of [2, 3, 4, 5]) await pulled(number);
+  await master.command("set-image", ["web", `${TAG}@${digest(3)}`, day(6)]);
+  master.serve();
+  const before = master.wanted();
+  await master.declare(7);
+  expect([master.wanted(), master.digest(), master.history()]).toEqual([before, digest(3), "5432"]);
+
+  await pulled(5, 8);
+  expect(master.history()).toBe("342");
+});
+
+it("a rollback takes no image of another tag", async () => {
+  const { code, stderr } = await master.command("set-image", ["web", `mysql:8@${digest(2)}`, day(2)]);
+
+  expect([code, stderr]).toEqual([1, expect.stringContaining("is no version of its image")]);
+});

@@ -1,0 +1,32 @@
+import type { Pin } from "./format";
+import { declaredJob } from "../commands/images/versions";
+import { readDefinition, readService, type Service } from "../model/declared";
+import type { TaskInfo } from "../model/definition";
+import type { Host } from "../system/ports";
+import { digestOf, pulledDigest, tagOf } from "./pins";
+
+/** A version of a service or a job. */
+export interface Declared {
+  readonly definition: TaskInfo;
+  readonly generation: string;
+}
+
+/** The version of a service or a job that this master wants; undefined if it has none, or only damaged ones. */
+export function currentOf(
+  host: Host,
+  name: string,
+  service: Service = readService(host, name),
+): Declared | undefined {
+  for (const { id, declaredAt } of service.wanted) {
+    const definition = readDefinition(host, id);
+    if (definition !== undefined) return { definition, generation: String(declaredAt) };
+  }
+  return declaredJob(host, name);
+}
+
+/** Undefined if the image is no tag. */
+export function pinOf(host: Host, name: string, definition: TaskInfo | undefined): Pin | undefined {
+  const tag = tagOf(definition);
+  if (tag === undefined) return undefined;
+  return { tag, digest: digestOf(host, name, definition), isPulled: pulledDigest(definition) !== undefined };
+}
