@@ -1,28 +1,34 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { SCENARIOS } from "../../development/drills/scenarios";
 import { SERVICE_EVENTS } from "./events";
 import { LOST_MASTERS_EVENTS } from "./lost-masters-events";
 
 const DOC = readFileSync(join(__dirname, "../../docs/services.md"), "utf8");
 
+const SHARED = SCENARIOS.map(({ name }) => name);
+
 /** The document's rows in their order, each with the events it tells of. */
 const TOLD: Readonly<Record<string, readonly string[]>> = {
-  "a task crashes, or exits with 0 without [`mayComplete`](#services-that-complete)": ["crash", "exit 0"],
+  "a task crashes, or exits with 0 without [`mayComplete`](#services-that-complete)": [
+    "task-killed",
+    "exit 0",
+  ],
   "its image cannot be pulled": ["failed pull twice", "pull of a shared layer", "pull never"],
   "it stays `staging`": ["staging for ever"],
   "it is unhealthy": ["unhealthy"],
   "an agent is lost": ["agent lost and back", "agent cut off and back"],
-  "an agent's process restarts": ["agent restarted"],
-  "a deploy removes or replaces an agent": ["agent taken away"],
+  "an agent's process restarts": ["agent-mesos-agent-killed"],
+  "a deploy removes or replaces an agent": ["agent-drained"],
   "there is too little room": ["too little room and then enough"],
   "masters or their [launchers](architecture.md) fail or restart": [
-    "leader rebooted",
+    "master-reboots",
     "launcher killed, and a task crashes meanwhile",
     "launcher killed while a task starts",
     "launcher killed during an update that starts first",
     "launcher killed during an update that stops first",
     "launcher killed during a drain",
-    "master failover",
+    "leader-killed",
     "all masters restarted",
     "all masters without power at once",
     "all masters without power at once, and what happens to their tasks afterwards",
@@ -69,17 +75,17 @@ describe("docs/services.md", () => {
       ...Object.keys(TOLD),
       ...AFTER_ITS_LOSS,
     ]);
-    expect(SERVICE_EVENTS.map(({ event }) => event)).toEqual(Object.values(TOLD).flat());
+    expect(SERVICE_EVENTS.map(({ event }) => event)).toEqual(
+      Object.values(TOLD)
+        .flat()
+        .filter((event) => !SHARED.includes(event)),
+    );
   });
 
   it("tells of masters that are lost, and each such event is played", () => {
     const events = LOST_MASTERS_EVENTS.map(({ event }) => event);
 
-    expect(
-      events.filter((event) =>
-        event.endsWith("comes back with an old definition, after an update it missed"),
-      ),
-    ).toHaveLength(2);
+    expect(SHARED).toEqual(expect.arrayContaining(["missed-update", "follower-missed-update"]));
     expect(events).toContain("a master is replaced and gets its files on the next deploy");
   });
 });

@@ -32,15 +32,8 @@ async function loseAllMasters(cluster: StayUpCluster): Promise<void> {
   await cluster.converges();
 }
 
-/** The events of a service's life. */
+/** The events of a service's life, apart from the scenarios that the drills play too. */
 export const SERVICE_EVENTS: readonly Row[] = [
-  {
-    event: "crash",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      await cluster.replaced("web", (task) => cluster.end(task, 1));
-    },
-  },
   {
     event: "exit 0",
     play: async (cluster) => {
@@ -106,26 +99,6 @@ export const SERVICE_EVENTS: readonly Row[] = [
     },
   },
   {
-    event: "agent restarted",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const agent = cluster.nodes.instance(await cluster.agentOf("web"));
-      await cluster.kept("web", async () => {
-        agent.stopMesos();
-        agent.startMesos();
-      });
-    },
-  },
-  {
-    event: "agent taken away",
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const agent = await cluster.agentOf("web");
-      await cluster.replaced("web", () => cluster.drain(agent));
-      await cluster.nodes.cutPower(agent);
-    },
-  },
-  {
     event: "too little room and then enough",
     play: async (cluster) => {
       for (const name of ["one", "two", "three"]) await cluster.mustDeploy(service(name, { cpus: 1.5 }));
@@ -133,19 +106,6 @@ export const SERVICE_EVENTS: readonly Row[] = [
       expect(output).toContain("cpus 0.5");
       expect(succeeded).toBe(false);
       await cluster.nodes.addAgent();
-    },
-  },
-  {
-    event: "leader rebooted",
-    ofMasters: true,
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const leader = cluster.nodes.leader as string;
-      await cluster.kept("web", async () => {
-        await cluster.nodes.cutPower(leader);
-        await cluster.nodes.powerOn(leader);
-        await cluster.converges();
-      });
     },
   },
   {
@@ -205,21 +165,6 @@ export const SERVICE_EVENTS: readonly Row[] = [
       expect({ launches: cluster.launchesOf("web"), fewest }).toEqual({
         launches: 4 + moving.length,
         fewest: 4,
-      });
-    },
-  },
-  {
-    event: "master failover",
-    ofMasters: true,
-    play: async (cluster) => {
-      await cluster.mustDeploy(WEB);
-      const leader = cluster.nodes.instance(cluster.nodes.leader as string);
-      await cluster.kept("web", async () => {
-        leader.stopMesos();
-        if (cluster.nodes.masters.length === 1) leader.startMesos();
-        await eventually(() => cluster.nodes.leader !== undefined, 10_000);
-        leader.startMesos();
-        await cluster.task("web");
       });
     },
   },

@@ -7,43 +7,9 @@ const WEB = service("web");
 const NEXT = { ...WEB, version: "2" };
 
 const leader = ({ nodes }: StayUpCluster) => nodes.leader as string;
-const follower = ({ nodes }: StayUpCluster) =>
-  nodes.masters.find((address) => address !== nodes.leader) as string;
 
 /** The events in which a master is lost while others go on. */
 export const LOST_MASTERS_EVENTS: readonly Row[] = [
-  ...[
-    { who: "the leader", which: leader },
-    { who: "a master that does not lead", which: follower },
-  ].flatMap(({ who, which }): Row[] => [
-    {
-      event: `${who} dies and never comes back`,
-      play: async (cluster) => {
-        await cluster.mustDeploy(WEB);
-        await cluster.kept("web", async () => {
-          await cluster.nodes.cutPower(which(cluster));
-          await cluster.converges();
-        });
-        await cluster.replaced("web", (task) => cluster.end(task, 1));
-      },
-    },
-    {
-      event: `${who} dies and comes back with an old definition, after an update it missed`,
-      play: async (cluster) => {
-        await cluster.mustDeploy(WEB);
-        const address = which(cluster);
-        await cluster.nodes.cutPower(address);
-        await eventually(() => cluster.nodes.leader !== undefined, 60_000);
-        const { succeeded, output } = await cluster.deploy(NEXT);
-        expect({ succeeded, output }).toEqual({ succeeded: false, output: `${address}: unreachable` });
-        await cluster.deployTo(
-          cluster.nodes.masters.filter((master) => master !== address),
-          NEXT,
-        );
-        await cluster.nodes.powerOn(address);
-      },
-    },
-  ]),
   {
     event: "an update, after another master has taken the lead and the task over",
     play: async (cluster) => {

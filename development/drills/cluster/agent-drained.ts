@@ -1,6 +1,5 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { type Drill, recovery } from "./drill";
 import { type LabCluster, LAUNCHER, runScript } from "../lab-cluster";
 
 const DRAIN = `${LAUNCHER}/bin/drain-agent`;
@@ -9,20 +8,13 @@ const DRAIN = `${LAUNCHER}/bin/drain-agent`;
 const FORGET = "systemctl stop mesos-agent && rm -r /var/lib/mesos/agent/meta && systemctl start mesos-agent";
 
 /** Drains an agent, as Terraform does before it removes one. Here the machine stays, and joins again as a new agent. */
-export const AGENT_DRAINED: Drill = recovery(
-  "agent-drained",
-  "an agent is drained: Mesos removes it once it is empty, and it joins again as a new one",
-  async (cluster) => {
-    const agent = cluster.agents[0] as LabMachine;
-    const { master } = await cluster.leading();
-    const said = await runScript(master, '"$1" "$2" 2>&1', DRAIN, agent.address);
-    if (said.includes("giving up")) throw new Error(`${agent.address} must become empty, got ${said.trim()}`);
-    await runScript(agent, FORGET);
-    await registeredAgain(cluster, agent);
-  },
-  // part of each removal of an agent
-  { short: false },
-);
+export async function drainAgent(cluster: LabCluster, agent: LabMachine): Promise<void> {
+  const { master } = await cluster.leading();
+  const said = await runScript(master, '"$1" "$2" 2>&1', DRAIN, agent.address);
+  if (said.includes("giving up")) throw new Error(`${agent.address} must become empty, got ${said.trim()}`);
+  await runScript(agent, FORGET);
+  await registeredAgain(cluster, agent);
+}
 
 async function registeredAgain(cluster: LabCluster, { address }: LabMachine): Promise<void> {
   await within(60, address, async () => {

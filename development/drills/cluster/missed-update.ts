@@ -1,6 +1,5 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { within } from "../../../tools/simulation/lab/within";
-import { type Drill, recovery } from "./drill";
 import { type LabCluster, LAUNCHER, mustSucceed, runScript } from "../lab-cluster";
 
 const SERVICE = "payment";
@@ -15,7 +14,7 @@ cd "$1/tasks"
 for wanted in "$2"-*.wanted; do
   read -r task _ <"$wanted"
   jq --compact-output --arg copy "\${wanted%.wanted}" '.task_id.value = $copy
-    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: "missed-update"}]' "$task.json"
+    | .labels.labels |= map(select(.key != "cdktf-mesos:definition")) + [{key: "drill", value: (now | tostring)}]' "$task.json"
 done`;
 
 /** Installs a definition on a master, as a deploy does. */
@@ -28,36 +27,32 @@ printf %s "$3" >"$file"
 /** Lists the definitions of the service that a launcher has. */
 const DEFINITIONS = 'find "$1/tasks" -name "$2-[0-9]*.json"';
 
-/** The master that launched a service is off while the others get another version of it, and comes back with the old one. */
-export const MISSED_UPDATE: Drill = recovery(
-  "missed-update",
-  "the leading master loses power and misses an update of a service; when it is back, it drops the old version",
-  async (cluster) => {
-    const { master } = await cluster.leading();
-    const others = cluster.masters.filter((other) => other !== master);
-    const version = await runScript(master, OTHER_VERSION, LAUNCHER, SERVICE);
-    const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
-    const update = (machine: LabMachine) =>
-      runScript(machine, INSTALL, LAUNCHER, SERVICE, version, generation);
-    await master.pullPlug();
-    await cluster.untilServing();
-    await Promise.all(others.map(update));
-    for (const other of others) {
-      await mustSucceed(other, `${LAUNCHER}/bin/wait-service`, SERVICE, String(UPDATE_SEC));
-    }
-    await master.switchOn();
-    await cluster.untilHealthy();
-    await givesUp(master);
-    const replicas = version
-      .trim()
-      .split("\n")
-      .map((_, index) => `${SERVICE}-${index + 1}-${generation}`);
-    await runAlone(cluster, replicas);
-    // as the next deploy does
-    await update(master);
-  },
-  { masters: 3, short: false },
-);
+/** Gives the other masters another version of a service while one is off, and checks that this one drops the old version once it is back. */
+export async function updateWithout(
+  cluster: LabCluster,
+  master: LabMachine,
+  bringBack: () => Promise<void>,
+): Promise<void> {
+  const others = cluster.masters.filter((other) => other !== master);
+  const version = await runScript(others[0] as LabMachine, OTHER_VERSION, LAUNCHER, SERVICE);
+  const generation = new Date().toISOString().replace(/\D/g, "").slice(0, 14);
+  const update = (machine: LabMachine) => runScript(machine, INSTALL, LAUNCHER, SERVICE, version, generation);
+  await cluster.untilServing();
+  await Promise.all(others.map(update));
+  for (const other of others) {
+    await mustSucceed(other, `${LAUNCHER}/bin/wait-service`, SERVICE, String(UPDATE_SEC));
+  }
+  await bringBack();
+  await cluster.untilHealthy();
+  await givesUp(master);
+  const replicas = version
+    .trim()
+    .split("\n")
+    .map((_, index) => `${SERVICE}-${index + 1}-${generation}`);
+  await runAlone(cluster, replicas);
+  // as the next deploy does
+  await update(master);
+}
 
 async function givesUp(master: LabMachine): Promise<void> {
   await within(UPDATE_SEC, `${SERVICE} on ${master.address}`, async () => {

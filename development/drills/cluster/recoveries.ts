@@ -34,13 +34,10 @@ grep -lzFx -- "MESOS_EXECUTOR_ID=$1" /proc/[0-9]*/environ 2>/dev/null | cut -d /
 export const CUT = "iptables -I INPUT -i eth0 -j DROP && iptables -I OUTPUT -o eth0 -j DROP";
 export const UNCUT = "iptables -D INPUT -i eth0 -j DROP && iptables -D OUTPUT -o eth0 -j DROP";
 
-/** Faults from which a cluster of any size recovers. */
-const OF_ANY: readonly Drill[] = [
-  recovery("launcher-killed", "the launcher is killed, and no task restarts", killLauncher, {
-    tasksGoOn: true,
-  }),
-  recovery("task-killed", "the process of a task is killed", killTask),
-  ...PROCESSES.map(([role, unit]) =>
+/** Faults that only the lab plays, from which a cluster of any size recovers. */
+export const OF_ANY: readonly Drill[] = [
+  // Those of Mesos itself are among the shared scenarios.
+  ...PROCESSES.filter(([role, unit]) => unit !== `mesos-${role}`).map(([role, unit]) =>
     recovery(
       `${role}-${unit}-killed`,
       `the process of ${unit} is killed on ${role === "agent" ? "an agent" : "a master"}`,
@@ -75,12 +72,6 @@ const OF_ANY: readonly Drill[] = [
     { short: false },
   ),
   recovery(
-    "master-reboots",
-    "a master reboots",
-    async ({ masters: [master] }) => reboot([master as LabMachine]),
-    { short: false, tasksGoOn: true },
-  ),
-  recovery(
     "master-loses-power",
     "a master loses power and boots again",
     async ({ masters: [master] }) => losePower([master as LabMachine]),
@@ -90,14 +81,8 @@ const OF_ANY: readonly Drill[] = [
   recovery("all-reboot", "all machines reboot at once", ({ all }) => reboot(all), { short: false }),
 ];
 
-/** Faults from which only a cluster with several masters recovers. */
-const OF_SEVERAL: readonly Drill[] = [
-  recovery(
-    "leader-killed",
-    "the process of the leading Mesos master is killed",
-    async (cluster) => killProcess((await cluster.leading()).master, "mesos-master"),
-    { masters: 3, tasksGoOn: true },
-  ),
+/** The same for faults from which only a cluster with several masters recovers. */
+export const OF_SEVERAL: readonly Drill[] = [
   recovery(
     "launcher-reboots",
     "a master that has launched a task and no longer leads reboots, and the task goes on",
@@ -112,28 +97,6 @@ const OF_SEVERAL: readonly Drill[] = [
         await reboot([master]);
         await cluster.untilHealthy();
       });
-    },
-    { masters: 3, short: false },
-  ),
-  recovery(
-    "leader-loses-power",
-    "the leading master loses power; another takes over and all services are up; then it boots again",
-    async (cluster) => {
-      const { master } = await cluster.leading();
-      await master.pullPlug();
-      await cluster.untilServing();
-      await master.switchOn();
-    },
-    { masters: 3, tasksGoOn: true },
-  ),
-  recovery(
-    "follower-loses-power",
-    "a master that does not lead loses power; all services are up; then it boots again",
-    async (cluster) => {
-      const master = await follower(cluster);
-      await master.pullPlug();
-      await cluster.untilServing();
-      await master.switchOn();
     },
     { masters: 3, short: false },
   ),
@@ -165,9 +128,6 @@ const OF_SEVERAL: readonly Drill[] = [
     { masters: 3 },
   ),
 ];
-
-/** All faults from which a cluster must recover by itself. */
-export const RECOVERIES: readonly Drill[] = [...OF_ANY, ...OF_SEVERAL];
 
 /** The id of a unit's main process, or 0. */
 export function mainProcess(machine: LabMachine, unit: string): Promise<string> {
@@ -216,7 +176,7 @@ async function reachesByBridge(from: LabMachine, to: LabMachine, port: number): 
 }
 
 /** Kills the launcher of the leading master, and waits until all frameworks have a connection again. */
-async function killLauncher(cluster: LabCluster): Promise<void> {
+export async function killLauncher(cluster: LabCluster): Promise<void> {
   await killProcess((await cluster.leading()).master, "mesos-launcher");
   await within(60, "all frameworks", async () => {
     const unheld = (await cluster.leading()).state.frameworks.filter(({ connected }) => !connected);
@@ -263,7 +223,8 @@ async function otherLeads(cluster: LabCluster, { id, address }: LabMachine): Pro
   });
 }
 
-async function follower(cluster: LabCluster): Promise<LabMachine> {
+/** A master that does not lead. */
+export async function follower(cluster: LabCluster): Promise<LabMachine> {
   const { master } = await cluster.leading();
   return cluster.masters.find(({ id }) => id !== master.id) as LabMachine;
 }

@@ -1,4 +1,7 @@
+import type { LabMachine } from "../../../tools/simulation/lab";
 import { DRILLS } from "../cluster";
+import { recovery } from "../cluster/drill";
+import { killProcess } from "../cluster/recoveries";
 import { playDrills } from "../cluster/play";
 import { changedSince, footprints } from "../hosts/footprint";
 import { buildImages } from "../images/image-layout";
@@ -37,10 +40,18 @@ const REMOVAL: KernelCheck = {
   play: removeBehindAgent,
 };
 
-/** The cluster's drills that are played here. After each, the database must have all its rows. */
-const FAULTS = DRILLS.filter(({ name }) =>
-  ["weave-restarts", "agent-mesos-agent-killed", "agent-reboots", "all-lose-power"].includes(name),
+/** Tasks may restart here: Mesos gives executors 2 seconds to reconnect, which an emulated processor can miss. */
+const AGENT_KILLED = recovery(
+  "agent-mesos-agent-killed",
+  "the process of mesos-agent is killed on an agent",
+  ({ agents: [agent] }) => killProcess(agent as LabMachine, "mesos-agent"),
 );
+
+/** The cluster's drills that are played here. After each, the database must have all its rows. */
+const FAULTS = [
+  AGENT_KILLED,
+  ...DRILLS.filter(({ name }) => ["weave-restarts", "agent-reboots", "all-lose-power"].includes(name)),
+];
 
 /** A small application on two virtual machines, whatever numbers of machines the run names. */
 export const REAL_KERNEL: Part = { drills: [...CHECKS, ...FAULTS, REMOVAL], play };

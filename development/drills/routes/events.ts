@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LabMachine } from "../../../tools/simulation/lab";
 import { within } from "../../../tools/simulation/lab/within";
 import { plural } from "../../../tools/terminal/plural";
-import { AGENT_DRAINED } from "../cluster/agent-drained";
+import { drainAgent } from "../cluster/agent-drained";
 import { bash, mustSucceed, runScript } from "../lab-cluster";
 import type { Listed } from "../part";
 import { CERTIFICATE_SEC } from "./authority";
@@ -83,7 +83,8 @@ export async function crashReplica({ cluster, declared }: RoutedStack): Promise<
 }
 
 async function drain({ cluster }: RoutedStack): Promise<void> {
-  await AGENT_DRAINED.play(cluster);
+  await drainAgent(cluster, cluster.agents[0] as LabMachine);
+  await cluster.untilHealthy();
 }
 
 async function addRoutes(stack: RoutedStack): Promise<void> {

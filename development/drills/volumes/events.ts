@@ -1,5 +1,6 @@
 import type { Drill } from "../cluster/drill";
-import { killTask, RECOVERIES } from "../cluster/recoveries";
+import { DRILLS } from "../cluster";
+import { killTask } from "../cluster/recoveries";
 import { VOLUME_DRILLS, VOLUMES, withNewWriter } from "../hosts/volume-drills";
 import { mustSucceed, runScript } from "../lab-cluster";
 import type { Listed } from "../part";
@@ -68,7 +69,7 @@ export const EVENTS: readonly VolumeEvent[] = [
 
 /** An event that plays a drill of another part. */
 function like(drill: string, name: string, title: string): VolumeEvent {
-  const { masters, play } = [...VOLUME_DRILLS, ...RECOVERIES].find((one) => one.name === drill) as Drill;
+  const { masters, play } = [...VOLUME_DRILLS, ...DRILLS].find((one) => one.name === drill) as Drill;
   return { name, title, masters, play: ({ cluster }) => play(cluster) };
 }
 

@@ -1,0 +1,64 @@
+import { SCENARIOS } from "../../development/drills/scenarios";
+import type { Scenario, Testbed } from "../../development/drills/scenarios/scenario";
+import { eventually } from "../../tools/simulation/aws/account/eventually";
+import { play } from "./play";
+import { service } from "./service";
+import type { StayUpCluster } from "./stay-up-cluster";
+
+const WEB = service("web");
+
+describe.each([1, 3])("with a master count of %i, a service stays up when", (count) => {
+  it.each(SCENARIOS.filter(({ masters }) => masters.includes(count)).map((one) => [one.title, one] as const))(
+    "%s",
+    (event, scenario) => play({ event, play: (cluster) => rehearse(scenario, cluster) }, count),
+  );
+});
+
+async function rehearse(scenario: Scenario, cluster: StayUpCluster): Promise<void> {
+  await cluster.mustDeploy(WEB);
+  const fault = () => scenario.play(testbed(cluster));
+  await (scenario.tasksGoOn ? cluster.kept("web", () => fault().then(() => cluster.converges())) : fault());
+}
+
+/** Its machines are addresses. */
+function testbed(cluster: StayUpCluster): Testbed<string> {
+  const { nodes } = cluster;
+  return {
+    master: async () => nodes.masters[0] as string,
+    leader: async () => nodes.leader as string,
+    follower: async () => nodes.masters.find((address) => address !== nodes.leader) as string,
+    agent: () => cluster.agentOf("web"),
+    powerOff: (address) => nodes.cutPower(address),
+    powerOn: (address) => nodes.powerOn(address),
+    reboot: (address) => nodes.cutPower(address).then(() => nodes.powerOn(address)),
+    killMesos: async (address, role) => {
+      nodes.instance(address).stopMesos();
+      if (role === "master" && nodes.masters.length > 1) await untilElected(cluster);
+      nodes.instance(address).startMesos();
+      await untilElected(cluster);
+    },
+    killLauncher: () => cluster.killLauncher(),
+    crashTask: () => cluster.replaced("web", (task) => cluster.end(task, 1)),
+    drain: (agent) => cluster.replaced("web", () => cluster.drain(agent)).then(() => nodes.cutPower(agent)),
+    updateWithout: (master, bringBack) =>
+      updateOthers(cluster, master)
+        .then(bringBack)
+        .then(() => cluster.converges()),
+    untilServing: () => cluster.converges(),
+    whileTasksGoOn: (act) => cluster.kept("web", act),
+  };
+}
+
+async function untilElected({ nodes }: StayUpCluster): Promise<void> {
+  expect(await eventually(() => nodes.leader !== undefined, 60_000)).toBe(true);
+}
+
+async function updateOthers(cluster: StayUpCluster, lost: string): Promise<void> {
+  const next = { ...WEB, version: "2" };
+  await untilElected(cluster);
+  expect(await cluster.deploy(next)).toEqual({ succeeded: false, output: `${lost}: unreachable` });
+  await cluster.deployTo(
+    cluster.nodes.masters.filter((master) => master !== lost),
+    next,
+  );
+}
