@@ -48,17 +48,19 @@ export function nodeNames({ masters, agents }: DeployedCluster): ReadonlyMap<str
   ]);
 }
 
-/** Names of the nodes by the addresses that Mesos knows. A host's own name comes first. Agents that AWS scales have none. */
-export function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
-  const names = nodeNames(cluster);
+/** Like `nodeNames`, but a host with a name of its own keeps that. */
+export function shownNames(cluster: DeployedCluster): ReadonlyMap<string, string> {
+  return new Map(
+    [...nodeNames(cluster)].map(([host, name]) => [host, cluster.ownLogins?.get(host)?.name ?? name]),
+  );
+}
+
+/** Those names by the addresses that Mesos knows. Agents that AWS scales have none. */
+function namesByAddress(cluster: DeployedCluster): ReadonlyMap<string, string> {
+  const names = shownNames(cluster);
   const hosts = [...cluster.masters, ...cluster.agents];
   const addresses = cluster.nodeAddresses?.length === hosts.length ? cluster.nodeAddresses : hosts;
-  return new Map(
-    hosts.map((host, index) => [
-      addresses[index] ?? host,
-      cluster.ownLogins?.get(host)?.name ?? names.get(host) ?? host,
-    ]),
-  );
+  return new Map(hosts.map((host, index) => [addresses[index] ?? host, names.get(host) ?? host]));
 }
 
 /** The replicas with the names of their agents in place of the addresses. */

@@ -1,8 +1,13 @@
 import { userInfo } from "node:os";
 import { Command, Option } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
+import type { DeployedCluster } from "../cluster-client/deployed-cluster";
+import { jobNames } from "../cluster-client/jobs";
 import { alertmanagerOf } from "../cluster-client/monitoring/alertmanager";
 import { ALL, endSilences, silence } from "../cluster-client/monitoring/silences";
+import { declaredReplicas, type ReplicaStatus } from "../cluster-client/replicas";
+import { fullName } from "../cluster-client/service-names";
+import { CLUSTER_HELP } from "../command-line/help";
 import { parser } from "../command-line/parsers";
 import { readDuration } from "../terminal/past-time";
 import { print } from "../terminal/print";
@@ -17,8 +22,11 @@ export const command: Command = new Command("silence")
   )
   .addOption(new Option("--for <time>", "like 30m, 2h or 7d").argParser(duration).default(3_600, "1h"))
   .addOption(new Option("--end", "end the silence instead").conflicts("for"))
-  .action(async (what: string, options: { for: number; end?: boolean }) => {
-    const ask = alertmanagerOf(await cluster());
+  .addHelpText("after", CLUSTER_HELP)
+  .action(async (typed: string, options: { for: number; end?: boolean }) => {
+    const deployed = await cluster();
+    const ask = alertmanagerOf(deployed);
+    const what = await subjectOf(deployed, typed);
     const ended = (count: number) =>
       count === 0 ? `${what} was not silenced` : `the silence of ${what} has ended`;
     const line =
@@ -27,3 +35,17 @@ export const command: Command = new Command("silence")
         : silence(ask, { what, seconds: options.for, by: userInfo().username });
     print(line);
   });
+
+/** The full name, if this is the short name of a service, job or volume. */
+async function subjectOf(deployed: DeployedCluster, typed: string): Promise<string> {
+  if (typed === ALL || !/^[a-z][\w-]*$/.test(typed)) return typed;
+  let replicas: ReplicaStatus[];
+  try {
+    replicas = declaredReplicas(deployed);
+  } catch {
+    // You may want a silence because the masters are down.
+    return typed;
+  }
+  const volumes = deployed.volumes?.map(({ name }) => name) ?? [];
+  return fullName(typed, [...replicas, ...(await jobNames(deployed)), ...volumes]) ?? typed;
+}

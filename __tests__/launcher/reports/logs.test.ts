@@ -34,6 +34,9 @@ describe("task-log", () => {
       stderr: "",
     });
     expect((await log("web", "0")).stdout).toBe("");
+    expect((await log("webs,web", "1")).stdout).toBe(
+      "webs-1 stdout | no\nweb-2 stderr | wrong\nweb-1 stdout | three\n",
+    );
   });
 
   it("says if an agent serves no output of a replica", async () => {
@@ -101,7 +104,7 @@ describe("task-log", () => {
   it.each(["web", "web x", "web 1 all"])("refuses %s", async (args) => {
     expect(await log(...args.split(" "))).toMatchObject({
       code: 2,
-      stderr: "usage: task-log NAME LINES [follow]\n",
+      stderr: "usage: task-log NAME[,NAME…] LINES [follow]\n",
     });
   });
 });

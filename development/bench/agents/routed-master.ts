@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync } from "node:fs";
+import { cpSync, existsSync } from "node:fs";
 import { deriveKeys } from "../../../launcher/certificates/keys";
 import { formatCertificates } from "../../../launcher/certificates/store";
 import { pathsOf } from "../../../launcher/model/paths";
@@ -24,7 +24,9 @@ function routesOf(name: string, path = ""): string {
 }
 
 export function installRouter(machine: MachineFolder, library: string): void {
-  cpSync(`${library}/mesos/routes/node`, machine.path(ROUTER), { recursive: true });
+  // The baseline is an earlier release, which has it elsewhere.
+  const folder = existsSync(`${library}/mesos/access`) ? "access/routes" : "routes";
+  cpSync(`${library}/mesos/${folder}/node`, machine.path(ROUTER), { recursive: true });
   machine.write("etc/cdktf-mesos/router/secret", `${SECRET}\n`);
   machine.write("etc/cdktf-mesos/router/settings.json", '{"behindHttps":false}');
 }

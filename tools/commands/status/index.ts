@@ -5,7 +5,7 @@ import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { askJobs, isJobHealthy, jobRemarks, jobTable } from "../../cluster-client/jobs";
 import { leftRemarks } from "../../cluster-client/left-tasks";
 import { rebootRemarks } from "../../cluster-client/machines/night-reboots";
-import { withAgentNames } from "../../cluster-client/nodes";
+import { shownNames, withAgentNames } from "../../cluster-client/nodes";
 import { askReplicas, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
 import { type PortState, portStates, portTable } from "../../cluster-client/published-ports";
 import {
@@ -150,7 +150,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
           WORDS,
           WORDS === SCRIPT_WORDS ? replicas : withAgentNames(cluster, replicas),
           remarks,
-          volumeTable(volumes),
+          volumeTable(WORDS === SCRIPT_WORDS ? volumes : onNamedAgents(cluster, volumes)),
           routeTable(routes),
           portTable(ports),
           jobTable(jobs),
@@ -177,6 +177,12 @@ async function usageReport(cluster: DeployedCluster, json: boolean): Promise<Rep
     lines: json ? [JSON.stringify(usages)] : usageLines(WORDS, usages),
     ok: replicas.every(isHealthy),
   };
+}
+
+/** The volumes of hosts of your own know their agents only by address. */
+function onNamedAgents(cluster: DeployedCluster, volumes: readonly SeenVolume[]): SeenVolume[] {
+  const names = shownNames(cluster);
+  return volumes.map((volume) => ({ ...volume, agent: names.get(volume.agent) ?? volume.agent }));
 }
 
 function withStates(

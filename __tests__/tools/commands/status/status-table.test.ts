@@ -31,7 +31,7 @@ it("shows a replica once, with its newest definition, and that it has not been h
     statusLines(TERMINAL_WORDS, [starting, { ...starting, task: "web-1-20250101000000", image: "web:0" }]),
   ).toEqual([
     "replica  state    health    agent     address  restarts  image",
-    "web-1    running  starting  10.0.1.5  -        0         :1",
+    "web-1    running  starting  10.0.1.5  -        0         web:1",
     "",
     "0 of 1 replica is healthy",
   ]);

@@ -6,7 +6,7 @@ import { temporaryDirectory } from "./support";
 const REPOSITORY = join(__dirname, "../../../..");
 
 /** Files that run before the check. */
-const CONVERTED = ["tools/bin/cdktf-mesos-tools.js", "tools/bin/programs.ts", "tools/commands/index.ts"];
+const CONVERTED = ["tools/bin/cdktf-mesos-tools.js", "tools/bin/program.ts", "tools/commands/index.ts"];
 
 describe("a clone with Windows line ends", () => {
   const { directory, remove } = temporaryDirectory();

@@ -1,7 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CLUSTER_COMMANDS, loadCommand, SHOP_COMMANDS, TOOL_COMMANDS } from "../../../tools/commands";
+import { COMMANDS, loadCommand } from "../../../tools/commands";
 
 const TOOLS = join(__dirname, "../../../tools");
 
@@ -12,26 +12,48 @@ function run(name: string, ...args: string[]): SpawnSyncReturns<string> {
 }
 
 function commandsIn(help: string): string[] {
-  return [...new Set(help.match(/^ {2}[a-z][\w-]*(?= )/gm))].map((name) => name.trim()).sort();
+  return [...new Set(help.match(/^ {2}[a-z][\w-]*(?= )/gm))].map((name) => name.trim());
 }
 
 test("each file or folder in tools/commands is a listed command with that name", () => {
-  const listed = [...CLUSTER_COMMANDS, ...TOOL_COMMANDS, ...SHOP_COMMANDS];
+  const listed = COMMANDS.map(({ name }) => name);
   const entries = readdirSync(join(TOOLS, "commands")).filter((entry) => entry !== "index.ts");
 
   expect(entries.map((entry) => entry.replace(/\.ts$/, "")).sort()).toEqual([...listed].sort());
   expect(listed.map((name) => loadCommand(name).name())).toEqual(listed);
 });
 
-describe("cdktf-mesos", () => {
-  test("has the commands of sock-shop and cdktf-mesos-tools, except the one for the shop", () => {
-    const { stdout: help } = run("cdktf-mesos", "--help");
-    const others = commandsIn(run("sock-shop", "--help").stdout + run("cdktf-mesos-tools", "--help").stdout);
+test.each(COMMANDS)("the help of $name lists its exit codes", ({ name, kind }) => {
+  let help = "";
+  loadCommand(name)
+    .configureOutput({ writeOut: (text) => (help += text) })
+    .outputHelp();
 
-    expect(others).toEqual(expect.arrayContaining(["status", "rehearse", "load-test"]));
-    expect(commandsIn(help)).toEqual(others.filter((name) => name !== "load-test"));
-    expect(help).not.toMatch(/shop/i);
-  }, 60_000);
+  expect(help).toMatch(new RegExp(`Exit codes:[^]*\\b${kind === "cluster" ? 2 : 1}\\b`));
+});
+
+describe("cdktf-mesos", () => {
+  test("lists new, deploy and status first, with one line for each command", () => {
+    const { stdout: help } = run("cdktf-mesos", "--help");
+
+    expect(commandsIn(help).slice(0, 3)).toEqual(["new", "deploy", "status"]);
+    expect(help).not.toMatch(/shop|^ {3}|.{81}/im);
+  });
+
+  test.each([
+    ["sock-shop", 2],
+    ["cdktf-mesos-tools", 1],
+  ])("has the alias %s, which still exits with %i at an unknown command", (alias, code) => {
+    expect(commandsIn(run(alias, "--help").stdout)).toEqual(expect.arrayContaining(["status", "rehearse"]));
+    expect(run(alias, "unknown").status).toBe(code);
+  });
+
+  test("refuses --stack before destroy, instead of destroying all stacks", () => {
+    expect(run("cdktf-mesos", "--stack", "web", "destroy")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("destroy has no option '--stack'"),
+    });
+  });
 
   test.each([
     ["status", 2],

@@ -1,0 +1,34 @@
+import { fullName, serviceNames } from "../../../tools/cluster-client/service-names";
+
+const of = (application: string, ...names: string[]) =>
+  names.map((name) => ({ service: `${application}-${name}`, application }));
+const KNOWN = [
+  ...of("blog", "web", "admin-web", "db", "test-cache", "queue"),
+  ...of("blog-staging", "db"),
+  "queue",
+  "blog-migrate",
+];
+
+describe("a name on the command line", () => {
+  it.each([
+    ["blog-web", "blog-web"],
+    ["web", "blog-web"],
+    ["Admin_Web", "blog-admin-web"],
+    ["queue", "queue"],
+    ["migrate", "blog-migrate"],
+  ])("%s means %s", (typed, name) => expect(fullName(typed, KNOWN)).toBe(name));
+
+  it.each(["cache", "eb", "", "web:1", "web; reboot"])("%j means nothing", (typed) => {
+    expect(fullName(typed, KNOWN)).toBeUndefined();
+  });
+
+  it("is refused if two applications have it", () => {
+    expect(() => fullName("db", KNOWN)).toThrow(
+      '"db" could mean blog-db or blog-staging-db; use the full name',
+    );
+  });
+
+  it("counts once, however it is spelt", () => {
+    expect(serviceNames(["web", "queue", "blog-web"], KNOWN)).toEqual(["blog-web", "queue"]);
+  });
+});

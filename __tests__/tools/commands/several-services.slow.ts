@@ -1,0 +1,131 @@
+import { spawnSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { BEGINS } from "../../support/login-shells";
+import { temporaryDirectory } from "../simulation/rehearsal/support";
+
+const PROGRAM = join(__dirname, "../../../tools/bin/cdktf-mesos.js");
+
+const CLUSTER = {
+  ...{ name: "blog", ssh_user: "admin", ssh_port: 22, key_file: "key", outdated: [], urls: [] },
+  masters: [{ host: "192.0.2.1" }],
+  agents: [{ host: "192.0.2.7" }],
+  node_addresses: ["10.0.1.4", "10.0.1.5"],
+};
+
+const REPLICAS = [
+  { name: "web", mesos: [{ framework: "F", state: "TASK_RUNNING", agent: "10.0.1.5", healthy: true }] },
+  { name: "db" },
+  { name: "cache", restarts_with: ["blog-db"] },
+  { name: "mail", unit: "inactive" },
+].map(({ name, ...rest }) => ({
+  ...{
+    task: `blog-${name}-1-20260101000000`,
+    service: `blog-${name}`,
+    application: "blog",
+    image: `${name}:1`,
+  },
+  ...{ unit: "active", restarts: 0, state: "", mesos: [], ...rest },
+}));
+
+const { directory, remove } = temporaryDirectory();
+afterAll(remove);
+
+// This ssh connects nowhere. It records each command, and a restart gives the task a new framework.
+beforeAll(() => {
+  const program = (name: string, text: string) =>
+    writeFileSync(join(directory, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+  program("terraform", `echo '${JSON.stringify({ mesos_cluster_blog_0123abcd: { value: CLUSTER } })}'`);
+  program(
+    "ssh",
+    `${BEGINS}; echo "$*" >>calls
+    case $* in
+      */bin/status*) echo '${JSON.stringify(REPLICAS)}' | sed "s/\\"F\\"/\\"F$(grep -c restart-copy calls)\\"/" ;;
+      *kept-logs?blog-*) printf '%s\\n' '3 blog-web-1 stdout | third' '1 blog-web-1 stdout | first' '2 blog-db-1 stdout | second' ;;
+    esac`,
+  );
+});
+
+/** Runs a command. `calls` gives the arguments with which it has run a script of the launcher. */
+function run(...args: string[]): {
+  status: number | null;
+  stdout: string;
+  stderr: string;
+  calls: (script: string) => string[];
+} {
+  writeFileSync(join(directory, "calls"), "");
+  const env = { ...process.env, HOME: directory, PATH: `${directory}:${process.env.PATH}` };
+  const result = spawnSync(process.execPath, [PROGRAM, ...args], { cwd: directory, env, encoding: "utf8" });
+  const recorded = readFileSync(join(directory, "calls"), "utf8");
+  return {
+    ...result,
+    calls: (script) => recorded.match(new RegExp(`(?<=/bin/${script} )[\\w, -]*\\w`, "g")) ?? [],
+  };
+}
+
+describe("ps", () => {
+  it("lists the named services with the names of their agents, and succeeds although one does not run", () => {
+    const { status, stdout } = run("ps", "web", "db");
+
+    expect(status).toBe(0);
+    expect(stdout.trimEnd().split("\n")).toEqual([
+      "replica     state        health   agent    address  restarts  image",
+      "blog-db-1   not running  -        -        -        0         db:1",
+      "blog-web-1  running      healthy  agent-1  -        0         web:1",
+    ]);
+  });
+
+  it.each([[["--cluster", "other", "ps"]], [["ps", "web", "--cluster", "other"]]])(
+    "chooses the cluster by %j",
+    (args) => {
+      expect(run(...args)).toMatchObject({ status: 2, stderr: expect.stringContaining('"other"') });
+    },
+  );
+});
+
+describe("logs", () => {
+  it("reads all services if none is named", () => {
+    expect(run("logs", "--tail", "5").calls("task-log")).toEqual(
+      ["cache", "db", "mail", "web"].map((name) => `blog-${name} 5`),
+    );
+  });
+
+  it("follows several services over one connection, and still takes --lines", () => {
+    expect(run("logs", "-f", "--lines", "3", "web", "db").calls("task-log")).toEqual([
+      "blog-web,blog-db 3 follow",
+    ]);
+  });
+
+  it("prints the last kept lines of each replica in the order of time", () => {
+    expect(run("logs", "web", "db", "-t", "-n", "1").stdout.match(/\w+$/gm)).toEqual(["second", "third"]);
+  });
+});
+
+describe("restart", () => {
+  it("takes each service once, after those that it restarts with, and leaves a stopped one alone", () => {
+    const { calls, stdout } = run("restart");
+
+    expect(calls("restart-copy")).toEqual(["blog-db-1", "blog-cache-1", "blog-web-1"]);
+    expect(stdout).toContain("blog-mail stays stopped");
+  });
+
+  it("leaves out those that follow with --no-deps", () => {
+    expect(run("restart", "db", "--no-deps").calls("restart-copy")).toEqual(["blog-db-1"]);
+  });
+});
+
+describe("stop and start", () => {
+  it.each([[[]], [["web", "misspelt"]]])("stop %j stops nothing", (names) => {
+    const { status, calls } = run("stop", ...names);
+
+    expect([status, calls("pause-service")]).toEqual([2, []]);
+  });
+
+  it("stop takes several services", () => {
+    expect(run("stop", "web", "db").calls("pause-service")).toEqual(["blog-web", "blog-db"]);
+  });
+
+  it("start takes the stopped services if none is named", () => {
+    expect(run("start").calls("resume-service")).toEqual(["blog-mail"]);
+  });
+});
