@@ -84,7 +84,12 @@ function ownOutputsOf({ output }: { output: object }): object {
 
 describe("variables", () => {
   it("of mesos have these names and defaults", () => {
-    expect(defaults(mesosJson)).toEqual({ ...VARIABLES, mesos_volume_sources: {} });
+    expect(defaults(mesosJson)).toEqual({
+      ...VARIABLES,
+      mesos_cluster_checksums: "",
+      mesos_cluster_secrets: "",
+      mesos_volume_sources: {},
+    });
   });
 
   it("of sock-shop are the same, but it does not ask for networks, as it opens none", () => {
@@ -119,6 +124,7 @@ describe("variables", () => {
     expect(secret.map(([name]) => name)).toEqual([
       "access_key",
       "cluster_secret",
+      "mesos_cluster_secrets",
       "secret_key",
       "session_token",
     ]);
@@ -214,7 +220,7 @@ describe("the stack mesos", () => {
     const [joining]: Block[] = resourcesOf(mesos, NullResource);
 
     expect(joining.provisioner[2].file.content).toContain(
-      'sha256("weave:${sensitive(coalesce(var.cluster_secret, ' +
+      'sha256("weave:${sensitive(coalesce(local.Cluster_Join_KeyLayout_Secret_F93678DC, var.cluster_secret, ' +
         'sha256(join("", [local.Cluster_Join_KeyText_A6FCEA82, "sock-shop"]))))}")',
     );
   });

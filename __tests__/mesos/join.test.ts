@@ -155,7 +155,9 @@ describe("Join", () => {
     const { Master1, Agent1 } = joining({ clusterSecret, registryAuth }, stack);
     const [master, agent] = [Master1, Agent1].map(({ provisioner }) => provisioner[1].file.content);
 
-    expect(master).toContain('"${sha256("mesos-dns:${sensitive(coalesce(var.secret, sha256(');
+    expect(master).toContain(
+      '"${sha256("mesos-dns:${sensitive(coalesce(local.Cluster_Join_KeyLayout_Secret_F93678DC, var.secret, sha256(',
+    );
     expect(master).not.toContain("var.auth");
     expect(agent).toContain('REGISTRY_AUTH_JSON="${base64encode(var.auth)}"');
   });

@@ -192,7 +192,7 @@ describe("check-host-keys", () => {
       stderr:
         "i-1 has a different host key than the recorded one; nothing was sent to it.\n" +
         "It was replaced, or its keys were regenerated, or somebody is intercepting your connection.\n" +
-        `Once you know that it is yours: rm '${sandbox.path(RECORDS)}/i-1'\n`,
+        "To check the new key and accept it, run: npx cdktf-mesos accept-host-key i-1\n",
     });
     expect(sandbox.calls("ssh")).toHaveLength(1);
     expect(record()).toBe(`i-1 ${ED25519}\n`);

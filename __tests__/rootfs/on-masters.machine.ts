@@ -198,7 +198,7 @@ describe("on-masters", () => {
 
   it("asks nothing of a master that shows another host key than the recorded one, and says what helps", async () => {
     const refused = "Host key for i-4 has changed and you have requested strict checking.";
-    const record = sandbox.write(".cdktf-mesos/known_hosts.d/i-4", "i-4 ssh-ed25519 AAAAC3\n");
+    sandbox.write(".cdktf-mesos/known_hosts.d/i-4", "i-4 ssh-ed25519 AAAAC3\n");
     sandbox.command(
       "ssh",
       `[[ $* == *@10.0.0.5* ]] || { echo '${refused}\nHost key verification failed.' >>"$4"; exit 255; }; ${BEGINS}`,
@@ -210,7 +210,7 @@ describe("on-masters", () => {
       stderr:
         "i-4 has a different host key than the recorded one; nothing was sent to it.\n" +
         "It was replaced, or its keys were regenerated, or somebody is intercepting your connection.\n" +
-        `Once you know that it is yours: rm '${record}'\n` +
+        "To check the new key and accept it, run: npx cdktf-mesos accept-host-key i-4\n" +
         "stop-task web: not reached: 10.0.0.4; their services are still installed and may start again\n",
     });
     expect(sandbox.calls("ssh")[0]).toContain("StrictHostKeyChecking=yes");

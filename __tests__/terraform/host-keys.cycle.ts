@@ -83,7 +83,7 @@ describeTerraform("the host key of a machine", () => {
     expect(output).toContain(
       "i-first has a different host key than the recorded one; nothing was sent to it.",
     );
-    expect(output).toContain(`rm '${record("i-first")}'`);
+    expect(output).toContain("npx cdktf-mesos accept-host-key i-first");
     expect(output).not.toContain("Connecting to remote host");
     expect(await bash(host.machine, INSTALLED)).toBe("");
   });

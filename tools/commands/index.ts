@@ -51,6 +51,8 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["renew", "cluster", "Bring machines up to date, one at a time"],
     ["replace", "cluster", "Replace a broken machine"],
     ["add-masters", "cluster", "Grow from one master to three"],
+    ["change-passwords", "cluster", "Change the cluster's own passwords"],
+    ["accept-host-key", "cluster", "Trust the new SSH host key of a machine"],
     ["lost-machines", "cluster", "Find machines on AWS that Terraform does not know"],
     ["image", "project", "Build a machine image, so that machines boot faster"],
   ],

@@ -3,7 +3,8 @@ import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
 import { hostOf } from "../cluster-client/nodes";
-import { sshArgs } from "../cluster-client/ssh/ssh-args";
+import { warnOfChangedKey } from "../cluster-client/ssh/changed-host-key";
+import { SSH_COULD_NOT_CONNECT, sshArgs } from "../cluster-client/ssh/ssh-args";
 import { WHERE_TO_RUN } from "../command-line/help";
 
 const HELP = `${WHERE_TO_RUN}
@@ -23,5 +24,6 @@ export const command: Command = new Command("ssh")
 async function ssh(cluster: DeployedCluster, node: string, command: readonly string[]): Promise<void> {
   const host = await hostOf(cluster, node);
   const { status } = spawnSync("ssh", [...sshArgs(cluster, host), ...command], { stdio: "inherit" });
+  if (status === SSH_COULD_NOT_CONNECT) warnOfChangedKey(sshArgs(cluster, host));
   process.exitCode = status ?? 2;
 }

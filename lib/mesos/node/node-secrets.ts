@@ -37,12 +37,15 @@ export interface SecretSource {
   readonly keyText: string;
   /** A Terraform value to use instead of the key, unless it is null or empty. */
   readonly clusterSecret?: string;
+  /** A Terraform value to use instead of both, unless it is empty: `changedSecret`. */
+  readonly changed?: string;
 }
 
 /** Terraform expression for the secret of a cluster. Only Terraform knows the value, and it does not print it. */
-export function clusterSecret({ clusterName, keyText, clusterSecret: given }: SecretSource): string {
+export function clusterSecret({ clusterName, keyText, clusterSecret: own, changed }: SecretSource): string {
   const ofKey = Fn.sha256(Fn.join("", [keyText, clusterName]));
-  return Token.asString(Fn.sensitive(given === undefined ? ofKey : Fn.coalesce([given, ofKey])));
+  const given = [changed, own].filter((one) => one !== undefined);
+  return Token.asString(Fn.sensitive(given.length === 0 ? ofKey : Fn.coalesce([...given, ofKey])));
 }
 
 /**

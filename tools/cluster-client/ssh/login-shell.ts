@@ -1,4 +1,5 @@
 import { shellWord } from "../../terminal/shell-word";
+import { explainedRefusal } from "./changed-host-key";
 
 /** How a command on a machine ended, and what it printed. */
 export interface Run {
@@ -38,7 +39,7 @@ export function outputLine(command: string): string {
 export function ownOutput({ status, stdout, stderr }: Run): Run {
   const [own, errors] = [afterBegin(stdout), afterBegin(stderr)];
   if (own !== undefined) return { status, stdout: own, stderr: errors ?? stderr };
-  if (status !== 0) return { status, stdout, stderr: stderr || stdout };
+  if (status !== 0) return { status, stdout, stderr: explainedRefusal(stderr) || stdout };
   return { status: RAN_NOTHING, stdout: "", stderr: `${stderr}${NO_SHELL}` };
 }
 
@@ -49,7 +50,7 @@ function afterBegin(text: string): string | undefined {
 
 /** Removes the output of the login shell from the errors of a `readableLine`. */
 export function ownErrors(stderr: string): string {
-  return afterBegin(stderr) ?? stderr;
+  return afterBegin(stderr) ?? explainedRefusal(stderr);
 }
 
 /**

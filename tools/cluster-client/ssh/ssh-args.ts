@@ -34,12 +34,16 @@ export function sshArgs(cluster: DeployedCluster, host: string): string[] {
   return loginArgs(cluster, machineLogin(cluster, host), proxy);
 }
 
+/** Folder of the recorded host keys, the same as in `lib/mesos/ssh/local-scripts/lib/host-keys.sh`. */
+export function recordsFolder(): string {
+  return path.join(os.homedir(), ".cdktf-mesos/known_hosts.d");
+}
+
 function loginArgs(cluster: DeployedCluster, login: Login, more: readonly string[] = []): string[] {
   const { address, port, user, keyFile, record: name } = login;
   const keyAgent =
     keyFile === cluster.privateKeyFile ? cluster.keyAgent : cluster.otherKeyAgents?.get(keyFile);
-  // the same folder as in lib/mesos/ssh/local-scripts/lib/host-keys.sh
-  const records = path.join(os.homedir(), ".cdktf-mesos/known_hosts.d");
+  const records = recordsFolder();
   const record = path.join(records, name);
   fs.mkdirSync(records, { recursive: true });
   takeTurn(records, name);

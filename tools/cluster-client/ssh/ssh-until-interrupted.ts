@@ -1,4 +1,6 @@
 import { spawn } from "node:child_process";
+import { warnOfChangedKey } from "./changed-host-key";
+import { SSH_COULD_NOT_CONNECT } from "./ssh-args";
 
 /**
  * Runs ssh until it ends or the user presses Ctrl-C, which is the normal way to end it.
@@ -17,6 +19,9 @@ export function sshUntilInterrupted(args: readonly string[]): Promise<number> {
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   return new Promise((resolve, reject) => {
     child.once("error", reject);
-    child.once("close", (code) => resolve(interrupted || code === 0 ? 0 : 2));
+    child.once("close", (code) => {
+      if (!interrupted && code === SSH_COULD_NOT_CONNECT) warnOfChangedKey(args);
+      resolve(interrupted || code === 0 ? 0 : 2);
+    });
   });
 }

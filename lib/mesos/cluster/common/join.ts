@@ -9,6 +9,7 @@ import { resolvedOnce } from "../../../private/resolved-once";
 import type { TerraformData } from "../../../private/terraform-data";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import type { MesosHost } from "../../ssh/mesos-host";
+import { changedSecret } from "../../node/changed-secret";
 import { nodeArchive } from "../../node/node-files";
 import { idOfRoles, type NodeRole, type NodeRoles, rolesOf } from "../../node/node-roles";
 import { keyText } from "../../ssh/key-text";
@@ -89,7 +90,10 @@ export class Join extends Construct {
   ) {
     super(scope, id);
     const { masters, agents, reach, privateKey, clusterName, options } = props;
-    this.secret = clusterSecret({ ...options, clusterName, keyText: keyText(this, privateKey) });
+    const ofKey = keyText(this, privateKey);
+    // The layout of the key no longer matters once the passwords have changed, so its record can be replaced then.
+    const changed = changedSecret(this.node.findChild("KeyLayout") as TerraformData, clusterName);
+    this.secret = clusterSecret({ ...options, clusterName, keyText: ofKey, changed });
     const joined = this.join("master", masters, reach);
     if (masters.length > 1) {
       for (const [index, master] of joined.entries()) {

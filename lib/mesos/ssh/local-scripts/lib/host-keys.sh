@@ -42,11 +42,16 @@ host_key_explain() { # SAID
   echo "$name has a different host key than the recorded one; nothing was sent to it."
   if owner=$(host_key_owner "$1"); then
     echo "The key is that of $owner: if the two have exchanged their addresses, give each its own again."
-    echo "If not, and once you know that it is yours: rm '$KNOWN_HOSTS/$name'"
-    return
+  else
+    echo "It was replaced, or its keys were regenerated, or somebody is intercepting your connection."
   fi
-  echo "It was replaced, or its keys were regenerated, or somebody is intercepting your connection."
-  echo "Once you know that it is yours: rm '$KNOWN_HOSTS/$name'"
+  echo "To check the new key and accept it, run: npx cdktf-mesos accept-host-key $name"
+}
+
+# Notes the way to a refused machine for accept-host-key, because a deploy that has failed may leave no output with it.
+host_key_note_way() { # NAME ADDRESS PORT USER [BASTION PORT USER KEY]
+  mkdir -p "$KNOWN_HOSTS/.refused"
+  printf '%s\n' "${@:2}" >"$KNOWN_HOSTS/.refused/$1"
 }
 
 # The machine whose key was shown, if that is recorded: host_key_owner SAID

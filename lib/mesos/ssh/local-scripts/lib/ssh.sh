@@ -48,6 +48,10 @@ ssh_to() { # HOST NAME COMMAND [RECORD]
   fi
   login_shell_run "${greeting:-/dev/null}" ssh "${options[@]}" "$login_user@$host" "$(login_shell_line "$command")" || status=$?
   if [[ -n ${shared:-} ]]; then sharing_end "$shared" "$said"; fi
+  if ((status == SSH_COULD_NOT_CONNECT)) && [[ -s $said && $(host_key_refused_of "$said") == "$name" ]]; then
+    host_key_note_way "$name" "$host" "${login_port:-$SSH_PORT}" "$login_user" \
+      "${SSH_BASTION:-}" "${SSH_BASTION_PORT:-}" "$bastion_user" "$bastion_key"
+  fi
   if ((status == LOGIN_SHELL_RAN_NOTHING)); then
     echo "$name at $host let $login_user log in, but did not run the command; give this user an ordinary login shell: chsh" >>"$said"
   fi

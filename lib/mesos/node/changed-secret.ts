@@ -1,0 +1,61 @@
+/**
+ * The secrets that the command `change-passwords` creates. They need no property, so the command works with every program.
+ *
+ * One variable lists all of them, and the state of each cluster picks its own by a checksum. So clusters and workspaces can share a file
+ * of variables, and saving a secret changes no live cluster. The checksum has 32 bits of the hash of 256 random ones, and reveals nothing.
+ */
+import { dependable, TerraformLocal, TerraformStack, TerraformVariable } from "cdktf";
+import type { TerraformData } from "../../private/terraform-data";
+
+/** Variable with the secrets, each of 64 hexadecimal digits. */
+const SECRETS = "mesos_cluster_secrets";
+
+/** Variable with words `CLUSTER:CHECKSUM`. A record takes the last one of its cluster when it is created. */
+const CHECKSUMS = "mesos_cluster_checksums";
+
+/**
+ * Terraform expression for the secret that `change-passwords` has given a cluster; empty if it has given none. A plan without that
+ * secret is refused, because it could send the old passwords to machines. A destroy does not need it.
+ *
+ * @param record resource that keeps the checksum, which the command replaces
+ */
+export function changedSecret(record: TerraformData, clusterName: string): string {
+  declareVariables(TerraformStack.of(record));
+  const own = `regexall("(?:^| )${clusterName}:([0-9a-f]{8})", var.${CHECKSUMS})`;
+  record.addOverride("triggers_replace", `\${try(reverse(${own})[0][0], null)}`);
+  record.lifecycle = {
+    ignoreChanges: [...(record.lifecycle?.ignoreChanges ?? []), "triggers_replace"],
+    postcondition: [
+      {
+        condition: `\${self.triggers_replace == null || ${secretOf("self")} != ""}`,
+        errorMessage:
+          `The passwords of the cluster ${clusterName} were changed, and Terraform was not given the new secret. Copy the lines ${SECRETS} ` +
+          `and ${CHECKSUMS} of secrets.auto.tfvars from the computer that changed them into that file here, or set TF_VAR_${SECRETS} if ` +
+          "the file has no such line. If the secret is lost, run npx cdktf-mesos change-passwords.",
+      },
+    ],
+  };
+  return new TerraformLocal(record, "Secret", `\${${secretOf(dependable(record))}}`).asString;
+}
+
+function secretOf(record: string): string {
+  const all = `distinct(regexall("[0-9a-f]{64}", var.${SECRETS}))`;
+  return `join("", [for secret in ${all} : secret if substr(sha256(secret), 0, 8) == ${record}.triggers_replace])`;
+}
+
+/** All clusters of a stack share them. */
+function declareVariables(stack: TerraformStack): void {
+  if (stack.node.tryFindChild(SECRETS) !== undefined) return;
+  const text = { type: "string", default: "", nullable: false };
+  const secrets = new TerraformVariable(stack, SECRETS, {
+    ...text,
+    sensitive: true,
+    description: "Secrets that cdktf-mesos change-passwords has created",
+  });
+  secrets.overrideLogicalId(SECRETS);
+  secrets.addOverride("ephemeral", true);
+  new TerraformVariable(stack, CHECKSUMS, {
+    ...text,
+    description: "Set by cdktf-mesos change-passwords: which secret a cluster gets if it is created again",
+  }).overrideLogicalId(CHECKSUMS);
+}

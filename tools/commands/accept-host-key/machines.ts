@@ -1,0 +1,68 @@
+/** Finds the machines that the user means, without a login to them. */
+import * as fs from "node:fs";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { nodeNames } from "../../cluster-client/nodes";
+import type { Bastion } from "../../cluster-client/ssh/bastion";
+import { bastionLogin, type Login, machineLogin } from "../../cluster-client/ssh/login";
+import { refusalFile } from "./records";
+
+/** A machine, and the way to it. */
+export interface Machine {
+  readonly name: string;
+  readonly cluster: DeployedCluster;
+  readonly host: string;
+}
+
+/** The bastion comes first, because the way to the others leads through it. */
+export function machinesOf(cluster: DeployedCluster): Machine[] {
+  const nodes = [...nodeNames(cluster)].map(([host, name]) => ({ name, cluster, host }));
+  const { bastion } = cluster;
+  return bastion ? [{ ...loneMachine(bastionLogin(cluster, bastion)), name: "bastion" }, ...nodes] : nodes;
+}
+
+/** @throws Error that lists the machines, unless exactly one has this name, address or record */
+export function namedMachine(cluster: DeployedCluster, wanted: string): Machine {
+  const all = machinesOf(cluster);
+  const hosts = [...cluster.masters, ...cluster.agents];
+  const own = all.filter((one) => one.cluster.ownLogins?.get(one.host)?.name === wanted);
+  const others = all.filter((one) => {
+    const { address, record } = machineLogin(one.cluster, one.host);
+    return [one.name, address, record, one.cluster.nodeAddresses?.[hosts.indexOf(one.host)]].includes(wanted);
+  });
+  const [found, second] = own.length > 0 ? own : others;
+  if (found !== undefined && second === undefined) return found;
+  throw new Error(
+    `MACHINE must be one of ${all.map(({ name }) => name).join(", ")} or the address of only one, got ${JSON.stringify(wanted)}; ` +
+      "for a machine that is not deployed yet, add --address",
+  );
+}
+
+/** A machine that a deploy has refused. The outputs lack it if it is new, and have another address if it has moved. */
+export function refusedMachine(record: string): Machine | undefined {
+  if (!isRecordName(record) || !fs.existsSync(refusalFile(record))) return undefined;
+  const lines = fs.readFileSync(refusalFile(record), "utf8").split("\n");
+  const [address = "", port = "", user = "", host, bastionPort, bastionUser, keyFile = ""] = lines;
+  const bastion = host ? { host, port: Number(bastionPort), user: bastionUser } : undefined;
+  return loneMachine({ address, port, user, keyFile, record }, bastion);
+}
+
+/** @throws Error if the name cannot be that of a record */
+export function machineAt(record: string, address: string, port: string): Machine {
+  if (isRecordName(record))
+    return loneMachine({ address, port, record, user: "nobody", keyFile: "/dev/null" });
+  throw new Error(
+    `MACHINE must be the name, address or instance id of a machine, got ${JSON.stringify(record)}`,
+  );
+}
+
+function isRecordName(name: string): boolean {
+  return /^\w[^\s/"]*$/.test(name);
+}
+
+function loneMachine({ address, port, user, keyFile, record }: Login, bastion?: Bastion): Machine {
+  const cluster = {
+    ...{ user, privateKeyFile: keyFile, sshPort: port, instanceIds: new Map([[address, record]]), bastion },
+    ...{ masters: [], agents: [], shopUrls: [], outdated: [] },
+  };
+  return { name: record, cluster, host: address };
+}

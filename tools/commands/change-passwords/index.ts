@@ -1,0 +1,39 @@
+import { createRequire } from "node:module";
+import type { Command } from "commander";
+import { WHERE_TO_RUN } from "../../command-line/help";
+import { collect } from "../../command-line/parsers";
+import { stepCommand } from "../../command-line/step-options";
+import { afterSynth, requireTerminal } from "../../deploy/start";
+import type { ChangeOptions } from "./change-passwords";
+
+const require = createRequire(__filename);
+
+const HELP = `
+It creates a secret, saves it in secrets.auto.tfvars, and sends all machines the
+passwords that are derived from it. You do not need the old secret. All services
+stop meanwhile, so it asks first. After a failure or Ctrl-C, run it again.
+Your SSH key and the secrets of your own tasks stay as they are.
+
+Examples:
+  npx cdktf-mesos change-passwords
+  npx cdktf-mesos change-passwords --skip agent-2   # a machine that is down
+  npx cdktf-mesos change-passwords --keep-secret    # after you have changed tls
+${WHERE_TO_RUN}
+
+Exit codes:
+  0    the machines have the passwords, and the services are healthy again
+  1    they have them, but a service is unhealthy, or a group that AWS scales
+       still needs new machines
+  2    the command failed, or you did not confirm
+  130  you pressed Ctrl-C`;
+
+export const command: Command = stepCommand("change-passwords")
+  .description("Change the passwords of Mesos, ZooKeeper, Weave and the routers.")
+  .option("--keep-secret", "create no secret; send the one that a deploy would use")
+  .option("--skip <node>", "leave out a machine that is down; may be given several times", collect)
+  .addHelpText("after", HELP)
+  .action(async (options: ChangeOptions) => {
+    requireTerminal(options);
+    const load = () => require("./change-passwords") as typeof import("./change-passwords");
+    await (await afterSynth(options, load)).changePasswords(options);
+  });

@@ -1,0 +1,114 @@
+/** Stops the tasks and the masters of a cluster, and later starts the same tasks again. */
+import * as path from "node:path";
+import { text } from "node:stream/consumers";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { LAUNCHER_DIRECTORY, launcherScript } from "../../cluster-client/launcher-directory";
+import {
+  askReplicas,
+  declaredReplicas,
+  hasCompleted,
+  isStopped,
+  type ReplicaStatus,
+} from "../../cluster-client/replicas";
+import { onLaunchers } from "../../cluster-client/service-control";
+import { onMaster } from "../../cluster-client/ssh/run";
+import { outputOf, startScript } from "../../cluster-client/ssh/stream";
+import { progress } from "../../terminal/print";
+import { shellWord } from "../../terminal/shell-word";
+
+const SCRIPT = path.join(__dirname, "bin/pause-cluster");
+
+/** Each call of the launcher is a process of Node, and a master may have little memory. */
+const AT_ONCE = 6;
+
+/** Names of the services and jobs to stop, and to start again. */
+export interface Workloads {
+  readonly services: readonly string[];
+  readonly jobs: readonly string[];
+}
+
+/** An entry of the launcher's `list-declarations`. */
+interface Declaration {
+  readonly name: string;
+  readonly isJob?: boolean;
+  readonly isPaused: boolean;
+}
+
+/**
+ * Leaves out services that have completed, and everything that the user has stopped.
+ *
+ * @param noted names that an interrupted run has stopped
+ */
+export function workloadsAmong(
+  replicas: readonly ReplicaStatus[],
+  declarations: readonly Declaration[],
+  noted: readonly string[],
+): Workloads {
+  const active = replicas.filter(
+    (one) => noted.includes(one.service) || !(isStopped(one) || hasCompleted(one)),
+  );
+  const jobs = declarations.filter(
+    ({ name, isJob, isPaused }) => isJob && (!isPaused || noted.includes(name)),
+  );
+  return { services: [...new Set(active.map(({ service }) => service))], jobs: jobs.map(({ name }) => name) };
+}
+
+/** Asks the masters. A cluster without tasks has no launcher, and an old launcher has no `list-declarations`. */
+export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads> {
+  const scripts = onMaster(cluster, `sudo ls ${LAUNCHER_DIRECTORY}/bin || true`).stdout.split("\n");
+  const declarations = scripts.includes("list-declarations")
+    ? (JSON.parse(onMaster(cluster, launcherScript("list-declarations")).stdout) as Declaration[])
+    : [];
+  const noted = (await onMasters(cluster, "noted")).flatMap((lines) => lines.split("\n"));
+  return workloadsAmong(scripts.includes("status") ? declaredReplicas(cluster) : [], declarations, noted);
+}
+
+/** Stops the tasks cleanly, while the old passwords still work. */
+export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
+  await onMasters(cluster, "note", ...workloads.services, ...workloads.jobs);
+  try {
+    await forEach(cluster, "pause-service", workloads);
+  } catch (error) {
+    // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
+    if (mesosAnswers(cluster)) throw error;
+    progress("  Mesos does not answer; any task that still runs is restarted later");
+  }
+}
+
+export async function stopMesos(cluster: DeployedCluster): Promise<void> {
+  await onMasters(cluster, "stop-mesos");
+}
+
+export async function startWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
+  await forEach(cluster, "resume-service", workloads);
+  await onMasters(cluster, "forget");
+}
+
+function mesosAnswers(cluster: DeployedCluster): boolean {
+  try {
+    askReplicas(cluster);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function forEach(
+  cluster: DeployedCluster,
+  script: string,
+  { services, jobs }: Workloads,
+): Promise<void> {
+  const names = [...jobs, ...services].map(shellWord).join(" ");
+  if (names === "") return;
+  const missed = await onLaunchers(
+    cluster,
+    `echo ${names} | xargs -n 1 -P ${AT_ONCE} ${launcherScript(script)}`,
+  );
+  if (missed.length > 0) throw new Error(`these masters could not be reached: ${missed.join(", ")}`);
+}
+
+function onMasters(cluster: DeployedCluster, ...args: string[]): Promise<string[]> {
+  return Promise.all(
+    cluster.masters.map((host) => text(outputOf(startScript(cluster, host, SCRIPT, ...args)))),
+  );
+}

@@ -1,0 +1,72 @@
+/** Finds the resources through which a cluster gets its passwords. */
+import { allResourcesOf, type Template } from "../../stacks/template";
+import type { Plan, StateResource } from "../../terraform/plan";
+import { CHECKSUMS, SECRETS, SECRETS_FILE } from "./secrets-file";
+
+/** Addresses of resources. */
+export interface PasswordResources {
+  /** Keeps the checksum of the secret. */
+  readonly record: string;
+  /** Each sends one machine its passwords. */
+  readonly joins: readonly string[];
+  /** Terraform installs a router again when its machine has joined again. */
+  readonly routers: readonly string[];
+  /** The passwords in Secrets Manager, and the groups that read them there. */
+  readonly stored: readonly string[];
+  readonly groups: readonly string[];
+}
+
+/**
+ * @param cluster path of the cluster's construct
+ * @throws Error if an earlier release of the library has synthesized the stack
+ */
+export function passwordResources(template: Template, cluster: string): PasswordResources {
+  const find = (wanted: string, pattern: RegExp) =>
+    allResourcesOf(template).flatMap(({ type, address, args }) => {
+      const path = (args["//"] as { metadata?: { path?: string } } | undefined)?.metadata?.path ?? "";
+      const isOwn = type === wanted && path.startsWith(`${cluster}/`);
+      return isOwn && pattern.test(path.slice(cluster.length + 1)) ? [address] : [];
+    });
+  const [record] = find("terraform_data", /^Join\/KeyLayout$/);
+  if (record === undefined || template.variable?.[SECRETS] === undefined)
+    throw new Error("the library of this project is older than this command; run: npx cdktf-mesos upgrade");
+  return {
+    record,
+    joins: find("null_resource", /^Join\/(?!Ready$)[^/]+$/),
+    routers: find("null_resource", /^Routers\/(?:Master\d|Agent-)/),
+    stored: find("aws_secretsmanager_secret_version", /\/SecretValue$/),
+    groups: find("aws_autoscaling_group", /./),
+  };
+}
+
+/** The joins of all machines but those with these names of host-key records. */
+export function joinsWithout(
+  { joins }: PasswordResources,
+  state: readonly StateResource[],
+  records: readonly string[],
+): string[] {
+  const skipped = state.flatMap(({ address, values }) => {
+    const id = (values.triggers as { instance_id?: string } | null | undefined)?.instance_id;
+    return id !== undefined && records.includes(id.replaceAll("/", "_")) ? [address] : [];
+  });
+  return joins.filter((address) => !skipped.includes(address));
+}
+
+/** Whether a plan changes more than these resources. The check of the key runs again on each computer with another path to it. */
+export function changesMore({ resource_changes: changes = [] }: Plan, targets: readonly string[]): boolean {
+  return changes.some(
+    ({ address, mode, change }) =>
+      mode !== "data" &&
+      change.actions[0] !== "no-op" &&
+      !targets.includes(address) &&
+      !/^terraform_data\.[\w-]*PrivateKey_/.test(address),
+  );
+}
+
+/** @throws Error unless a plan gives the record this checksum: otherwise the machines would get their old passwords again */
+export function requireChecksum({ resource_changes: changes }: Plan, record: string, checksum: string): void {
+  if (changes?.find(({ address }) => address === record)?.change.after?.triggers_replace === checksum) return;
+  throw new Error(
+    `another file of variables or --var overrides ${CHECKSUMS} of ${SECRETS_FILE}; keep it and ${SECRETS} only in that file`,
+  );
+}

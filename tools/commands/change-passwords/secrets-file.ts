@@ -1,0 +1,81 @@
+/** Saves a secret in the variables that `lib/mesos/node/changed-secret.ts` declares. */
+import { spawnSync } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import * as fs from "node:fs";
+import * as path from "node:path";
+
+export const SECRETS_FILE = "secrets.auto.tfvars";
+export const SECRETS = "mesos_cluster_secrets";
+export const CHECKSUMS = "mesos_cluster_checksums";
+
+/** @throws Error if Git tracks the file, so that the next commit would publish the secret */
+export function requireUntracked(project: string): void {
+  if (git(project, "ls-files", "--error-unmatch") !== 0) return;
+  throw new Error(
+    `the new secret belongs in ${SECRETS_FILE}, but Git tracks that file; run: git rm --cached ${SECRETS_FILE}`,
+  );
+}
+
+/**
+ * Adds a random secret to the file, which only its owner can read afterwards, and which Git ignores. Earlier secrets stay: the cluster
+ * needs its old one until the state has changed, and other clusters may have theirs there.
+ *
+ * @returns the checksum of the secret
+ */
+export function saveNewSecret(project: string, clusterName: string, env = process.env): string {
+  const secret = randomBytes(32).toString("hex");
+  const checksum = createHash("sha256").update(secret).digest("hex").slice(0, 8);
+  const link = path.join(project, SECRETS_FILE);
+  const file = fs.existsSync(link) ? fs.realpathSync(link) : link;
+  const text = withWord(
+    withWord(read(file), SECRETS, secret, env),
+    CHECKSUMS,
+    `${clusterName}:${checksum}`,
+    env,
+  );
+  ignoreInGit(project);
+  // The file may have the only copy of other passwords, so it is never half written.
+  const draft = `${file}.new`;
+  try {
+    fs.rmSync(draft, { force: true });
+    fs.writeFileSync(draft, text, { mode: 0o600, flush: true });
+    fs.renameSync(draft, file);
+  } finally {
+    fs.rmSync(draft, { force: true });
+  }
+  return checksum;
+}
+
+/** Adds a word to a variable. The file overrides the environment, so it gets the words from there too. */
+function withWord(text: string, name: string, word: string, env: NodeJS.ProcessEnv): string {
+  const start = `^(\uFEFF?[ \\t]*${name}[ \\t]*=[ \\t]*)`;
+  const line = new RegExp(`${start}"([\\w: -]*)"`, "m");
+  const saved = line.exec(text)?.[2];
+  if (saved === undefined && new RegExp(start, "m").test(text))
+    throw new Error(
+      `${name} in ${SECRETS_FILE} must be words in double quotes on one line; correct that line`,
+    );
+  const words = `${env[`TF_VAR_${name}`] ?? ""} ${saved ?? ""} ${word}`.match(/[\w:-]+/g);
+  const value = `"${[...new Set(words)].join(" ")}"`;
+  return saved === undefined ? withLine(text, `${name} = ${value}`) : text.replace(line, `$1${value}`);
+}
+
+/** Also in a folder that is no repository yet. */
+function ignoreInGit(project: string): void {
+  const file = path.join(project, ".gitignore");
+  const text = read(file);
+  if (git(project, "check-ignore") === 0 || text.split(/\r?\n/).includes(SECRETS_FILE)) return;
+  fs.writeFileSync(file, withLine(text, SECRETS_FILE));
+}
+
+function git(project: string, ...args: string[]): number | null {
+  return spawnSync("git", [...args, SECRETS_FILE], { cwd: project, stdio: "ignore" }).status;
+}
+
+function withLine(text: string, line: string): string {
+  return `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${line}\n`;
+}
+
+function read(file: string): string {
+  return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+}
