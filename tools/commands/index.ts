@@ -48,6 +48,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
   ],
   "Machines and maintenance": [
     ["ssh", "cluster", "Open a shell on a machine"],
+    ["upgrade", "project", "Install a newer cdktf-mesos, and deploy with it"],
     ["renew", "cluster", "Bring machines up to date, one at a time"],
     ["replace", "cluster", "Replace a broken machine"],
     ["add-masters", "cluster", "Grow from one master to three"],

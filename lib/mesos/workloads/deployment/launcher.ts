@@ -33,7 +33,11 @@ import { FollowedTasks } from "../task-definitions/followed-tasks";
 import { ImageRights, mayBeInEcr } from "../task-definitions/image-rights";
 import { StartOrder } from "../task-definitions/start-order";
 import type { TaskSpec } from "../task-properties/task-rules";
-import { DefaultsVersion, validateDefaultsVersion } from "../task-properties/defaults-version";
+import {
+  DefaultsVersion,
+  NEWEST_DEFAULTS,
+  validateDefaultsVersion,
+} from "../task-properties/defaults-version";
 import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
 import type { Protection } from "../task-properties/protection-options";
@@ -215,6 +219,9 @@ export class Launcher extends Construct implements ClusterLauncher {
     return {
       ...clusterSummary(clusterName, hosts.length, agents, this.tasks.specs),
       open: openPorts?.map(({ port, cidrs }) => ({ port, cidrs })),
+      ...(this.defaultsVersion < NEWEST_DEFAULTS && {
+        olderDefaults: { used: this.defaultsVersion, newest: NEWEST_DEFAULTS },
+      }),
     };
   }
 

@@ -1,0 +1,112 @@
+import { spawnSync } from "node:child_process";
+import * as fs from "node:fs";
+import * as os from "node:os";
+import * as path from "node:path";
+import { VENDOR } from "../../new-project/packages";
+import { runStep } from "../../new-project/run-step";
+import { stageTools } from "../../new-project/stage";
+import { manifestIn, PACKAGE, packageFolder, SECTIONS } from "./installation";
+import type { Source } from "./source";
+import { npmInstall, type Work } from "./work";
+
+/** The package in which earlier releases have the commands. */
+const TOOLS = "cdktf-mesos-tools";
+
+/** The program with which a clone packs itself. */
+const PACK = "tools/new-project/pack.ts";
+
+/** Installs another version in a project. One that has its package in `vendor/` keeps it there, whatever the source. */
+export async function replacePackage(work: Work, source: Source): Promise<void> {
+  const { home, root, declared, undo, step, signal } = work;
+  const isDirect = vendored(work, PACKAGE) === undefined && source.kind !== "folder";
+  const tarball = isDirect ? undefined : await vendor(work, (folder) => pack(source, folder, signal));
+  step(
+    isDirect && source.kind === "git"
+      ? "compiling and installing with npm, which takes minutes"
+      : "installing packages with npm",
+  );
+  undo.keepFile(path.join(home, "package.json"));
+  for (const lock of ["package-lock.json", "npm-shrinkwrap.json"]) undo.keepFile(path.join(root, lock));
+  for (const folder of new Set([home, root])) undo.keepPackages(folder);
+  if (TOOLS in declared) await dropTools(work);
+  await npmInstall(work, "--save", `${PACKAGE}@${tarball ?? source.place}`);
+  const tools = TOOLS in declared && importsTools(home) ? await addTools(work) : undefined;
+  // with the tools, npm has removed the links to the commands, even those of a library that has not changed
+  if (TOOLS in declared) await runStep(home, ["npm", "rebuild", "--ignore-scripts", PACKAGE], signal);
+  for (const old of [vendored(work, PACKAGE), vendored(work, TOOLS)]) {
+    if (old === undefined || [tarball, tools].includes(old)) continue;
+    undo.keepFile(old);
+    fs.rmSync(old, { force: true });
+  }
+}
+
+/** The tarball in `vendor/` from which the project had a package. */
+function vendored({ home, declared }: Work, name: string): string | undefined {
+  const file = path.resolve(home, (declared[name] ?? "").replace(/^file:/, ""));
+  return path.dirname(file) === path.join(home, VENDOR) && /\.(?:tgz|tar\.gz)$/.test(file) ? file : undefined;
+}
+
+/** Has a tarball written into an empty folder, and puts it into `vendor/`. @returns its path there */
+async function vendor({ home, undo }: Work, write: (folder: string) => Promise<unknown>): Promise<string> {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), "cdktf-mesos-upgrade-"));
+  try {
+    await write(folder);
+    const name = fs
+      .readdirSync(folder)
+      .filter((file) => file.endsWith(".tgz"))
+      .join();
+    const tarball = path.join(home, VENDOR, name);
+    undo.keepFile(tarball);
+    fs.copyFileSync(path.join(folder, name), tarball);
+    return tarball;
+  } finally {
+    fs.rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function pack({ kind, place }: Source, folder: string, signal: AbortSignal): Promise<string> {
+  const has = (file: string) => kind === "folder" && fs.existsSync(path.join(place, file));
+  if (!has("lib/index.ts")) return runStep(folder, ["npm", "pack", "--loglevel=error", place], signal);
+  if (!has(PACK))
+    throw new Error(`the clone ${place} is older than this command; run git pull && npm ci there`);
+  if (!has("node_modules/tsx")) throw new Error(`the clone ${place} has no packages; run npm ci there`);
+  return runStep(place, [process.execPath, "--require", "tsx/cjs", PACK, folder], signal);
+}
+
+/** Removes the tools from package.json. If the command `cdktf` came with them, the project keeps it. */
+async function dropTools(work: Work): Promise<void> {
+  const { home, declared, signal } = work;
+  const { version } = manifestIn(packageFolder(work, "cdktf-cli"));
+  await runStep(home, ["npm", "pkg", "delete", ...SECTIONS.map((section) => `${section}.${TOOLS}`)], signal);
+  if (version !== undefined && !("cdktf-cli" in declared))
+    await runStep(home, ["npm", "pkg", "set", `optionalDependencies.cdktf-cli=^${version}`], signal);
+}
+
+/** Whether the project's own files name a file of the tools. If they cannot all be read, they may. */
+function importsTools(home: string): boolean {
+  const skipped = ["node_modules", "cdktf.out", ".git", ".lab", ".rehearsal"].map(
+    (name) => `--exclude-dir=${name}`,
+  );
+  const search = [
+    "-rqIE",
+    "-D",
+    "skip",
+    ...skipped,
+    "--exclude=package-lock.json",
+    `(["']|node_modules/)${TOOLS}/`,
+    ".",
+  ];
+  return spawnSync("grep", search, { cwd: home }).status !== 1;
+}
+
+/** Installs the commands of the new version under the tools' name too. @returns the tarball */
+async function addTools(work: Work): Promise<string> {
+  work.step(`installing ${TOOLS}, because the project uses its files`);
+  const tarball = await vendor(work, (folder) => {
+    const place = path.join(folder, "tools");
+    stageTools(packageFolder(work), place);
+    return pack({ kind: "folder", place }, folder, work.signal);
+  });
+  await npmInstall(work, "--save", tarball);
+  return tarball;
+}

@@ -1,0 +1,87 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+
+/** The folder in `node_modules` with its earlier content. npm, git and synths all ignore it there. */
+const KEPT = ".before-upgrade";
+
+/** Remembers how to take back each change of an upgrade. That needs no registry, and no source of the earlier version. */
+export class Undo {
+  private readonly steps: (() => unknown)[] = [];
+  private readonly copies: string[] = [];
+
+  public add(step: () => unknown): void {
+    this.steps.unshift(step);
+  }
+
+  /** Call this before a file is written or removed. It creates the file's folder. */
+  public keepFile(file: string): void {
+    this.createFolder(path.dirname(file));
+    const content = fs.existsSync(file) ? fs.readFileSync(file) : undefined;
+    this.add(() => (content === undefined ? remove(file) : fs.writeFileSync(file, content)));
+  }
+
+  /** Call this before npm changes the packages of a project. */
+  public keepPackages(project: string): void {
+    const modules = path.join(project, "node_modules");
+    if (!fs.existsSync(modules)) return this.add(() => remove(modules));
+    const copy = path.join(modules, KEPT);
+    // an upgrade that was killed has left it
+    remove(copy);
+    this.copies.push(copy);
+    // npm replaces packages as a whole, but writes into this file, and so into its hard link
+    this.keepFile(path.join(modules, ".package-lock.json"));
+    linkTree(modules, copy);
+    this.add(() => {
+      const kept = fs.readdirSync(copy);
+      for (const name of fs.readdirSync(modules)) if (name !== KEPT) remove(path.join(modules, name));
+      for (const name of kept) fs.renameSync(path.join(copy, name), path.join(modules, name));
+    });
+  }
+
+  /** Takes back all changes, the last one first. @returns the errors of the steps that have failed */
+  public async restore(): Promise<string[]> {
+    const errors: string[] = [];
+    for (const step of this.steps) {
+      try {
+        await step();
+      } catch (error) {
+        errors.push((error as Error).message);
+      }
+    }
+    if (errors.length === 0) this.discard();
+    return errors;
+  }
+
+  /** Removes the copies. */
+  public discard(): void {
+    this.copies.forEach(remove);
+  }
+
+  private createFolder(folder: string): void {
+    if (fs.mkdirSync(folder, { recursive: true }) !== undefined) this.add(() => fs.rmdirSync(folder));
+  }
+}
+
+function remove(entry: string): void {
+  fs.rmSync(entry, { recursive: true, force: true });
+}
+
+/** Copies a folder with hard links, where the file system has them. The AWS provider alone has hundreds of megabytes. */
+function linkTree(source: string, target: string): void {
+  const entries = fs.readdirSync(source, { withFileTypes: true });
+  fs.mkdirSync(target);
+  for (const entry of entries) {
+    const [from, to] = [path.join(source, entry.name), path.join(target, entry.name)];
+    if (entry.isDirectory()) linkTree(from, to);
+    else if (entry.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(from), to);
+    else linkFile(from, to);
+  }
+}
+
+function linkFile(from: string, to: string): void {
+  try {
+    fs.linkSync(from, to);
+  } catch {
+    fs.copyFileSync(from, to);
+  }
+}
