@@ -91,7 +91,7 @@ describeTerraform("any stack, on a computer with an SSH server", () => {
       `any: null_resource.by-variable: connection 'host' must be a machine of the stack, got "db.example.com"`,
     );
     expect(output).toContain(`any: null_resource.windows: connection 'type' must be "ssh", got "winrm"`);
-    expect(output).not.toContain("to add");
+    expect(output).not.toContain("other resources");
     expect({ status, called }).toEqual({ status: 1, called: "listening\n" });
   });
 

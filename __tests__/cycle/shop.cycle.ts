@@ -249,7 +249,6 @@ describe("the shop of a rehearsal", () => {
 
   it("has machines that renew lists when they are out of date, except the only master", async () => {
     const upToDate = await sockShop("renew", "--dry-run");
-    expect(await project.cdktf(["synth"], { env: changed })).toMatchObject({ code: 0 });
 
     const { code, stdout } = await sockShopWith(changed, "renew", "--dry-run");
 

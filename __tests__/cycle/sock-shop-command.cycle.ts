@@ -313,19 +313,6 @@ ${answerOf(folder)}`,
     );
   });
 
-  it("says what to run after the folder of a project was renamed", () => {
-    const folder = project({});
-    const stack = join(folder, "cdktf.out/stacks/mesos");
-    const backend = { local: { path: "/was/here/terraform.mesos.tfstate" } };
-    mkdirSync(stack, { recursive: true });
-    writeFileSync(join(stack, "cdk.tf.json"), JSON.stringify({ terraform: { backend } }));
-    writeFileSync(join(folder, "terraform.mesos.tfstate"), "{}");
-
-    expect(sockShop(folder, "status").stderr).toContain(
-      'got "no outputs"; run npx cdktf-mesos synth, because the project\'s folder was renamed after the last deploy',
-    );
-  });
-
   it("ends by 2 where nothing is deployed, and tells the way out", () => {
     const folder = project(undefined);
 

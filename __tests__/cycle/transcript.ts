@@ -11,7 +11,7 @@ const CHANGING: readonly (readonly [what: RegExp, sign: string])[] = [
   [/\b\d+% of [\d.]+ [MGT]iB/g, "USAGE"],
   // how much a load test does in its time
   [/(^\d+ s: \d+ answers?, 0 failed\n)+/gm, "PROGRESS\n"],
-  [/\b\d+ ms\b/g, "TIME"],
+  [/<?\b\d+ ms\b/g, "TIME"],
   [/^\d+(?= (requests in|failed:) )/gm, "MANY"],
   [/(?<= requests in )\d+ s\b/g, "TIME"],
   [/, [1-9]\d* failed$/gm, ", MANY failed"],

@@ -9,6 +9,9 @@ import { record, saveAnimation, saveStill } from "./terminal";
 
 const REPOSITORY = join(__dirname, "../..");
 
+/** The progress once three services run, while the others are at different steps. */
+const SOME_RUN = /(?: s {2}running\r.*){3}/s;
+
 /** Records a deploy of Sock Shop in a rehearsal, and then a load test and its status. */
 export async function shopPictures(folder: string): Promise<void> {
   requirePrograms();
@@ -18,7 +21,7 @@ export async function shopPictures(folder: string): Promise<void> {
   try {
     const shell = { folder: project.project, environment: join(directory, "environment.sh") };
     project.writeEnvironment(shell.environment, { [SHOP_URL_VARIABLE]: shop.url });
-    saveAnimation(await record("npx cdktf-mesos deploy", shell), join(folder, "deploy.svg"));
+    saveAnimation(await record("npx cdktf-mesos deploy", shell), SOME_RUN, join(folder, "deploy.svg"));
     const customers = await record("npx sock-shop load-test --duration 5", shell);
     const status = await record("npx cdktf-mesos status", shell);
     saveStill([...customers, ...status], join(folder, "shop.svg"));

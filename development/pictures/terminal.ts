@@ -4,17 +4,18 @@ import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { shellWord } from "../../tools/terminal/shell-word";
+import { loopOf, type Recording, textOf } from "./animation";
 
 const [COLUMNS, ROWS] = [118, 24];
 
 /** How many times faster an animation is than the command. */
 const SPEED = 3;
 
-/** Milliseconds that an animation shows a frame at least, at most, and before it repeats. */
-const TIMING = ["--min-frame-duration=300", "--max-frame-duration=2000", "--loop-delay=8000"];
+/** Seconds for which an animation shows the command's last screen. */
+const PAUSE = 5;
 
-/** Output of a terminal, with the seconds since the command began. */
-export type Recording = readonly (readonly [seconds: number, text: string])[];
+/** Milliseconds that an animation shows a frame at least, at most, and before it repeats. */
+const TIMING = ["--min-frame-duration=300", `--max-frame-duration=${PAUSE * 1000}`, "--loop-delay=300"];
 
 /** The second shell of a rehearsal. */
 export interface Shell {
@@ -48,10 +49,12 @@ export async function record(command: string, { folder, environment }: Shell): P
   return recording;
 }
 
-/** Saves a recording as an animated SVG. */
-export function saveAnimation(recording: Recording, file: string): void {
+/** Saves a recording as an animated SVG, which begins with the first output that matches `opening`. */
+export function saveAnimation(recording: Recording, opening: RegExp, file: string): void {
   const faster: Recording = recording.map(([seconds, text]) => [seconds / SPEED, text]);
-  withCast(faster, ROWS, (cast) => render(cast, file, ...TIMING));
+  withCast(loopOf(faster, { rows: ROWS, opening, pause: PAUSE }), ROWS, (cast) =>
+    render(cast, file, ...TIMING),
+  );
 }
 
 /** Saves all output of a recording as one SVG. */
@@ -62,10 +65,6 @@ export function saveStill(recording: Recording, file: string): void {
     render(cast, frames, "--still-frames");
     copyFileSync(join(frames, readdirSync(frames).sort().at(-1) ?? ""), file);
   });
-}
-
-function textOf(recording: Recording): string {
-  return recording.map(([, text]) => text).join("");
 }
 
 /** Writes a temporary file in the format of https://docs.asciinema.org/manual/asciicast/v2/. */

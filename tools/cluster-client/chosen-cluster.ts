@@ -1,34 +1,29 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { program } from "commander";
-import { isProject } from "../stacks/cdktf-json";
-import { stackNames } from "../stacks/stack-files";
-import { synthesize } from "../stacks/synthesize";
-import { progress } from "../terminal/print";
+import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { requireSimulatedShell } from "../terraform/aws-environment";
-import { provideTerraform } from "../terraform/provide-terraform";
-import { type DeployedCluster, type DeployedProject, findCluster } from "./deployed-cluster";
+import type { DeployedCluster, DeployedProject } from "./deployed-cluster";
 import { jobNames } from "./jobs";
-import { defaultStack } from "./outputs/default-stack";
+import { type ClusterChoice, locateCluster, locateStack } from "./locate-cluster";
 import { UnknownService } from "./service-names";
 import { withKeyAgents } from "./ssh/key-agent";
 
 /** The options that choose a cluster, and the key for it. */
-interface Choice {
-  readonly stack?: string;
-  readonly cluster?: string;
+interface Choice extends ClusterChoice {
   readonly key?: string;
 }
 
 /** The cluster that the command line chooses, in the project of the current folder. */
 export async function cluster(): Promise<DeployedCluster> {
   const project = process.cwd();
-  const { cluster: name, key } = program.opts<Choice>();
+  const { key, ...choice } = program.opts<Choice>();
   if (key !== undefined && !existsSync(key))
     throw new Error(
       `--key must be the file of a private key, got ${JSON.stringify(key)}, which does not exist`,
     );
-  const found = findCluster(project, stackOf(project), name);
+  requireSimulatedShell(project);
+  const found = locateCluster(project, choice);
   const privateKeyFile = key === undefined ? found.privateKeyFile : resolve(key);
   return withKeyAgents({ ...found, privateKeyFile });
 }
@@ -39,16 +34,17 @@ export function deployedProject(): DeployedProject {
   return { folder, stack: stackOf(folder), cluster };
 }
 
+/** The same after a synth, for a command that acts on what the program declares. */
+export function synthesizedProject(options: SynthOptions): DeployedProject {
+  requireSimulatedShell(process.cwd());
+  synthesizeOnce(process.cwd(), options);
+  return deployedProject();
+}
+
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */
 export function stackOf(project: string): string {
   requireSimulatedShell(project);
-  if (stackNames(project).length === 0 && isProject(project)) {
-    progress("synthesizing, because this folder has no synthesized stacks yet");
-    provideTerraform();
-    synthesize(project);
-  }
-  const { stack, cluster: name } = program.opts<Choice>();
-  return stack ?? defaultStack(project, name);
+  return locateStack(project, program.opts<Choice>());
 }
 
 /** The message of a command's error. If a service is unknown, it also asks the cluster for its jobs, and names them. */

@@ -1,4 +1,5 @@
 import { COMMAND } from "../terminal/command-name";
+import { milliseconds } from "../terminal/milliseconds";
 import { textTable } from "../terminal/text-table";
 import type { DeployedCluster } from "./deployed-cluster";
 import type { PortState } from "./published-ports";
@@ -86,9 +87,7 @@ export function routeTable(routes: readonly RouteState[]): string[] {
   if (routes.length === 0) return [];
   const rows = routes.map((state) => [
     ...[state.route, state.task, String(requests(state)), String(state.responses["5xx"] ?? 0)],
-    ...[state.averageMs, state.longestMs].map((time) =>
-      requests(state) === 0 ? "-" : `${Math.round(time)} ms`,
-    ),
+    ...[state.averageMs, state.longestMs].map((time) => (requests(state) === 0 ? "-" : milliseconds(time))),
     state.certificateEnd === null ? "-" : dateOf(state.certificateEnd),
   ]);
   return textTable(["route", "task", "requests", "errors", "average", "longest", "HTTPS until"], rows);

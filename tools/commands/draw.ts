@@ -1,5 +1,7 @@
 import { createRequire } from "node:module";
 import { Command } from "commander";
+import { skipSynthOption } from "../command-line/synth-option";
+import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { outputFolder } from "../stacks/stack-files";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
@@ -7,7 +9,7 @@ import { print, warn } from "../terminal/print";
 const require = createRequire(__filename);
 
 const HELP = `
-It reads the stacks that the last synth has written, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
+It runs your program, and prints a Mermaid flow chart. GitHub and GitLab show it in a Markdown
 file, between the lines \`\`\`mermaid and \`\`\`. Many editors show it too.
 
 Machines, replicas of a task and subnets are not drawn one by one. To see every open port, use the command reach.
@@ -20,7 +22,6 @@ Exit codes:
   1  a stack could not be read, or there is nothing to draw
 
 Examples:
-  $ npx cdktf-mesos synth
   $ npx ${TOOLS_COMMAND} draw my-stack
   $ npx ${TOOLS_COMMAND} draw machines services >cluster.mmd
   $ npx ${TOOLS_COMMAND} draw --task db`;
@@ -29,18 +30,20 @@ Examples:
 const MOST_ARROWS = 500;
 
 export const command: Command = new Command("draw")
-  .description("Draw the network, machines, tasks and connections of synthesized stacks.")
+  .description("Draw the network, machines, tasks and connections of your stacks.")
   .argument("[stacks...]", "names of the stacks (default: all of the project)")
   .option(
     "--task <name>",
     "draw only this task or job, and those that have a link or share a network with it",
   )
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action(draw);
 
-function draw(names: string[], { task }: { readonly task?: string }): void {
+function draw(names: string[], { task, ...options }: SynthOptions & { readonly task?: string }): void {
   const { drawStacks, mermaidChart, readStacks } =
     require("../inspect/draw") as typeof import("../inspect/draw");
+  synthesizeOnce(".", options);
   const stacks = readStacks(outputFolder("."), names);
   const drawing = drawStacks(stacks, task);
   if (drawing.boxes.length === 0) {

@@ -1,6 +1,8 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command } from "commander";
+import { skipSynthOption } from "../command-line/synth-option";
+import { synthesizeFor, type SynthOptions } from "../stacks/current-stacks";
 import { readStack } from "../stacks/stack-files";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 
@@ -13,12 +15,11 @@ image is left, which costs about $0.10 a month. This takes about ten minutes.
 Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with.
 
 Example:
-  $ npx cdktf-mesos synth
   $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
 
 const { AWS_REGION, AWS_DEFAULT_REGION, TF_VAR_aws_region } = process.env;
 
-interface Options {
+interface Options extends SynthOptions {
   readonly name: string;
   readonly region?: string;
   readonly subnet?: string;
@@ -38,10 +39,12 @@ export const command: Command = new Command("image")
   )
   .option("--region <region>", "region of the cluster", TF_VAR_aws_region || AWS_REGION || AWS_DEFAULT_REGION)
   .option("--subnet <id>", "public subnet for the machine, if the account has no default VPC")
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action(image);
 
-async function image(folder: string, { name, ...place }: Options): Promise<void> {
+async function image(folder: string, { name, skipSynth, ...place }: Options): Promise<void> {
+  synthesizeFor(folder, { skipSynth });
   const { makeImage } =
     require("../machine-image/make-image") as typeof import("../machine-image/make-image");
   const { id, region, sshUser } = await makeImage(readStack(folder), name, place);

@@ -2,8 +2,10 @@ import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { skipSynthOption } from "../command-line/synth-option";
 import type { Cluster } from "../inspect/clusters";
 import type { Target } from "../inspect/reach";
+import { synthesizeFor, type SynthOptions } from "../stacks/current-stacks";
 import { outputFolder, readStack, stackFolder, stackNames } from "../stacks/stack-files";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 
@@ -47,9 +49,7 @@ Examples:
   $ npx ${TOOLS_COMMAND} reach --to db`;
 
 export const command: Command = new Command("reach")
-  .description(
-    "List who can reach whom in a synthesized stack, and draw it in reachability.md in the stack's folder.",
-  )
+  .description("List who can reach whom in a stack, and draw it in reachability.md in the stack's folder.")
   .argument(
     "[folder]",
     "folder of the stack, with its cdk.tf.json (default: that of the only stack, or of mesos)",
@@ -61,10 +61,13 @@ export const command: Command = new Command("reach")
     "only connections to this task; with --from also like db:5432, dns:53/udp or machines:443",
     target,
   )
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action((folder: string | undefined, options: ReachOptions) =>
-    Object.keys(options).length === 0 ? reach(folder ?? defaultFolder()) : reachTasks(folder, options),
-  );
+  .action((folder: string | undefined, { skipSynth, ...options }: ReachOptions & SynthOptions) => {
+    synthesizeFor(folder, { skipSynth });
+    if (Object.keys(options).length === 0) reach(folder ?? defaultFolder());
+    else reachTasks(folder, options);
+  });
 
 function target(text: string): Target {
   const [, name, digits, protocol] = /^([^:/]+)(?::(\d+)(?:\/(tcp|udp))?)?$/.exec(text) ?? [];

@@ -1,9 +1,11 @@
 import { Command } from "commander";
-import { deployedProject } from "../cluster-client/chosen-cluster";
+import { synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
+import { skipSynthOption } from "../command-line/synth-option";
 import { MachineStack } from "../deploy/machines/machine-stack";
 import { isMaster, type NamedMachine } from "../cluster-client/machines/outdated";
 import { replaceMachines } from "../deploy/machines/replace-machines";
+import type { SynthOptions } from "../stacks/current-stacks";
 import { StackRunner } from "../terraform/stack-runner";
 import { finishCarrying } from "../cluster-client/volumes/carry-folders";
 import { foldersOnAws } from "../cluster-client/volumes/deployed-volumes";
@@ -30,8 +32,11 @@ export const command: Command = new Command("replace")
   .description("Replace a machine on AWS, also a lost one. Its volumes go to the new machine.")
   .argument("<node...>", "agent-1, agent-big-1 or master-2; several are replaced at the same time")
   .option("--accept", "also if folder volumes cannot be copied and start empty, or if it is the only master")
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action((nodes: string[], options: { accept?: boolean }) => replace(deployedProject(), nodes, options));
+  .action((nodes: string[], options: SynthOptions & { accept?: boolean }) =>
+    replace(synthesizedProject(options), nodes, options),
+  );
 
 /**
  * Replaces machines on AWS, also lost ones. It does not wait for healthy services, which may need these machines.

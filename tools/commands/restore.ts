@@ -1,9 +1,11 @@
 import { Command } from "commander";
-import { deployedProject } from "../cluster-client/chosen-cluster";
+import { deployedProject, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
+import { skipSynthOption } from "../command-line/synth-option";
 import { applyKeepingMachines } from "../deploy/machines/machine-stack";
 import { replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, printDependents } from "../cluster-client/service-control";
+import type { SynthOptions } from "../stacks/current-stacks";
 import { StackRunner } from "../terraform/stack-runner";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
@@ -15,7 +17,7 @@ import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 
 /** Options of the `restore` command. */
-interface RestoreOptions {
+interface RestoreOptions extends SynthOptions {
   /** Repository of restic. */
   readonly from?: string;
   /** Replace a disk of which AWS makes no snapshot. */
@@ -38,9 +40,10 @@ export const command: Command = new Command("restore")
   .argument("[backup]", "id of a snapshot in AWS, or of a backup in restic (default: its newest in restic)")
   .option("--from <repository>", "repository of restic (default for folders: RESTIC_REPOSITORY)")
   .option("--accept", "replace a disk with deleteOnRemoval, of which no snapshot is made")
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action((name: string, id: string | undefined, options: RestoreOptions) =>
-    restore(deployedProject(), name, id, options),
+    restore(id?.startsWith("snap-") ? synthesizedProject(options) : deployedProject(), name, id, options),
   );
 
 /**
@@ -52,14 +55,14 @@ export async function restore(
   project: DeployedProject,
   name: string,
   backup: string | undefined,
-  { from, accept }: RestoreOptions,
+  options: RestoreOptions,
 ): Promise<void> {
   const cluster = await project.cluster();
   const volume = volumeNamed(cluster, name);
   const services = usersOf(cluster, [volume]);
   const change = backup?.startsWith("snap-")
-    ? await prepareDisk(project, volume, backup, accept === true)
-    : await prepareFiles(cluster, volume, backup, from);
+    ? await prepareDisk(project, volume, backup, options)
+    : await prepareFiles(cluster, volume, backup, options.from);
   const state = { hasStopped: false };
   try {
     await change(() => {
@@ -102,7 +105,7 @@ async function prepareDisk(
   project: DeployedProject,
   volume: DeployedVolume,
   snapshot: string,
-  accept: boolean,
+  { accept, skipSynth }: RestoreOptions,
 ): Promise<Change> {
   const { name, disk } = volume;
   if (disk === undefined) throw new Error(`${name} is a folder, and only a disk can be made from a snapshot`);
@@ -117,7 +120,7 @@ async function prepareDisk(
   );
   return async (stop) => {
     const before = () => (disk.kept ? shortenFinalSnapshot(volume, disk).then(stop) : stop());
-    await applyKeepingMachines(runner, { replaced: [disk.address] }, { before });
+    await applyKeepingMachines(runner, { replaced: [disk.address] }, { before, keepsServices: !skipSynth });
     if (disk.kept)
       progress(
         `the newest snapshot of ${name} now has the replaced data; for a newer one, run: npx ${COMMAND} backup ${name}`,

@@ -1,8 +1,10 @@
 import * as path from "node:path";
 import { Command } from "commander";
 import type { UploadManifest } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
-import { deployedProject } from "../cluster-client/chosen-cluster";
+import { synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
+import { skipSynthOption } from "../command-line/synth-option";
+import type { SynthOptions } from "../stacks/current-stacks";
 import { StackRunner } from "../terraform/stack-runner";
 import { declaredUploads, UploadSession } from "../cluster-client/volumes/uploads";
 import { CLUSTER_HELP } from "../command-line/help";
@@ -12,7 +14,7 @@ import { print } from "../terminal/print";
 
 const HELP = `
 A deploy uploads by itself, so you need this command mainly to settle conflicts.
-It uploads the files of the last synth, diff or deploy, and restarts nothing.
+It uploads your current files, and restarts nothing.
 
 Name a path as the conflict does, or from the current folder. A folder stands
 for all your files in it, except databases. Before you overwrite a database
@@ -22,8 +24,11 @@ ${CLUSTER_HELP}`;
 export const command: Command = new Command("upload")
   .description("Upload the files that a Compose application mounts, and settle conflicts.")
   .option("--overwrite <paths...>", "replace what tasks have written there with your version")
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action(({ overwrite = [] }: { overwrite?: string[] }) => upload(deployedProject(), overwrite));
+  .action(({ overwrite = [], ...options }: SynthOptions & { overwrite?: string[] }) =>
+    upload(synthesizedProject(options), overwrite),
+  );
 
 async function upload(project: DeployedProject, overwrite: readonly string[]): Promise<void> {
   const cluster = await project.cluster();

@@ -77,7 +77,7 @@ export async function inSession(
     checkVariables(options, templates);
     await work({ project, all, chosen, removed, runnerOf, stop });
   } catch (error) {
-    if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, all, names, options });
+    if (!isMereInterrupt(stop.signal, error)) throw explained(error, { project, names, options });
     progress(afterStop);
     process.exitCode = stop.exitCode;
   } finally {

@@ -1,7 +1,7 @@
 /** The first steps of `deploy`, `diff` and `destroy`. This file imports little, so that the synth begins soon. */
 import { useFolder } from "../stacks/folder-lock";
 import { outputFolder, stackFolder, stackNames } from "../stacks/stack-files";
-import { synthesizeInBackground } from "../stacks/synthesize";
+import { settledProjects, synthesizeInBackground } from "../stacks/synthesize";
 import { progress } from "../terminal/print";
 import { requireSimulatedShell } from "../terraform/aws-environment";
 import { awaitStopped } from "../terraform/interrupted-terraform";
@@ -26,6 +26,7 @@ export async function afterSynth<T>({ skipSynth }: SessionOptions, load: () => T
   // before the synth, which reads the states
   for (const name of stackNames(project)) await awaitStopped(stackFolder(project, name));
   if (skipSynth) {
+    settledProjects.add(project);
     useFolder(outputFolder(project));
     return load();
   }

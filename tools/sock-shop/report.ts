@@ -1,3 +1,5 @@
+import { milliseconds } from "../terminal/milliseconds";
+
 /** Measurements of a load test. */
 export interface LoadResult {
   /** Response time of each answer, in milliseconds. */
@@ -37,10 +39,10 @@ export function reportLines(result: LoadResult): string[] {
   const sorted = [...latencies].sort((one, other) => one - other);
   const failures = [...result.failures].sort(([one], [other]) => one.localeCompare(other));
   const requests = requestsOf(result);
-  const times = PERCENTILES.map((of100) => `p${of100} ${percentile(sorted, of100).toFixed(0)} ms`);
+  const times = PERCENTILES.map((of100) => `p${of100} ${milliseconds(percentile(sorted, of100))}`);
   return [
     ...failures.map(([what, count]) => `${count} failed: ${what}`),
-    `latency: ${times.join(", ")}`,
+    `latency: ${sorted.length === 0 ? "no answers" : times.join(", ")}`,
     `${requests} requests in ${seconds.toFixed(0)} s, ${failedOf(result)} failed`,
   ];
 }

@@ -24,6 +24,9 @@ interface Holder {
   readonly command: string;
 }
 
+/** A synth is refused, because another command uses the stacks. */
+export class FolderInUse extends Error {}
+
 const PREFIX = ".held-";
 
 /** How long a synth waits for a command that may be about to exit, in milliseconds. */
@@ -33,7 +36,7 @@ const GRACE_MS = 3000;
  * Locks an output folder. It waits for the synth of another command.
  *
  * @returns the function that releases it
- * @throws Error if it is for a synth, and another command uses the stacks
+ * @throws FolderInUse if it is for a synth, and another command uses the stacks
  */
 export function lockFolder(output: string, purpose: Purpose): () => void {
   const end = performance.now() + GRACE_MS;
@@ -45,7 +48,7 @@ export function lockFolder(output: string, purpose: Purpose): () => void {
     const user = others.find((one) => one.purpose === "use");
     if (performance.now() > end) {
       if (user !== undefined) {
-        throw new Error(
+        throw new FolderInUse(
           `${user.command} (process ${user.pid}) is using the stacks in ${path.relative(".", output)}, and a synth would change their files; ` +
             "wait until it has ended, or stop it. It may be waiting for your answer in another terminal",
         );

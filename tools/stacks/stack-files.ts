@@ -57,9 +57,12 @@ export function readSynthesized<T>(file: string): T {
     return JSON.parse(fs.readFileSync(file, "utf8")) as T;
   } catch (error) {
     const { message } = error as Error;
-    throw new Error(`${file} must be a file from a synth (${message}); run npx cdktf-mesos synth`, {
-      cause: error,
-    });
+    throw new Error(
+      `${file} must be a file from a synth (${message}); run this command in your project's folder, without --skip-synth`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

@@ -7,6 +7,9 @@ import { recordStacks, setOtherStacksAside } from "./known-stacks";
 import { manifestFile, readManifest } from "./manifest";
 import { outputFolder } from "./stack-files";
 
+/** Absolute paths of the projects whose synth this process has run, or was told to skip. */
+export const settledProjects = new Set<string>();
+
 /**
  * Runs the program of a project as `cdktf synth` does.
  *
@@ -52,6 +55,7 @@ function prepareSynth(project: string, environment: NodeJS.ProcessEnv) {
   fs.mkdirSync(outputFolder(project), { recursive: true });
   const env = environmentOfApp(project, environment);
   const unlock = lockFolder(outputFolder(project), "synth");
+  settledProjects.add(path.resolve(project));
   const before = written();
   recordStacks(project);
   const finish = (hasSucceeded: boolean, output: string): string[] => {

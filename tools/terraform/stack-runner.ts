@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import { synthesizeOnce } from "../stacks/current-stacks";
 import { isInitialized } from "../stacks/data-folder";
 import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
@@ -8,6 +9,7 @@ import { StackSnapshot } from "../stacks/stack-snapshot";
 import type { Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
+import { terraformIn } from "./command-text";
 import { hasChanges, type Plan } from "./plan";
 import { jsonIn, type RunOptions, runTerraform, TerraformFailure, type TerraformRun } from "./run-terraform";
 import { untilStopped } from "./safe-stop";
@@ -68,11 +70,13 @@ let lastInit: Promise<unknown> = Promise.resolve();
 /** Runs Terraform for a synthesized stack: it reads the state, makes a plan, and applies exactly that plan. */
 export class StackRunner {
   /**
-   * The runner for a command outside of a deploy's session. No other command can synthesize until this process exits.
+   * The runner for a command outside of a deploy's session. It synthesizes the project, unless this process has done or skipped that.
+   * No other command can synthesize until this process exits.
    *
-   * @throws Error if the stack was not synthesized, or if Terraform could not save its state during the last deploy
+   * @throws Error if the synth fails or lacks the stack, or if Terraform could not save its state during the last deploy
    */
   public static open(project: string, name: string, options: RunnerOptions = {}): StackRunner {
+    synthesizeOnce(project);
     useFolder(outputFolder(project));
     const folder = stackFolder(project, name);
     if (!hasStack(folder)) throw new Error(`there is no stack ${JSON.stringify(name)} in ${project}`);
@@ -80,7 +84,7 @@ export class StackRunner {
     if (fs.existsSync(unsaved)) {
       throw new Error(
         `the last deploy could not save its Terraform state, which is now only in ${path.relative(process.cwd(), unsaved)}; ` +
-          "run npx cdktf-mesos synth, which prints the commands that save it",
+          `save it, and then delete that file: ${terraformIn(folder)} state push errored.tfstate`,
       );
     }
     return new StackRunner(project, name, options);

@@ -49,7 +49,7 @@ export async function supervise(program: string, args: readonly string[]): Promi
   if (!stop.signal.aborted || !changes) return;
   tell(
     fs.existsSync("errored.tfstate")
-      ? `${stack}: Terraform could not save its state; run npx cdktf synth, which prints the commands that save it`
+      ? `${stack}: Terraform could not save its state; run the same command again, which prints how to save it`
       : `${stack}: Terraform has stopped; to continue, run the same command again`,
   );
 }

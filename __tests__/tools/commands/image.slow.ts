@@ -66,10 +66,10 @@ describe("the command image", () => {
     });
   });
 
-  it("asks for a synth where there is none", () => {
+  it("fails for a folder without a stack", () => {
     expect(run({}, join(directory, "none"))).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining("run npx cdktf-mesos synth"),
+      stderr: expect.stringContaining("run this command in your project's folder, without --skip-synth"),
     });
   });
 });

@@ -67,7 +67,7 @@ describe("cdktf-mesos-tools reach", () => {
 
   it.each([
     [["blog", "wiki"], "name the folder of a stack: cdktf.out/stacks/blog, cdktf.out/stacks/wiki"],
-    [[], "run npx cdktf-mesos synth"],
+    [[], "run this command in your project's folder, without --skip-synth"],
   ])("cannot choose among the stacks %j", (stacks, message) => {
     const { status, stderr } = reachInProject(stacks);
 
@@ -93,7 +93,7 @@ describe("cdktf-mesos-tools reach", () => {
     expect({ status, stderr }).toEqual({
       status: 1,
       stderr: expect.stringMatching(
-        /^cdktf-mesos-tools: .*cdk\.tf\.json must be a file from a synth \(ENOENT.*\); run npx cdktf-mesos synth\n$/,
+        /^cdktf-mesos-tools: .*cdk\.tf\.json must be a file from a synth \(ENOENT.*\); run this command in your project's folder, without --skip-synth\n$/,
       ),
     });
   });

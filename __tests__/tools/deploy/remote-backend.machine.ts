@@ -1,5 +1,7 @@
 /** The backend `remote`, with the real Terraform. */
 import { writeFileSync } from "node:fs";
+import { explainedIn } from "../../../tools/deploy/failure";
+import { synthesizeOnce } from "../../../tools/stacks/current-stacks";
 import { StackRunner } from "../../../tools/terraform/stack-runner";
 import { SimulatedHcp } from "../../support/simulated-hcp";
 import { failure, printing, projectForEachTest, type StacksProject } from "./stacks-project";
@@ -21,10 +23,12 @@ it("a workspace with remote runs is refused with the fix, before another stack i
   for (const command of ["deploy --auto-approve", "diff --skip-synth", "destroy --auto-approve --skip-synth"])
     expect(await project.run(command)).toMatchObject(failure(FIX));
   // as renew and replace do
+  synthesizeOnce(project.folder, { skipSynth: true });
   const folder = StackRunner.open(project.folder, "hosted", {
     environment: project.env as Record<string, string>,
   });
-  await expect(folder.withPlan({}, () => Promise.resolve())).rejects.toThrow(FIX);
+  const error: unknown = await folder.withPlan({}, () => undefined).catch((failed: unknown) => failed);
+  expect(String(explainedIn(project.folder, error))).toContain(FIX);
 
   expect(project.events()).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /** Two commands in one folder, with the real Terraform. */
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
+import { synthesizeOnce } from "../../../tools/stacks/current-stacks";
 import { StackRunner } from "../../../tools/terraform/stack-runner";
 import { eventually } from "../../../tools/simulation/aws/account/eventually";
 import { failure, projectForEachTest, type StacksProject } from "./stacks-project";
@@ -55,6 +56,7 @@ it("a killed deploy blocks a synth only as long as its Terraform runs", async ()
 
 it("renew and the other commands that run Terraform hold the folder, and notice a synth too", async () => {
   await project.run("synth");
+  synthesizeOnce(project.folder, { skipSynth: true });
   const folder = StackRunner.open(project.folder, "app");
   expect(await project.run("synth")).toMatchObject(failure(`(process ${process.pid}) is using the stacks`));
 

@@ -151,7 +151,7 @@ it("sends one SIGINT for all signals, keeps the output open, and makes the next 
 
 it.each([
   ["", "shop: Terraform has stopped; to continue, run the same command again"],
-  ["errored.tfstate", "shop: Terraform could not save its state; run npx cdktf synth"],
+  ["errored.tfstate", "shop: Terraform could not save its state; run the same command again"],
 ])("reports on the user's terminal after cdktf has exited, with the file %j", async (file, message) => {
   install("real/terraform", `read -r answer; [[ $answer == yes ]] || exit\n${SLOW_TERRAFORM}`);
   // as cdktf does: it approves in a pseudo-terminal, types Ctrl-C there, and exits

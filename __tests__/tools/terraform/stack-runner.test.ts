@@ -13,7 +13,7 @@ it("renew and lost-machines stop while the state is only in errored.tfstate", ()
   writeFileSync(join(folder, "errored.tfstate"), "{}");
 
   expect(() => StackRunner.open(project, "mesos")).toThrow(
-    "cdktf.out/stacks/mesos/errored.tfstate; run npx cdktf-mesos synth, which prints the commands that save it",
+    /mesos\/errored\.tfstate; save it, .* state push errored\.tfstate$/,
   );
   rmSync(project, { recursive: true });
 });

@@ -60,7 +60,6 @@ export class ChangingShop {
    */
   public async renew(changed: SettingTexts = {}): Promise<void> {
     this.settings = { ...this.settings, ...changed };
-    await this.cdktf("synth");
     await sockShop(this.project, ["renew"], {
       env: this.env(),
       print: (line) => this.print(`        ${line}`),

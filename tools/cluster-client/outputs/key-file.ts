@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { resolve } from "node:path";
-import { hasStack, readStack } from "../../stacks/stack-files";
+import { readStack } from "../../stacks/stack-files";
+import type { Template } from "../../stacks/template";
 import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
 import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
 
@@ -12,7 +13,7 @@ import { type ClusterOutput, ownOutputs } from "./cluster-outputs";
  * @returns the first path that exists, or else that of the last deploy
  */
 export function keyFileOf(cluster: ClusterOutput, folder: string): string {
-  const { output = {}, variable = {} } = hasStack(folder) ? readStack(folder) : {};
+  const { output = {}, variable = {} } = templateIn(folder);
   const declared = ownOutputs(output).find(({ path }) => path === cluster.path)?.key_file ?? "";
   const name = /^\$\{var\.([\w-]+)\}$/.exec(declared)?.[1];
   const paths = [
@@ -25,4 +26,13 @@ export function keyFileOf(cluster: ClusterOutput, folder: string): string {
   const absolute = (path: string) => resolve(folder, path.replace(/^~(?=\/)/, homedir()));
   const files = paths.flatMap((path) => (typeof path === "string" && path !== "" ? absolute(path) : []));
   return files.find(existsSync) ?? cluster.key_file;
+}
+
+/** Empty if the stack is missing or damaged. The state still has the path of the last deploy. */
+function templateIn(folder: string): Template {
+  try {
+    return readStack(folder);
+  } catch {
+    return {};
+  }
 }

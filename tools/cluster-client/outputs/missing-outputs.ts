@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, isAbsolute, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
 import { hasDeclared, ownOutputs } from "./cluster-outputs";
@@ -17,11 +17,9 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   const { status, printed } = read;
   const folder = stackFolder(project, stack);
   const configuration = hasStack(folder) ? readStack(folder) : undefined;
-  const renamed = wasRenamed(project, configuration);
   const { output = {} } = configuration ?? {};
   if (
     status === 0 &&
-    !renamed &&
     configuration !== undefined &&
     !hasDeclared(output) &&
     ownOutputs(output).length === 0
@@ -33,9 +31,7 @@ export function missingOutputs(project: string, stack: string, read: FailedRead)
   }
   const why =
     configuration === undefined ? notSynthesized(project) : status === 0 ? "no outputs" : reason(printed);
-  const fix = renamed
-    ? "run npx cdktf-mesos synth, because the project's folder was renamed after the last deploy"
-    : fixFor(project, stack, configuration, read);
+  const fix = fixFor(project, stack, configuration, read);
   return new Error(
     `the stack ${stack} must be deployed in ${JSON.stringify(project)}, got ${JSON.stringify(why)}; ${fix}`,
   );
@@ -55,7 +51,7 @@ function fixFor(
   if (configuration === undefined) {
     if (others.length > 0) return `set --stack to the stack with the cluster: ${others.join(", ")}`;
     return existsSync(join(project, "cdktf.json"))
-      ? "run npx cdktf-mesos synth, then this command again"
+      ? 'the "app" of cdktf.json must declare a stack, and --skip-synth must not be set'
       : "go to the project's folder, which has a cdktf.json";
   }
   const state = localState(configuration);
@@ -81,14 +77,4 @@ function localState({ terraform }: Template): string | undefined {
 function reason(printed: string): string {
   const text = printed.trim();
   return /^Error.*$/m.exec(text)?.[0] ?? (text.split("\n")[0] || "no outputs");
-}
-
-/**
- * Whether the project's folder was renamed after the last synth: the state is in the folder, but the stack looks for it at an
- * absolute path elsewhere, as cdktf writes it by default.
- */
-function wasRenamed(project: string, configuration: Template | undefined): boolean {
-  const state = configuration && localState(configuration);
-  if (state === undefined || !isAbsolute(state) || existsSync(state)) return false;
-  return existsSync(join(project, basename(state)));
 }

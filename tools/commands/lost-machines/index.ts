@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { stackOf } from "../../cluster-client/chosen-cluster";
+import { synthesizeOnce } from "../../stacks/current-stacks";
 import { StackRunner } from "../../terraform/stack-runner";
 import { printReport } from "../../terminal/print";
 import { textTable } from "../../terminal/text-table";
@@ -26,7 +27,10 @@ export const command: Command = new Command("lost-machines")
   .addHelpText("after", HELP)
   .action(async () => {
     const project = process.cwd();
-    const found = await findLostMachines(StackRunner.open(project, stackOf(project)));
+    const stack = stackOf(project);
+    // it reads only the state, so an error in the program must not stop it
+    synthesizeOnce(project, { skipSynth: true });
+    const found = await findLostMachines(StackRunner.open(project, stack));
     const lines = found.flatMap(describeMachines);
     const ok = lines.length === 0;
     printReport({ lines: ok ? ["Terraform knows all machines"] : lines, ok });
@@ -52,7 +56,7 @@ async function findLostMachines(stack: StackRunner): Promise<UnknownMachines[]> 
   if (first === undefined) {
     throw new Error(
       `the state of the stack ${stack.name} must have a cluster on AWS, got none; run this in the folder from which you ` +
-        "deployed it, and first npx cdktf-mesos synth if that was renamed. If the state is lost, for example because the first deploy " +
+        "deployed it. If the state is lost, for example because the first deploy " +
         `was interrupted, search AWS for the tag ${CLUSTER_TAG}: its value is the cluster's name. Delete what has it, and deploy again`,
     );
   }

@@ -1,11 +1,13 @@
 import { Command } from "commander";
-import { deployedProject } from "../../cluster-client/chosen-cluster";
+import { synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { skipSynthOption } from "../../command-line/synth-option";
 import { applyKeepingMachines } from "../../deploy/machines/machine-stack";
 import { hostOf } from "../../cluster-client/nodes";
 import { askJobs } from "../../cluster-client/jobs";
 import { askReplicas, type ReplicaStatus } from "../../cluster-client/replicas";
 import { outputOf, type Stream } from "../../cluster-client/ssh/stream";
+import type { SynthOptions } from "../../stacks/current-stacks";
 import { StackRunner } from "../../terraform/stack-runner";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
@@ -28,11 +30,12 @@ ${CLUSTER_HELP}`;
 export const command: Command = new Command("move-data")
   .description(
     "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
-      "Run npx cdktf-mesos synth before, and do not deploy." +
+      "Run it instead of a deploy." +
       (IS_NEUTRAL ? "" : " For the shop's databases, it declares the volumes itself."),
   )
+  .addOption(skipSynthOption())
   .addHelpText("after", HELP)
-  .action(() => moveData(deployedProject()));
+  .action((options: SynthOptions) => moveData(synthesizedProject(options)));
 
 /**
  * Gives live tasks the volumes that their stacks declare, with the data of their containers. After an interruption, the next call goes on.

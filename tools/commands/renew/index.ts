@@ -1,13 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
-import { deployedProject } from "../../cluster-client/chosen-cluster";
+import { synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
+import { skipSynthOption } from "../../command-line/synth-option";
 import { MachineStack } from "../../deploy/machines/machine-stack";
 import { holdReboots } from "../../cluster-client/machines/night-reboots";
 import { isMaster, nextMachines, type OutdatedMachine } from "../../cluster-client/machines/outdated";
 import { mastersRunTasks, replaceMachines } from "../../deploy/machines/replace-machines";
 import { refreshAdvice } from "../../cluster-client/machines/scaling-groups";
 import { askReplicas, replicaName, type ReplicaStatus, isHealthy } from "../../cluster-client/replicas";
+import type { SynthOptions } from "../../stacks/current-stacks";
 import { StackRunner } from "../../terraform/stack-runner";
 import { finishCarrying } from "../../cluster-client/volumes/carry-folders";
 import { CLUSTER_HELP } from "../../command-line/help";
@@ -39,8 +41,7 @@ const POLL_MS = 3_000;
 export const command: Command = new Command("renew")
   .description(
     "Replace machines that differ from what the stack declares (type, image, subnet, spot, boot scripts), and reboot those " +
-      "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place. " +
-      "Run npx cdktf-mesos synth before.",
+      "that need it for updates: one by one, each once all services are healthy. Hosts of your own change in place.",
   )
   .option("--dry-run", "only list them")
   .option(
@@ -52,8 +53,9 @@ export const command: Command = new Command("renew")
     "only in this part of the day, in local time, like 02:00-05:00",
     parser("two times, like 02:00-05:00", readTimeWindow),
   )
+  .addOption(skipSynthOption())
   .addHelpText("after", CLUSTER_HELP)
-  .action((options: RenewOptions) => renew(deployedProject(), options));
+  .action((options: RenewOptions & SynthOptions) => renew(synthesizedProject(options), options));
 
 /**
  * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots

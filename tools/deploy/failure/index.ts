@@ -2,7 +2,7 @@
 import * as path from "node:path";
 import { program } from "commander";
 import { clusterSummaries } from "../../stacks/cluster-summary";
-import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
+import { hasStack, readStack, stackFolder, stackNames } from "../../stacks/stack-files";
 import { TOOLS_COMMAND } from "../../terminal/command-name";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
@@ -24,33 +24,42 @@ const INSTEAD = /^\s*(npx cdktf-mesos (?:move-volume|add-masters))$/;
 /** The command line that has failed, and its project. */
 interface Invocation {
   readonly project: string;
-  readonly all: readonly { readonly name: string }[];
   /** The names of stacks on the command line. */
   readonly names: readonly string[];
   readonly options: VariableOptions & { readonly verbose?: boolean };
 }
 
 /** Replaces a failure of Terraform with an error that explains it. Any other error stays as it is. */
-export function explained(error: unknown, { project, all, names, options }: Invocation): unknown {
+export function explained(error: unknown, { project, names, options }: Invocation): unknown {
   if (!(error instanceof TerraformFailure)) return error;
-  const folders = all.map(({ name }) => stackFolder(project, name)).filter(hasStack);
-  const clusters = folders.flatMap((one) => clusterSummaries(readStack(one)).map(([, { name }]) => name));
-  const folder = stackFolder(project, error.stackName);
   const again = [
     ...["npx", TOOLS_COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
     ...(options.varFile ?? []).map((file) => `--var-file ${shellWord(file)}`),
   ];
-  const text = explain(error, {
-    again: again.join(" "),
-    folder: path.relative(project, folder),
-    template: hasStack(folder) ? readStack(folder) : {},
-    hasSeveralClusters: new Set(clusters).size > 1,
-  });
+  const text = explain(error, failedCommand(project, error, again.join(" ")));
   // the progress has shown the errors of an apply
   const own = options.verbose && error.command !== "apply" ? `${error.message}\n\n` : "";
   return new Error(`${own}${text}`, { cause: error });
+}
+
+/** The same for any other command that runs Terraform. Its arguments are not repeated, because one may be a secret. */
+export function explainedIn(project: string, error: unknown): unknown {
+  if (!(error instanceof TerraformFailure)) return error;
+  return new Error(explain(error, failedCommand(project, error, "the same command again")), { cause: error });
+}
+
+function failedCommand(project: string, { stackName }: TerraformFailure, again: string): FailedCommand {
+  const templates = stackNames(project).map((name) => readStack(stackFolder(project, name)));
+  const clusters = templates.flatMap(clusterSummaries).map(([, { name }]) => name);
+  const folder = stackFolder(project, stackName);
+  return {
+    again,
+    folder: path.relative(project, folder),
+    template: hasStack(folder) ? readStack(folder) : {},
+    hasSeveralClusters: new Set(clusters).size > 1,
+  };
 }
 
 /** The text with which a failed command ends. It has every error of Terraform, also those that it does not recognize. */

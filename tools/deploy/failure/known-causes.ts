@@ -64,7 +64,9 @@ function heldLock({ detail }: Diagnostic, { folder, template }: FailedCommand): 
 function changedBackend(_: Diagnostic, { again }: FailedCommand): Cause {
   return {
     text: "the backend that keeps the state has changed; undo that change, or move the state there",
-    only: [`${again} --migrate-state`],
+    only: /\b(?:deploy|diff|destroy)\b/.test(again)
+      ? [`${again} --migrate-state`]
+      : ["npx cdktf-mesos deploy --migrate-state", again],
   };
 }
 

@@ -21,6 +21,7 @@ import {
   targetsBesideSubnets,
 } from "../../cluster-client/machines/outdated";
 import { type OutdatedGroup, outdatedGroups } from "../../cluster-client/machines/scaling-groups";
+import { editedServices } from "./edited-services";
 
 /** A stack with machines, and those that differ from what it declares. */
 export class MachineStack {
@@ -108,6 +109,8 @@ export class MachineStack {
 export interface ApplyOptions {
   /** Addresses of the machines that the plan may change. */
   readonly except?: readonly string[];
+  /** Whether edits of live services are refused. Their restart may lose the data in their containers. */
+  readonly keepsServices?: boolean;
   /** Runs once the plan is accepted, so that a refused one stops no task. */
   readonly before?: () => Promise<void>;
 }
@@ -120,10 +123,15 @@ export interface ApplyOptions {
 export async function applyKeepingMachines(
   runner: StackRunner,
   scope: PlanScope,
-  { except = [], before }: ApplyOptions = {},
+  { except = [], keepsServices, before }: ApplyOptions = {},
 ): Promise<void> {
   await runner.withPlan(scope, async (planned) => {
     refuseOtherChanges(planned.plan ?? {}, except);
+    const edited = keepsServices ? editedServices(planned) : [];
+    if (edited.length > 0)
+      throw new Error(
+        `your program would also change or remove ${edited.join(", ")}; take that change back for now, or deploy it first`,
+      );
     await before?.();
     await applyShown(runner, planned);
   });

@@ -104,7 +104,7 @@ export class ScriptReader {
     if (step === undefined && state !== "waits for its turn") this.running.add(replica);
     const [size, replicas] = [this.running.size, this.task?.copies ?? 1];
     if (size >= replicas) return "checking that it stays up";
-    const [first = "starting"] = this.steps.values();
+    const [first = this.role?.create ?? "starting"] = this.steps.values();
     return size === 0 ? first : `${first} (${size} of ${replicas} replicas run)`;
   }
 }

@@ -1,6 +1,7 @@
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { naturalOrder } from "../../terminal/natural-order";
 import { printable } from "../../terminal/printable";
+import type { ResourceChange, Values } from "../../terraform/plan";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { changesOf } from "../summary/changes";
 import { declaredElsewhere, isDestroy } from "../summary/moves";
@@ -85,7 +86,10 @@ export class Tracker {
     const moving = movingAway({ template, plan });
     for (const { address, change } of plan?.resource_changes ?? []) {
       const found = this.roles.of(address, change.before);
-      const role = found && moving.has(address) ? { ...found, delete: "leaving this stack" } : found;
+      const role =
+        found && moving.has(address)
+          ? { ...found, delete: "leaving this stack" }
+          : withLiveStep(found, change);
       for (const action of change.actions) if (action in VERBS) this.add(address, action as Action, role);
     }
     const rank = ({ role }: Subject) => (role === undefined ? KINDS.length : KINDS.indexOf(role.kind));
@@ -201,6 +205,19 @@ export class Tracker {
       row.ended = outcome === "failed" ? heardAt : this.now();
     }
   }
+}
+
+/** A service keeps running if only its masters or the cluster's `repair` have changed, so its step is not "starting". */
+function withLiveStep(role: Role | undefined, change: ResourceChange["change"]): Role | undefined {
+  if (role?.kind !== "service" || role.create === undefined || !change.before) return role;
+  const [before = {}, after = {}, unknown = {}] = [change.before, change.after, change.after_unknown].map(
+    (values) => (values as { triggers?: Values } | undefined)?.triggers ?? {},
+  );
+  const changed = Object.keys({ ...before, ...after, ...unknown }).filter(
+    (name) => unknown[name] || before[name] !== after[name],
+  );
+  if (changed.length === 0 || !changed.every((name) => /^(?:master_\d+|repair)$/.test(name))) return role;
+  return { ...role, create: changed.includes("repair") ? "checking" : "sending it to the masters" };
 }
 
 /** The addresses of the resources that would stop a task, if another stack of the program did not declare it. */

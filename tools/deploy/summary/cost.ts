@@ -3,7 +3,8 @@ import { createRequire } from "node:module";
 import * as path from "node:path";
 import { blocksOf, type Template } from "../../stacks/template";
 import type { Plan, Values } from "../../terraform/plan";
-import type { Change } from "./changes";
+import { type Change, isDeleted } from "./changes";
+import { leavesSnapshot } from "./data";
 import type { Cost } from "./summary";
 
 /** `plannedCosts` of `lib/guard/planned-costs.ts`. */
@@ -54,7 +55,8 @@ export function costOf(
     cents(costs.reduce((sum, { monthly }) => sum + monthly, 0)),
   );
   const unknown = [...new Set(sides.flat().flatMap((costs) => costs.unknown))];
-  return { before, after, difference: cents(after - before), unknown };
+  const snapshots = resources.filter((one) => isDeleted(one) && leavesSnapshot(one.before)).length;
+  return { before, after, difference: cents(after - before), unknown, ...(snapshots > 0 && { snapshots }) };
 }
 
 /** Loads the prices and their rules from the library: in a clone, or installed in the project or beside the tools. */

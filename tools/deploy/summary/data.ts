@@ -37,13 +37,19 @@ export function storedData(changes: readonly Change[], volumes: readonly Volume[
   ];
 }
 
+/** Whether AWS makes a snapshot of a disk or a database with these values before it deletes it. */
+export function leavesSnapshot(values: Change["before"] = {}): boolean {
+  return (
+    values.final_snapshot === true ||
+    (values.skip_final_snapshot === false && Boolean(values.final_snapshot_identifier))
+  );
+}
+
 function storeItem({ name, cluster, address, type, action, before = {} }: Change): DataItem {
   const what = `${STORES[type]}; ${action === "replace" ? "replaced" : "deleted"}`;
-  const isKept =
-    before.final_snapshot === true ||
-    (before.skip_final_snapshot === false && Boolean(before.final_snapshot_identifier));
   const item = { name, cluster, addresses: [address] };
-  if (isKept) return { ...item, action: "keep", detail: `${what}, but its data is kept as a snapshot` };
+  if (leavesSnapshot(before))
+    return { ...item, action: "keep", detail: `${what}, but its data is kept as a snapshot` };
   if (before.skip_destroy === true)
     return { ...item, action: "keep", detail: `${STORES[type]}; stays in AWS` };
   return { ...item, action: "delete", detail: `${what}, and its contents are lost` };

@@ -56,6 +56,8 @@ export interface Cost {
   readonly before: number;
   readonly after: number;
   readonly difference: number;
+  /** Number of final snapshots that the plan leaves, if any. AWS charges for the data in them, whose size no plan shows. */
+  readonly snapshots?: number;
   /** Parts that are left out because their price is not known. */
   readonly unknown: readonly string[];
 }

@@ -116,7 +116,16 @@ function stepsLast(type: string, other: string): number {
   return Number(STEPS.includes(type)) - Number(STEPS.includes(other)) || type.localeCompare(other);
 }
 
-function costLines({ before, after, difference, unknown }: Cost): string[] {
+function costLines(cost: Cost): string[] {
+  const { before, after, unknown, snapshots } = cost;
+  if (snapshots === undefined) return priceLines(cost);
+  const kept = `the data in ${snapshots === 1 ? "1 snapshot, until you delete it" : `${snapshots} snapshots, until you delete them`}`;
+  if (after === 0 && unknown.length === 0)
+    return [`${dollars(before)} a month now; afterwards you still pay for ${kept}`];
+  return [...priceLines(cost), `you also pay for ${kept}`];
+}
+
+function priceLines({ before, after, difference, unknown }: Cost): string[] {
   const change = `${dollars(before)} a month now, ${dollars(after)} afterwards (${difference < 0 ? "-" : "+"}${dollars(Math.abs(difference))})`;
   if (unknown.length === 0) return [difference === 0 ? `${dollars(after)} a month, as before` : change];
   const list = `the price is not known for ${nameList(unknown)}`;

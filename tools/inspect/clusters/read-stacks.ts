@@ -28,14 +28,14 @@ interface Manifest {
 export function readStacks(folder: string, names: readonly string[]): Stack[] {
   const file = join(folder, "manifest.json");
   if (!existsSync(file))
-    throw new Error(`there are no synthesized stacks in ${folder}; run npx cdktf-mesos synth first`);
+    throw new Error(
+      `there are no synthesized stacks in ${folder}; run this command in your project's folder, without --skip-synth`,
+    );
   const { stacks } = readSynthesized<Manifest>(file);
   const unknown = names.find((name) => !Object.hasOwn(stacks, name));
   if (unknown !== undefined) {
     const known = Object.keys(stacks).join(", ");
-    throw new Error(
-      `there is no stack ${JSON.stringify(unknown)} in ${folder}, only ${known}; if it is new, run npx cdktf-mesos synth`,
-    );
+    throw new Error(`there is no stack ${JSON.stringify(unknown)} in ${folder}, only ${known}`);
   }
   return Object.entries(stacks)
     .filter(([name]) => names.length === 0 || names.includes(name))

@@ -48,8 +48,7 @@ export function clustersWith(clusters: readonly Cluster[], names: readonly strin
     const known = similar.length > 0 ? similar : all;
     const list = `${known.slice(0, MOST_NAMES).join(", ") || "none"}${known.length > MOST_NAMES ? ", …" : ""}`;
     throw new Error(
-      `there is no task or job ${JSON.stringify(unknown)}; ${similar.length > 0 ? "similar names" : "the stacks have"}: ${list}; ` +
-        "if it is new, run npx cdktf-mesos synth",
+      `there is no task or job ${JSON.stringify(unknown)}; ${similar.length > 0 ? "similar names" : "the stacks have"}: ${list}`,
     );
   }
   const found = clusters.filter(({ members }) =>

@@ -58,9 +58,7 @@ describe("readOutputs", () => {
       "; go to the project's folder, which has a cdktf.json",
     );
     writeFileSync(join(project, "cdktf.json"), "{}");
-    expect(() => readOutputs(project, "mesos")).toThrow(
-      "; run npx cdktf-mesos synth, then this command again",
-    );
+    expect(() => readOutputs(project, "mesos")).toThrow('; the "app" of cdktf.json must declare a stack');
 
     mkdirSync(stack, { recursive: true });
     writeFileSync(join(stack, "cdk.tf.json"), JSON.stringify({ terraform: { backend: { s3: {} } } }));
@@ -132,14 +130,5 @@ describe("readOutputs", () => {
 
     expect(() => readOutputs(project, "mesos")).toThrow("must have a cluster, got none");
     rmSync(join(project, "cdktf.json"));
-  });
-
-  it("asks for a synth if the state is here, but the stack expects it in the folder's former place", () => {
-    synthesize("/was/here/terraform.mesos.tfstate");
-    writeFileSync(join(project, "terraform.mesos.tfstate"), "{}");
-
-    expect(() => readOutputs(project, "mesos")).toThrow(
-      "run npx cdktf-mesos synth, because the project's folder was renamed after the last deploy",
-    );
   });
 });

@@ -10,13 +10,16 @@ const [WEB, MACHINE, JOIN] = ["Web/Resource", "Cluster/Agents/Agent1/Resource", 
 ) as [string, string, string];
 
 /** Tracks a plan in simulated time, and prints plain lines. */
-function track(actions: Record<string, string[]>) {
+function track(actions: Record<string, string[]>, values: object = {}) {
   const [clock, printed] = [{ seconds: 0 }, [] as string[]];
   const view = new PlainLines(
     (line) => printed.push(line.replace(/^ *[\d.]+ s {2}/, "")),
     () => clock.seconds,
   );
-  const changes = Object.entries(actions).map(([address, one]) => ({ address, change: { actions: one } }));
+  const changes = Object.entries(actions).map(([address, one]) => ({
+    address,
+    change: { actions: one, ...values },
+  }));
   const tracker = new Tracker({ template, plan: { resource_changes: changes } }, view, () => clock.seconds);
   const hear = (address: string, ...texts: string[]) => {
     for (const line of texts.flatMap((text) => applyLine(`${address}${text}`) ?? [])) tracker.hear(line);
@@ -66,6 +69,25 @@ describe("the progress of an apply", () => {
       "web: waiting",
       "other resources: 0 of 1 done, changing module.a[0].aws_s3_bucket.b",
     ]);
+  });
+
+  it.each([
+    ["sending it to the masters", { master_2: "i-2" }, {}],
+    ["sending it to the masters", {}, { master_2: true }],
+    ["checking", { repair: "1" }, {}],
+    ["starting", { master_2: "i-2", definition: "b" }, {}],
+  ])("shows a live service as %j after the change %j", (step, changed, unknown) => {
+    const triggers = { definition: "a", master_1: "i-1", repair: "" };
+    const values = {
+      before: { triggers },
+      after: { triggers: { ...triggers, ...changed } },
+      after_unknown: { triggers: unknown },
+    };
+    const { run, printed } = track({ [WEB]: ["delete", "create"] }, values);
+
+    run(WEB, "wait-service: web-1 runs as declared");
+
+    expect(printed).toEqual([`web: ${step}`, `web: ${step} (1 of 2 replicas run)`]);
   });
 
   it("follows the replicas of a service, and its way back", () => {

@@ -52,8 +52,12 @@ describe("the cost", () => {
       unknown: [],
     });
     expect(textOf(planOf(template, undefined))).toContain(
-      `$${monthly.toFixed(2)} a month now, $0.00 afterwards (-$${monthly.toFixed(2)})`,
+      `$${monthly.toFixed(2)} a month now; afterwards you still pay for the data in 1 snapshot, until you delete it`,
     );
+  });
+
+  test("is nothing after a destroy that leaves no snapshot", () => {
+    expect(textOf(plan(change("aws_instance.a", "delete", MACHINE)))).toContain("now, $0.00 afterwards (-$");
   });
 
   test("counts an attached disk and address once", () => {

@@ -25,15 +25,15 @@ describe("readStacks", () => {
     synthesize("machines", "services");
 
     expect(() => readStacks(folder, ["web"])).toThrow(
-      new Error(
-        `there is no stack "web" in ${folder}, only machines, services; if it is new, run npx cdktf-mesos synth`,
-      ),
+      new Error(`there is no stack "web" in ${folder}, only machines, services`),
     );
   });
 
-  it("names the command to run if nothing is synthesized", () => {
+  it("names the fix if nothing is synthesized", () => {
     expect(() => readStacks(folder, [])).toThrow(
-      new Error(`there are no synthesized stacks in ${folder}; run npx cdktf-mesos synth first`),
+      new Error(
+        `there are no synthesized stacks in ${folder}; run this command in your project's folder, without --skip-synth`,
+      ),
     );
   });
 
@@ -42,7 +42,7 @@ describe("readStacks", () => {
     writeFileSync(join(folder, "machines.json"), '{"resource":');
 
     expect(() => readStacks(folder, [])).toThrow(
-      /machines\.json must be a file from a synth \(.*\); run npx cdktf-mesos synth$/,
+      /machines\.json must be a file from a synth \(.*\); run this command in your project's folder, without --skip-synth$/,
     );
   });
 });

@@ -199,7 +199,7 @@ describe("a drawing", () => {
 
   it("can be limited to one task and its peers", () => {
     expect(arrows([], "db")).toEqual(["dump<br/>job > db: port 5432", "web > db: port 5432"]);
-    expect(() => arrows([], "store")).toThrow('there is no task or job "store"; similar names: blog-store;');
+    expect(() => arrows([], "store")).toThrow('there is no task or job "store"; similar names: blog-store');
   });
 });
 

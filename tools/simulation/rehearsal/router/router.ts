@@ -17,6 +17,9 @@ const RUN = "run/mesos-router";
 
 const OWN_PATH = /^\/\.well-known\/cdktf-mesos\/(health|state)(?:\?|$)/;
 
+/** Number of requests over which HAProxy averages the response time. */
+const AVERAGED = 1024;
+
 const STATUS_CLASSES = [1, 2, 3, 4, 5];
 
 /** Opens a connection from the agent to a replica; undefined if tasks are not connected. */
@@ -28,6 +31,8 @@ interface Configuration {
   readonly routes: readonly Route[];
   /** Numbers of answers, by "INDEX_OF_ROUTE CLASS_OF_STATUS". */
   readonly answers: Map<string, number>;
+  /** Response times of the last requests and the longest of all, in milliseconds. */
+  readonly times: Map<Route, { readonly last: readonly number[]; readonly longest: number }>;
 }
 
 /** Simulates HAProxy on an agent, in this process. It follows the files that the real program of the agent writes. */
@@ -91,7 +96,12 @@ export class Router {
 
   private load(): void {
     const [, id = ""] = /lf-string "router (\S+) /.exec(this.read("private/haproxy.cfg") ?? "") ?? [];
-    this.configuration = { id, routes: parseRoutes(this.read("private/applied") ?? ""), answers: new Map() };
+    this.configuration = {
+      id,
+      routes: parseRoutes(this.read("private/applied") ?? ""),
+      answers: new Map(),
+      times: new Map(),
+    };
   }
 
   private read(file: string): string | undefined {
@@ -146,12 +156,28 @@ export class Router {
     const first = this.turn++ % targets.length;
     for (const target of [...targets.slice(first), ...targets.slice(0, first)]) {
       const socket = this.dial(...target);
-      if (socket !== undefined && (await forward(request, response, socket, route))) return;
+      const start = performance.now();
+      if (socket !== undefined && (await forward(request, response, socket, route)))
+        return this.recordTime(route, performance.now() - start);
       if (hasBody(request) || response.destroyed) break;
     }
     if (route.page === undefined)
       return plain(response, 503, "No server is available to handle this request.");
     response.writeHead(503, { "Content-Type": "text/html; charset=utf-8" }).end(route.page);
+  }
+
+  private recordTime(route: Route, time: number): void {
+    const { last = [], longest = 0 } = this.configuration?.times.get(route) ?? {};
+    this.configuration?.times.set(route, {
+      last: [...last, time].slice(-AVERAGED),
+      longest: Math.max(longest, time),
+    });
+  }
+
+  /** The average and the longest response time of a route, in whole milliseconds. */
+  private timesOf(route: Route): number[] {
+    const { last = [], longest = 0 } = this.configuration?.times.get(route) ?? {};
+    return [last.reduce((sum, time) => sum + time / last.length, 0), longest].map(Math.round);
   }
 
   /** Answers at the socket of the statistics. Returns a function that ends this. */
@@ -165,15 +191,23 @@ export class Router {
     return () => server.close(() => fs.closeSync(folder)).closeAllConnections();
   }
 
-  /** The columns that `router-status` reads, except for response times. */
+  /** The columns that `router-status` reads. */
   private statistics(): string {
     const { routes = [], answers } = this.configuration ?? {};
     const replicas = this.read("copies") ?? "";
     const rows = routes.map((route, index) => [
       ...[`${route.task}:${route.port ?? 0}:${index}`, "BACKEND", targetsOf(route, routes, replicas).length],
+      ...this.timesOf(route),
       ...STATUS_CLASSES.map((digit) => answers?.get(`${index} ${digit}`) ?? 0),
     ]);
-    const names = ["# pxname", "svname", "act", ...STATUS_CLASSES.map((digit) => `hrsp_${digit}xx`)];
+    const names = [
+      "# pxname",
+      "svname",
+      "act",
+      "rtime",
+      "rtime_max",
+      ...STATUS_CLASSES.map((digit) => `hrsp_${digit}xx`),
+    ];
     return [names, ...rows].map((row) => `${row.join(",")}\n`).join("");
   }
 }

@@ -1,0 +1,72 @@
+/** Finds a deployed cluster for commands that need only its state. They run the program only if the last synth does not lead there. */
+import { synthesizeOnce } from "../stacks/current-stacks";
+import { stackFolder } from "../stacks/stack-files";
+import { wasEdited, whyUnusable } from "../stacks/stale-stacks";
+import { progress } from "../terminal/print";
+import { provideTerraform } from "../terraform/provide-terraform";
+import { isProject } from "../stacks/cdktf-json";
+import { clusterOf, type DeployedCluster, findCluster } from "./deployed-cluster";
+import { chooseCluster } from "./outputs/cluster-outputs";
+import { defaultStack } from "./outputs/default-stack";
+import { outputsInStateFiles } from "./outputs/state-files";
+
+/** The options `--stack` and `--cluster`. */
+export interface ClusterChoice {
+  readonly stack?: string;
+  readonly cluster?: string;
+}
+
+/**
+ * Name of the stack with the cluster.
+ *
+ * @throws Error if a synth is needed and fails, and the project's folder has no state either
+ */
+export function locateStack(project: string, { stack, cluster }: ClusterChoice): string {
+  repairStacks(project);
+  if (stack !== undefined) return stack;
+  const states = whyUnusable(project) === undefined ? [] : [...outputsInStateFiles(project).keys()];
+  if (states.length <= 1) return states[0] ?? defaultStack(project, cluster);
+  if (cluster === undefined && states.includes("mesos")) return "mesos";
+  throw new Error(
+    `the project has clusters in several stacks; choose one with --stack: ${states.join(", ")}`,
+  );
+}
+
+/** @throws Error with the fix, if the cluster is not deployed or its state cannot be read */
+export function locateCluster(project: string, choice: ClusterChoice): DeployedCluster {
+  try {
+    return readCluster(project, choice);
+  } catch (error) {
+    // the stack may have another name or backend now, as after a git pull
+    if (
+      !wasEdited(project) ||
+      !synthesizeOnce(project, {}, "the stacks are older than your program, and lead to no cluster")
+    )
+      throw error;
+    return readCluster(project, choice);
+  }
+}
+
+function readCluster(project: string, choice: ClusterChoice): DeployedCluster {
+  const stack = locateStack(project, choice);
+  const outputs = whyUnusable(project) === undefined ? undefined : outputsInStateFiles(project).get(stack);
+  const found = outputs && chooseCluster(outputs, choice.cluster);
+  return found
+    ? clusterOf(found, stackFolder(project, stack), outputs)
+    : findCluster(project, stack, choice.cluster);
+}
+
+function repairStacks(project: string): void {
+  const reason = whyUnusable(project);
+  if (reason === undefined || !isProject(project)) return;
+  try {
+    provideTerraform();
+    synthesizeOnce(project, {}, reason);
+  } catch (error) {
+    // a program that only reports errors has still written its stacks
+    if (whyUnusable(project) !== undefined && outputsInStateFiles(project).size === 0) throw error;
+    progress(
+      "the synth has failed, so this command reads only the state; npx cdktf-mesos diff shows the error",
+    );
+  }
+}

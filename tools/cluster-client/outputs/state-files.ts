@@ -1,0 +1,26 @@
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { hasDeclared, ownOutputs, type StackOutputs } from "./cluster-outputs";
+
+/** The outputs in the state files at cdktf's default place, by stack, if they have a cluster. Reading them needs no synth. */
+export function outputsInStateFiles(project: string): Map<string, StackOutputs> {
+  // these files belong to the default workspace
+  if ((process.env.TF_WORKSPACE || "default") !== "default") return new Map();
+  return new Map(
+    fs.readdirSync(project).flatMap((file) => {
+      const stack = /^terraform\.(.+)\.tfstate$/.exec(file)?.[1];
+      if (stack === undefined) return [];
+      const outputs = outputsIn(path.join(project, file));
+      return hasDeclared(outputs) || ownOutputs(outputs).length > 0 ? [[stack, outputs] as const] : [];
+    }),
+  );
+}
+
+/** Terraform leaves an empty file when it moves a state to another backend. */
+function outputsIn(file: string): StackOutputs {
+  try {
+    return (JSON.parse(fs.readFileSync(file, "utf8")) as { outputs?: StackOutputs }).outputs ?? {};
+  } catch {
+    return {};
+  }
+}

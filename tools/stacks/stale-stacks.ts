@@ -1,0 +1,49 @@
+/** Quick signs that the stacks of the last synth no longer lead to the state. */
+import * as fs from "node:fs";
+import * as path from "node:path";
+import { manifestFile } from "./manifest";
+import { outputFolder, readStack, stackFolder, stackNames } from "./stack-files";
+import type { Template } from "./template";
+
+/** Files that may be part of a program. */
+const SOURCE = /^cdktf\.json$|\.(?:[cm]?[jt]s|py|go|java|cs)$/;
+
+/** Why the stacks of a project cannot be used; undefined if they can. */
+export function whyUnusable(project: string): string | undefined {
+  const names = stackNames(project);
+  if (names.length === 0) return "this folder has no synthesized stacks yet";
+  try {
+    const templates = names.map((name) => readStack(stackFolder(project, name)));
+    return templates.some((one) => wasRenamed(project, one)) ? "the project's folder was renamed" : undefined;
+  } catch {
+    return "the last synth is incomplete";
+  }
+}
+
+/** Whether a source file in the project's folder, or one level below it, is newer than the last synth. */
+export function wasEdited(project: string): boolean {
+  const timeOf = (file: string) => fs.statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const synthTime = timeOf(manifestFile(project));
+  const folders = entriesOf(project).filter((one) => one !== outputFolder(project));
+  return [...folders, ...folders.flatMap(entriesOf)].some(
+    (file) => SOURCE.test(path.basename(file)) && timeOf(file) > synthTime,
+  );
+}
+
+/** None for a file, or for a folder that only another user can read. */
+function entriesOf(folder: string): string[] {
+  try {
+    return fs
+      .readdirSync(folder)
+      .flatMap((name) => (/^\.|^node_modules$/.test(name) ? [] : path.join(folder, name)));
+  } catch {
+    return [];
+  }
+}
+
+/** The state is in the project's folder, but the stack looks for it at an absolute path elsewhere, as cdktf writes it by default. */
+function wasRenamed(project: string, { terraform }: Template): boolean {
+  const state = terraform?.backend?.local?.path;
+  if (typeof state !== "string" || !path.isAbsolute(state) || fs.existsSync(state)) return false;
+  return fs.existsSync(path.join(project, path.basename(state)));
+}
