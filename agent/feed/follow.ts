@@ -1,5 +1,5 @@
 import { callLauncher } from "../../launcher/feed/call";
-import type { Topic } from "../../launcher/feed/messages";
+import type { RequestCounts, Topic } from "../../launcher/feed/messages";
 import { pathsOf } from "../../launcher/model/paths";
 import type { StartFollower } from "../follower";
 import type { Machine } from "../machine";
@@ -11,6 +11,8 @@ const PAUSE = { shortSec: 0.25, longSec: 1 };
 /** For this long, a launcher that has answered may only be restarting or busy. Agents that poll would slow its master down further. */
 const ABSENT_SEC = 30;
 
+type CountRequests = (services: readonly string[]) => Promise<RequestCounts>;
+
 /**
  * Keeps followers up to date for as long as the program runs.
  *
@@ -21,9 +23,10 @@ export function followFeed(
   topic: Topic,
   starts: readonly StartFollower[],
   keptFile?: string,
+  count?: CountRequests,
 ): void {
   const received = new Received(machine, keptFile);
-  void new Subscription(machine, topic, received, new Applier(machine, starts, received.tables)).run();
+  void new Subscription(machine, topic, received, new Applier(machine, starts, received.tables), count).run();
 }
 
 /** It has one connection at a time, so nothing of an earlier leader can come after the news of a later one. */
@@ -40,6 +43,7 @@ class Subscription {
     private readonly topic: Topic,
     private readonly received: Received,
     private readonly applier: Applier,
+    private readonly count?: CountRequests,
   ) {}
 
   public async run(): Promise<void> {
@@ -79,7 +83,8 @@ class Subscription {
       { ...machine, paths: pathsOf("", machine.root) },
       {
         ...{ master, topic, first: { hello: { address, has, takesStandby } } },
-        message: ({ version, changes = [], elsewhere }, reply) => {
+        message: ({ version, changes = [], elsewhere, counted }, reply) => {
+          if (counted) void this.count?.(counted).then((requests) => reply({ requests }));
           this.heardAt = clock.elapsed();
           if (elsewhere) [this.preferred, result] = [elsewhere, result ?? "standby"];
           if (version === undefined) return;

@@ -5,6 +5,7 @@
  */
 import { jobFile } from "../jobs/job-files";
 import { readService } from "../model/declared";
+import { scaleFile } from "../model/scale";
 import { installRoutes } from "../routes/service-routes";
 import type { Host } from "../system/ports";
 import { type Context, Failure } from "./command";
@@ -42,7 +43,7 @@ export async function giveUpService(context: Context, name: string, owner: Owner
       `${name} is a service on this cluster; remove it and deploy, or give the job another name`,
     );
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
-  for (const fileOf of [previousFile, pausedFile]) context.files.remove(fileOf(context, name));
+  for (const fileOf of [previousFile, pausedFile, scaleFile]) context.files.remove(fileOf(context, name));
   await installRoutes(context, name);
   await dropService(context, name);
 }

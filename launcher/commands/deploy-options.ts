@@ -1,3 +1,4 @@
+import { type LoadPolicy, parseLoadPolicy } from "../model/definition";
 import { type Owner, parseOwner } from "./owners";
 
 /** The options that a deploy adds after the arguments of a command. Earlier releases give none. */
@@ -12,6 +13,8 @@ export interface DeployOptions {
   readonly pin?: string;
   /** `--pull=WORD,…`: pins that take its place, as from `deploy --pull`. */
   readonly pulls?: readonly string[];
+  /** `--autoscaling=POLICY`: the service scales by load. */
+  readonly autoscaling?: LoadPolicy;
 }
 
 export function deployOptions(words: readonly string[]): DeployOptions {
@@ -20,6 +23,7 @@ export function deployOptions(words: readonly string[]): DeployOptions {
   return {
     owner: parseOwner(valueOf("owner")),
     isUnamended: words.includes("--unamended"),
+    autoscaling: parseLoadPolicy(valueOf("autoscaling")),
     clock: Number(valueOf("clock")) || undefined,
     pin: valueOf("pin"),
     pulls: valueOf("pull")?.split(","),

@@ -21,7 +21,11 @@ export class Completions implements Part {
   private isAsking = false;
   private published?: string;
 
-  constructor(private readonly launcher: Launcher) {}
+  /** @param moreLines gives further lines for the shared file, whose metrics the agents of earlier releases pass on too */
+  constructor(
+    private readonly launcher: Launcher,
+    private readonly moreLines: () => string,
+  ) {}
 
   /** Whether this host has asked the others since the last election. Until then, it may lack a completion. */
   public get isCurrent(): boolean {
@@ -126,8 +130,9 @@ export class Completions implements Part {
 
   private publish(): void {
     const { files, paths, address } = this.launcher.host;
-    if (this.watched().length === 0 && this.published === undefined) return;
-    const text = sharedText(this.watched(), address);
+    const more = this.moreLines();
+    if (this.watched().length === 0 && more === "" && this.published === undefined) return;
+    const text = sharedText(this.watched(), address) + more;
     if (text !== this.published) files.write(sharedFile(paths), text, 0o644);
     this.published = text;
   }

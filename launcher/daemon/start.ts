@@ -11,6 +11,8 @@ import { namesPart } from "../names/publisher";
 import { pinsPart } from "../pins/pinner";
 import { protectionPart } from "../protection/publisher";
 import { routesPart } from "../routes/publisher";
+import { Autoscaler } from "../scaling/autoscaler";
+import { Scales } from "../scaling/keeper";
 import { ServiceRunner } from "../services/service-runner";
 import type { Host } from "../system/ports";
 import { LauncherProcess } from "./process";
@@ -23,11 +25,14 @@ export function startLauncher(host: Host): LauncherClient {
   const launcher = new LauncherProcess(host);
   const feed = new Feed(launcher);
   const { network, routes } = feed.topics;
-  const completions = new Completions(launcher);
-  const services = new ServiceRunner(launcher, feed.departures, completions);
+  const scales = new Scales(launcher);
+  const completions = new Completions(launcher, () => scales.sharedText());
+  const services = new ServiceRunner(launcher, feed.departures, completions, scales);
   launcher.start([
     pinsPart(launcher),
     addressesPart(launcher, network),
+    scales,
+    new Autoscaler(launcher, routes, scales),
     completions,
     services,
     jobsPart(launcher),

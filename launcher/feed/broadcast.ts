@@ -1,6 +1,6 @@
 import type { Host } from "../system/ports";
 import type { Channel } from "./channel";
-import { encode, type Hello } from "./messages";
+import { encode, type Hello, type RequestCounts } from "./messages";
 import type { Outlet } from "./outlet";
 import { changeFrom, published, type PublishedTable } from "./published-table";
 import type { Rows, Table } from "./table";
@@ -14,6 +14,8 @@ export interface Subscriber extends Hello {
   /** The last versions that it has got and confirmed. */
   sent?: number;
   applied?: number;
+  /** The last answer of a router to `counted`. */
+  requests?: RequestCounts;
 }
 
 /** A version for whose confirmations someone waits. Times are by `Clock.elapsed`. */

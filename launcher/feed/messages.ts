@@ -54,7 +54,12 @@ export interface Wait {
   readonly coversRouters: boolean;
 }
 
+/** The number of requests that a router has answered for each service. It begins at 0 again with each reload. */
+export type RequestCounts = readonly (readonly [service: string, count: number])[];
+
 export interface ToLauncher {
+  /** The answer to `counted`. */
+  readonly requests?: RequestCounts;
   readonly hello?: Hello;
   /** The version that the agent has applied. */
   readonly applied?: number;
@@ -77,6 +82,8 @@ export interface FromLauncher {
   /** The launcher ends the connection. This is the address of the leader, or empty if it knows none. */
   readonly elsewhere?: string;
   readonly answer?: Answer;
+  /** Asks a router for the requests of these services. */
+  readonly counted?: readonly string[];
 }
 
 /** Shorter messages are not worth compressing. */

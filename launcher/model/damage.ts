@@ -15,6 +15,7 @@ const IS_WHOLE: Readonly<Record<string, ((text: string) => boolean) | undefined>
   json: isObject,
   amendment: isObject,
   sharers: isObject,
+  scale: isObject,
   previous: (text) => text.trimEnd().split("\n").every(isObject),
   wanted: hasLines,
   routes: hasLines,

@@ -7,6 +7,7 @@
  * - `NAME.paused`: the service was stopped by hand, at this time. Earlier releases left it empty.
  * - `NAME.previous`: the definitions to which a failed update returns, one a line.
  * - `NAME.amendment` and `NAME.routes`: the settings that can change without a restart.
+ * - `NAME.scale`: how many of its replicas run, if not all do; see scale.ts.
  * - `NAME.sharers`: the services and jobs with which earlier versions share volumes; see sharers.ts.
  */
 import type { Host } from "../system/ports";
@@ -14,6 +15,7 @@ import { type Completion, readCompletion } from "./completion";
 import { isDamaged } from "./damage";
 import { COMPLETE_VARIABLE, labelOf, parseJson, type TaskInfo } from "./definition";
 import { parseTaskId, type TaskId } from "./ids";
+import { readScale, type Scale } from "./scale";
 import type { View } from "./view";
 import { readVolumeUse, withShares } from "./volume-use";
 
@@ -53,8 +55,10 @@ export interface Service {
   readonly pausedAt: number;
   /** Whether it has a previous version: an update has begun, and is not complete. */
   readonly hasPrevious: boolean;
-  /** The paths of its damaged definitions, `.wanted` files and amendment. While it has any, it is not known what should run. */
+  /** The paths of its damaged definitions, `.wanted` files, scale and amendment. While it has any, it is not known what should run. */
   readonly damaged: readonly string[];
+  /** Only present if it was scaled by hand, or scales by load. The lists above include spare replicas; see `inUse`. */
+  readonly scale?: Scale;
 }
 
 type Reader = Pick<Host, "files" | "paths">;
@@ -74,6 +78,30 @@ export function readServices(host: Reader): Map<string, Service> {
   }
   const services = [...filesOf].map(([name, files]) => serviceOf(host, name, files));
   return new Map(services.filter(({ installed }) => installed.length > 0).map((one) => [one.name, one]));
+}
+
+/** The number of replicas that should run, unless the service is stopped. */
+export function replicaCount({ scale, wanted }: Service): number {
+  return Math.min(scale?.replicas ?? Infinity, wanted.length);
+}
+
+/** A service without its spare replicas. One that is scaled to 0 looks like a stopped one with one replica, so that reports list it. */
+export function inUse(service: Service): Service {
+  const { scale, installed, wanted, isPaused } = service;
+  if (scale === undefined) return service;
+  const isUsed = ({ number }: TaskId): boolean => number <= Math.max(scale.replicas, 1);
+  return {
+    ...service,
+    installed: installed.filter(isUsed),
+    wanted: wanted.filter(isUsed),
+    isPaused: isPaused || scale.replicas === 0,
+  };
+}
+
+/** Whether replicas may still run another version than the wanted one, or return to it. */
+export function isUpdating({ hasPrevious, installed, wanted }: Service): boolean {
+  const hashes = new Set(wanted.map(({ hash }) => hash));
+  return hasPrevious || installed.some(({ hash }) => !hashes.has(hash));
 }
 
 /** Whether a definition has run to its end, and must not start again. */
@@ -100,7 +128,7 @@ export function leads({ files, paths, address }: Reader & Pick<Host, "address">,
 }
 
 function serviceOfFile(file: string): string | undefined {
-  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment)$/.exec(file)?.[1];
+  return /^(.+)(?:-\d+-\d{14}\.json|-\d+\.wanted|\.paused|\.previous|\.amendment|\.scale)$/.exec(file)?.[1];
 }
 
 function serviceOf(host: Reader, name: string, files: readonly string[]): Service {
@@ -133,6 +161,7 @@ function serviceOf(host: Reader, name: string, files: readonly string[]): Servic
     pausedAt: Number(paused) || 0,
     hasPrevious: files.includes(`${name}.previous`),
     damaged,
+    ...(files.includes(`${name}.scale`) && { scale: readScale(host, name) }),
   };
 }
 

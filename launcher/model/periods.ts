@@ -60,6 +60,9 @@ export const DEFAULT_PERIODS = {
   /** The wait after the first quick failure, which doubles with each further one, and the longest wait. */
   BACKOFF_SEC: 10,
   BACKOFF_MOST_SEC: 300,
+  /** Interval at which the load of services with `autoscaling` is measured, and the time for which a replica must be healthy before. */
+  SAMPLE_SEC: 10,
+  WARM_UP_SEC: 20,
   /** Not a period: how many more tries a run gets if its command has not begun. */
   LAUNCH_TRIES: 5,
   /** Not a period: after this many quick failures in a row, which take a minute, a secret that AWS refuses fails a deploy. */

@@ -1,4 +1,4 @@
-import type { Service, Wanted } from "../model/declared";
+import { inUse, type Service, type Wanted } from "../model/declared";
 import type { Task, View } from "../model/view";
 import type { Host } from "../system/ports";
 
@@ -22,7 +22,8 @@ export class ExpectedReplicas {
       const serving = new Set(
         tasks.filter(({ service, route }) => service === name && route?.rank).map(keyOf),
       );
-      const lacksOne = services.get(name)?.wanted.some((one) => !serving.has(keyOf(one)));
+      const service = services.get(name);
+      const lacksOne = service && inUse(service).wanted.some((one) => !serving.has(keyOf(one)));
       if (lacksOne && serving.size > 0 && this.clock.elapsed() - at < EXPECTED_SEC) return true;
       this.changed.delete(name);
     }

@@ -1,6 +1,6 @@
 /** Decides what happens next to the replicas of a service. Every launcher decides by these rules, and only the leading one acts on tasks. */
 import { damageText } from "../model/damage";
-import { hasCompleted, type Installed, type Service, type Wanted } from "../model/declared";
+import { hasCompleted, type Installed, inUse, type Service, type Wanted } from "../model/declared";
 import type { Periods } from "../model/periods";
 import { groupBy, isSteady, type Leader, type Task } from "../model/view";
 import { areAllDone, awaitedReplicas, stagesOf } from "./turn";
@@ -14,6 +14,8 @@ export interface Circumstances {
   readonly isSettled: boolean;
   /** Whether this host has yet to ask the other masters which replicas have completed. */
   readonly mayLackCompletions?: boolean;
+  /** The same for the numbers of replicas. */
+  readonly mayLackScales?: boolean;
   readonly now: number;
   readonly periods: Periods;
 }
@@ -56,6 +58,29 @@ interface Replica {
 
 /** @param tasks those of the service */
 export function planService(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+  const plan = withSpares(planReplicas(inUse(service), tasks, at), service, tasks, at);
+  return service.damaged.length === 0 || service.isPaused ? plan : despiteDamage(plan, service.damaged);
+}
+
+/** Ends the tasks of spare replicas. These need no update, so their earlier definitions go at once. */
+function withSpares(plan: Plan, service: Service, tasks: readonly Task[], at: Circumstances): Plan {
+  const { scale } = service;
+  if (scale === undefined) return plan;
+  const spares = replicasOf(service, tasks).filter(({ wanted }) => wanted.number > scale.replicas);
+  // A later task shows that this host has missed a deploy.
+  const surplus = spares.flatMap(({ wanted, live }) =>
+    live.filter(({ hash, generation }) => hash === wanted.hash || generation <= wanted.declaredAt),
+  );
+  const endings = plan.endings.filter(({ task }) => !surplus.includes(task));
+  if (at.mayLackScales) {
+    for (const [definition, decision] of plan.decisions)
+      if (decision === "start") plan.decisions.set(definition, "wait another master may have scaled it");
+  } else if (at.leads)
+    endings.push(...surplus.map((task) => ({ task, why: "the service has fewer replicas now" })));
+  return { ...plan, endings, retired: [...plan.retired, ...spares.flatMap(({ earlier }) => earlier)] };
+}
+
+function planReplicas(service: Service, tasks: readonly Task[], at: Circumstances): Plan {
   const plan: Plan = { decisions: new Map(), endings: [], retired: [], isChanging: false, isUpdated: false };
   if (service.isPaused) return { ...plan, endings: at.leads ? stoppedOf(service, tasks) : [] };
   const replicas = replicasOf(service, tasks);
@@ -79,7 +104,7 @@ export function planService(service: Service, tasks: readonly Task[], at: Circum
     );
   if (at.leads)
     for (const task of surplusOf(service, tasks)) plan.endings.push({ task, why: "it is no longer wanted" });
-  return service.damaged.length === 0 ? plan : despiteDamage(plan, service.damaged);
+  return plan;
 }
 
 /** A damaged file may hide that a task is wanted, so nothing ends. Without its amendment, a task could start unprotected. */

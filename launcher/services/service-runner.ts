@@ -2,10 +2,11 @@ import type { Completions } from "../completions/keeper";
 import { mustServe } from "../completions/rules";
 import type { Haste, Launcher, Part, Update } from "../daemon/part";
 import type { Departures } from "../feed/departures";
-import { hasCompleted, type Installed, type Service } from "../model/declared";
+import { hasCompleted, type Installed, inUse, type Service } from "../model/declared";
 import { isLive } from "../model/mesos-json";
 import { recordFile, withoutFailures } from "../model/record";
 import { groupBy, isSettled, type Task } from "../model/view";
+import type { Scales } from "../scaling/keeper";
 import { type Plan, planService } from "./restart-and-update-rules";
 import { Endings } from "./endings";
 import { isFixed, type Lacking, precedenceOf } from "./precedence";
@@ -38,6 +39,7 @@ export class ServiceRunner implements Part {
     private readonly launcher: Launcher,
     departures: Departures,
     private readonly completions: Completions,
+    private readonly scales: Pick<Scales, "isCurrent">,
   ) {
     this.endings = new Endings(launcher, departures);
   }
@@ -49,7 +51,8 @@ export class ServiceRunner implements Part {
   public reload(name?: string): void {
     const { host, services } = this.launcher;
     const changed = name === undefined ? [...services.values()] : [services.get(name)];
-    const installed = new Map(changed.flatMap((one) => one?.installed ?? []).map((one) => [one.id, one]));
+    const used = changed.flatMap((one) => (one === undefined ? [] : inUse(one).installed));
+    const installed = new Map(used.map((one) => [one.id, one]));
     for (const [id, { definition }] of this.slots) {
       if (installed.has(id) || (name !== undefined && definition.service !== name)) continue;
       this.slots.delete(id);
@@ -116,6 +119,7 @@ export class ServiceRunner implements Part {
       leads,
       isSettled: isSettled(view, now, periods),
       mayLackCompletions: !this.completions.isCurrent,
+      mayLackScales: !this.scales.isCurrent,
       now,
       periods,
     };
@@ -144,7 +148,7 @@ export class ServiceRunner implements Part {
   /** The wanted replicas that do not run, have not completed, and are not pausing after a failure. */
   private lacking(tasks: readonly Task[]): Lacking[] {
     const running = new Set(tasks.filter((task) => task.isLive && !task.isFill).map((task) => task.replica));
-    const active = [...this.launcher.services.values()].filter(({ isPaused }) => !isPaused);
+    const active = [...this.launcher.services.values()].map(inUse).filter(({ isPaused }) => !isPaused);
     return active
       .flatMap(({ wanted }) => wanted.filter(({ replica }) => !running.has(replica)))
       .flatMap(({ id }) => this.slots.get(id) ?? [])

@@ -28,7 +28,7 @@ export const listDeclarations: Command = {
   },
 };
 
-function ofService(host: Host, { name, wanted, installed, isPaused }: Service) {
+function ofService(host: Host, { name, wanted, installed, isPaused, scale }: Service) {
   const [first] = wanted;
   if (first === undefined) return undefined;
   const ids = new Set(wanted.map(({ id }) => id));
@@ -37,7 +37,8 @@ function ofService(host: Host, { name, wanted, installed, isPaused }: Service) {
     generation: first.declaredAt,
     definition: withoutSecrets(readDefinition(host, first.id)),
     isPaused,
-    replicas: wanted.length,
+    replicas: Math.min(scale?.replicas ?? Infinity, wanted.length),
+    scale,
     hash: first.hash,
     isUpdating: installed.some(({ id }) => !ids.has(id)),
     address: readFixedAddress(host, name),

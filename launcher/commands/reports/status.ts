@@ -3,6 +3,7 @@ import { type Attempt, attemptsIn } from "../../model/attempts";
 import {
   hasCompleted,
   type Installed,
+  inUse,
   leads,
   needsOf,
   readDefinition,
@@ -12,6 +13,7 @@ import {
 import { followedBy, imageOf } from "../../model/definition";
 import type { MasterState } from "../../model/mesos-json";
 import { readRecord, type TaskRecord } from "../../model/record";
+import type { Scale } from "../../model/scale";
 import { groupBy, type View, viewOf } from "../../model/view";
 import { type ListedMount, listedMounts } from "../../model/volume-use";
 import { type Policy, readPolicy } from "../../protection/policies";
@@ -49,6 +51,8 @@ export interface ReplicaStatus extends Partial<Absence> {
   /** The services and jobs in its `restartWith`, if there are any. */
   readonly restarts_with?: readonly string[];
   readonly routed?: true;
+  /** Only present if its service was scaled by hand, or scales by load. */
+  readonly scale?: Scale;
   /** Absent if its service is not protected. */
   readonly protection?: Policy["mode"];
   /** Only of the first replica: the undeclared connections that its service has tried within the last hour, each as a sentence. */
@@ -85,7 +89,7 @@ export const status: Command = {
       context.printError("no leading Mesos master answers, so nobody knows what runs\n");
       throw new Failure("");
     }
-    const replicas = await statusOf(context, [...readServices(context).values()], state);
+    const replicas = await statusOf(context, [...readServices(context).values()].map(inUse), state);
     context.print(`${JSON.stringify(replicas, undefined, 2)}\n`);
   },
 };
@@ -169,6 +173,7 @@ function knownHere(
     stopped: (isComplete && service.isPaused) || undefined,
     restarts_with: followed.length > 0 ? followed : undefined,
     routed: task.isRouted,
+    scale: service.scale,
     volumes: listedMounts(definition),
   };
 }

@@ -1,5 +1,5 @@
 import { damageText } from "../../model/damage";
-import { readServices } from "../../model/declared";
+import { inUse, readServices } from "../../model/declared";
 import type { Command } from "../command";
 import { type ReplicaStatus, statusOf, type TaskStatus } from "./status";
 
@@ -16,15 +16,15 @@ export const tellStatus: Command = {
     const state = await context.mesos.state();
     if (state?.leader === undefined)
       return context.print("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\n\r\n");
-    const services = [...readServices(context).values()].filter(
-      ({ wanted, damaged }) => wanted.length + damaged.length > 0,
-    );
+    const services = [...readServices(context).values()]
+      .map(inUse)
+      .filter(({ wanted, damaged }) => wanted.length + damaged.length > 0);
     const seen = new Map((await statusOf(context, services, state)).map((one) => [one.task, one]));
     const value = Object.fromEntries(
-      services.map(({ name, wanted, damaged }) => [
+      services.map(({ name, wanted, damaged, scale }) => [
         name,
         [
-          ...wanted.flatMap(({ id, replica }) => problemsOf(replica, seen.get(id))),
+          ...wanted.slice(0, scale?.replicas).flatMap(({ id, replica }) => problemsOf(replica, seen.get(id))),
           ...damaged.map(damageText),
         ].join(", "),
       ]),

@@ -1,4 +1,4 @@
-import { readService } from "../../model/declared";
+import { inUse, readService } from "../../model/declared";
 import { readRecord } from "../../model/record";
 import { type Command, requireName } from "../command";
 
@@ -10,7 +10,7 @@ export const unitLog: Command = {
   usage: "NAME LINES",
   accepts: (args) => args.length === 2 && /^\d+$/.test(args[1] ?? ""),
   async run(context, [name, count]) {
-    for (const { id, replica } of readService(context, requireName(name)).installed) {
+    for (const { id, replica } of inUse(readService(context, requireName(name))).installed) {
       const { decision, earlier, output } = readRecord(context, id);
       if (decision.startsWith("standby")) continue;
       const lines = [...earlier, ...output, ...(decision.startsWith("wait ") ? [decision] : [])];

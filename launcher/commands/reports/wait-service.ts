@@ -1,6 +1,7 @@
 import { readCompletion } from "../../model/completion";
 import { readDefinition, readService, type Wanted } from "../../model/declared";
 import { readRecord, type TaskRecord } from "../../model/record";
+import { readScale } from "../../model/scale";
 import type { Task, View } from "../../model/view";
 import { droppedOf, targetOf } from "../../protection/refusals";
 import { routesFile } from "../../routes/service-routes";
@@ -34,10 +35,11 @@ export const waitService: Command = {
   isHosted: (host, [name = ""]) => !host.files.exists(routesFile(host, name)),
   async run(context, args) {
     const name = requireName(args[0]);
-    const { wanted } = readService(context, name);
-    if (wanted.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
-    await new Wait(context, name, wanted, Number(args[1])).untilStarted();
-    if (!context.files.exists(routesFile(context, name))) return;
+    const { wanted: all, scale } = readService(context, name);
+    const wanted = all.slice(0, scale?.replicas);
+    if (all.length === 0) throw new Failure(`${name}: this master has no definition of it; deploy again`);
+    await new Wait(context, name, all, Number(args[1])).untilStarted();
+    if (wanted.length === 0 || !context.files.exists(routesFile(context, name))) return;
     if (completedAmong(context, wanted).size < wanted.length) await awaitRoutes(context, name);
     else context.log(`warning: ${name} has completed, so nothing serves its routes or published ports`);
   },
@@ -57,20 +59,22 @@ class Wait {
   /** When the output of a failed task may be searched for its cause again. That asks the agent, so it is done less often. */
   private searchAt = 0;
   private hasToldEnd = false;
+  /** The replicas that are not spare. That may change during the wait. */
+  private wanted: readonly Wanted[] = [];
 
   constructor(
     private readonly context: Context,
     private readonly name: string,
-    private readonly wanted: readonly Wanted[],
+    private readonly all: readonly Wanted[],
     private readonly timeoutSec: number,
   ) {
     const { CHECKED_SEC, STABLE_SEC } = context.periods;
-    const haveChecks = wanted.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
+    const haveChecks = all.every(({ id }) => readDefinition(context, id)?.health_check !== undefined);
     this.stableSec = haveChecks ? Math.min(CHECKED_SEC, STABLE_SEC) : STABLE_SEC;
   }
 
   public async untilStarted(): Promise<void> {
-    const { context, name, wanted } = this;
+    const { context, name } = this;
     const { clock, launcher } = context;
     const stability = new Stability(this.stableSec);
     let deadline = clock.elapsed() + this.timeoutSec;
@@ -78,8 +82,11 @@ class Wait {
     // An older view may show tasks that have been stopped since.
     let view = await launcher.view(0, name);
     for (let isFirst = true; ; isFirst = false) {
+      const scale = readScale(context, name);
+      const wanted = (this.wanted = this.all.slice(0, scale?.replicas));
       const completed = completedAmong(context, wanted);
       const progress = progressOf(wanted, view, clock.now(), context.periods, completed);
+      if (wanted.length + progress.lacks.size === 0 && view.leader !== undefined) return;
       const lacking = wanted.filter(({ replica }) => progress.lacks.has(replica));
       const running = wanted.length - lacking.length;
       if (running > mostRunning && lacking.length > 0)
@@ -96,7 +103,10 @@ class Wait {
       if (verdict === "done" && !isFirst && completed.size < wanted.length)
         context.log(`${name} has been TASK_RUNNING for ${this.stableSec} s`);
       if (verdict === "done") return;
-      await this.endSurplus(progress.surplus);
+      // The launcher ends spare replicas itself.
+      await this.endSurplus(
+        progress.surplus.filter(({ number }) => !scale || number > Math.max(scale.replicas, this.all.length)),
+      );
       const records = new Map(lacking.map((want) => [want, readRecord(context, want.id)]));
       await this.failIfRefused(view, records);
       if (verdict === "late") return this.failLate(view, lacks);
@@ -130,7 +140,7 @@ class Wait {
 
   /** No launcher ends a replica of which it has no definition. One from a later deploy, which this wait does not know, must stay. */
   private async endSurplus(surplus: readonly Task[]): Promise<void> {
-    const declaredAt = Math.max(...this.wanted.map((one) => one.declaredAt));
+    const declaredAt = Math.max(...this.all.map((one) => one.declaredAt));
     const frameworks = surplus
       .filter(({ generation }) => generation <= declaredAt)
       .map((task) => task.framework);

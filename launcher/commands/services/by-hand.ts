@@ -2,6 +2,8 @@
 import { jobFile, statusFiles } from "../../jobs/job-files";
 import { revokeCompletion } from "../../model/completion";
 import { leads, readService } from "../../model/declared";
+import { writeScale } from "../../model/scale";
+import { choiceOf } from "../../scaling/choices";
 import { changing, type Command, Failure, requireName } from "../command";
 import { awaitGone, endIfLeading, stillRuns } from "../ending";
 import { isJob, pausedFile, requireUndamaged } from "./service-files";
@@ -35,7 +37,7 @@ export const pauseService: Command = {
   },
 };
 
-/** Starts a service again, after `pause-service` or after Mesos refused its definition. A job gets the run that is due. */
+/** Starts a service again, after `pause-service`, a scale to 0, or after Mesos refused its definition. A job gets the run that is due. */
 export const resumeService: Command = {
   usage: "NAME",
   accepts: (args) => args.length === 1,
@@ -47,8 +49,15 @@ export const resumeService: Command = {
         context.files.remove(statusFiles(context).refusal(name));
         return context.launcher.reload(name);
       }
-      const tasks = readService(context, name).installed.map(({ id }) => id);
+      const service = readService(context, name);
+      const { scale } = service;
+      const tasks = service.installed.map(({ id }) => id);
       if (tasks.length === 0) throw unknown(name);
+      if (scale?.replicas === 0)
+        writeScale(context, name, {
+          ...scale,
+          ...choiceOf(service, scale.declared, context.clock.now(), "it was started by hand"),
+        });
       await startTasks(context, name, tasks);
     });
   },

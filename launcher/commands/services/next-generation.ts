@@ -21,6 +21,7 @@ export const nextGeneration: Command = {
     const known = [
       ...service.wanted.map(({ declaredAt }) => declaredAt),
       ...[...service.installed, ...tasks].map(({ generation }) => generation),
+      generationAt(service.scale?.at ?? 0),
       readRemovals(context).get(service.name) ?? NaN,
     ];
     const after = known.map((generation) => secondsOf(generation) + GAP_SEC).filter(Number.isFinite);

@@ -5,7 +5,7 @@
  * replicas serve as wanted, so it outlasts several updates that fail or are interrupted. The launcher's process removes it.
  */
 import { isDamaged } from "../../model/damage";
-import { hasCompleted, readDefinition, type Service } from "../../model/declared";
+import { hasCompleted, inUse, readDefinition, type Service } from "../../model/declared";
 import { labelOf, parseJson, type TaskInfo } from "../../model/definition";
 import { isSteady, type Task, type View } from "../../model/view";
 import { areAllDone, stagesOf } from "../../services/turn";
@@ -19,7 +19,7 @@ export function keepPrevious(host: Host, service: Service, view: View, next: Tas
     return host.files.remove(previousFile(host, service.name));
   // A deploy counts a checked task as started after this time.
   const stableSec = Math.min(host.periods.CHECKED_SEC, host.periods.STABLE_SEC);
-  const stages = stagesOf(service, view.tasks, host.clock.now(), stableSec);
+  const stages = stagesOf(inUse(service), view.tasks, host.clock.now(), stableSec);
   // New files reach the running tasks first, and may have broken them by now.
   const hasNewFiles =
     !service.isPaused &&
@@ -36,7 +36,8 @@ export function keepPrevious(host: Host, service: Service, view: View, next: Tas
     service.wanted.every(({ declaredAt }) => task.generation > declaredAt);
   if (view.tasks.some(isGivenUp)) return;
   // The same goes for a replica whose `.wanted` file is damaged.
-  if (service.damaged.length > 0 && service.installed.some(({ replica }) => !stages.has(replica))) return;
+  if (service.damaged.length > 0 && inUse(service).installed.some(({ replica }) => !stages.has(replica)))
+    return;
   const lines = service.wanted.map(({ id }) => host.files.read(definitionFile(host, id))?.trimEnd() ?? "");
   if (lines.every((line) => parseJson(line) !== undefined))
     host.files.write(previousFile(host, service.name), `${lines.join("\n")}\n`);

@@ -1,6 +1,7 @@
 import { jobFile } from "../../jobs/job-files";
 import { readService } from "../../model/declared";
 import { noteRemoval } from "../../model/removals";
+import { scaleFile } from "../../model/scale";
 import { formerSharersFile } from "../../model/sharers";
 import { pruneArchives } from "../../model/task-files";
 import { groupBy } from "../../model/view";
@@ -100,7 +101,7 @@ export function mayStillRun(name: string): string {
 async function forget(context: Context, name: string): Promise<void> {
   for (const replica of wantedReplicas(context, name)) context.files.remove(wantedFile(context, replica));
   await installRoutes(context, name);
-  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile])
+  for (const fileOf of [amendmentFile, formerSharersFile, previousFile, pausedFile, scaleFile])
     context.files.remove(fileOf(context, name));
   pruneArchives(context, name);
   writeClaims(context, name, []);

@@ -220,3 +220,32 @@ export const WORD_VARIABLE = "CDKTF_MESOS_WORD_";
 export function wordReference(variable: string): string {
   return `$(${variable})`;
 }
+
+/** The `autoscaling` of a service as the launchers get it. Its maximum is the number of its definitions. */
+export interface LoadPolicy {
+  readonly minReplicas: number;
+  /** The targets for the average replica. */
+  readonly cpuPercent?: number;
+  readonly requestsPerSec?: number;
+  /** For how long the load must be high or low before the number changes. */
+  readonly upSec: number;
+  readonly downSec: number;
+}
+
+/** A policy as one word, for the option `--autoscaling` of `install-service`. A missing target is 0. */
+export function loadPolicyText({
+  minReplicas,
+  cpuPercent = 0,
+  requestsPerSec = 0,
+  upSec,
+  downSec,
+}: LoadPolicy): string {
+  return [minReplicas, cpuPercent, requestsPerSec, upSec, downSec].join();
+}
+
+/** The reverse of `loadPolicyText`; undefined without a text. */
+export function parseLoadPolicy(text: string | undefined): LoadPolicy | undefined {
+  if (!text) return undefined;
+  const [minReplicas = 1, cpu, requests, upSec = 0, downSec = 0] = text.split(",").map(Number);
+  return { minReplicas, cpuPercent: cpu || undefined, requestsPerSec: requests || undefined, upSec, downSec };
+}
