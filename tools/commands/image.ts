@@ -14,6 +14,10 @@ image is left, which costs about $0.10 a month. This takes about ten minutes.
 
 Needs Packer (https://developer.hashicorp.com/packer/install) and the AWS credentials that you deploy with.
 
+Exit codes:
+  0  the image was made
+  1  the synth or Packer failed, or an argument is wrong
+
 Example:
   $ npx ${TOOLS_COMMAND} image --region eu-west-1`;
 

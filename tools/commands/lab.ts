@@ -23,6 +23,10 @@ Images of TaskImage.fromFolder are built with your Docker, podman or buildah, wh
 It works on a copy of the project, so states of a real deployment are not touched.
 Needs Debian and root; it installs the Debian packages it needs, and downloads Terraform if that is not on PATH. No account.
 
+Exit codes:
+  0  the deploy, every boot and the destroy succeeded, and nothing is left
+  1  one of them failed or was interrupted, something is left, or an argument is wrong
+
 Example:
   $ npx ${TOOLS_COMMAND} lab --masters 3 --agents 3`;
 

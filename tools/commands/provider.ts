@@ -26,6 +26,11 @@ deploy it: use the command rehearse for that. Scripts run by local-exec run on t
 
 cdktf needs --skip-provider-lock, because no provider is downloaded that it could lock.
 
+Exit codes:
+  0  the command succeeded
+  1  it could not be started, or an argument is wrong
+  Otherwise, the exit code is that of the command.
+
 Examples:
   $ npx ${TOOLS_COMMAND} provider -- npx cdktf diff mesos --skip-provider-lock
   $ npx ${TOOLS_COMMAND} provider -- terraform -chdir=cdktf.out/stacks/mesos plan

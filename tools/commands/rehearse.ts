@@ -35,6 +35,10 @@ It works on a copy of the project, so states of a real deployment are not touche
 Needs Linux with user namespaces (or root), bash, curl, jq, ssh, openssl, ip, flock, nsenter and unshare. No account, and
 no network except to download private copies of Terraform, jq and ip if they are not on PATH.
 
+Exit codes:
+  0  every step had the expected result, and nothing is left
+  1  a step failed or was interrupted, something is left, or an argument is wrong
+
 Examples:
   $ npx ${TOOLS_COMMAND} rehearse mesos sock-shop
   $ npx ${TOOLS_COMMAND} rehearse --real-provider my-stack

@@ -22,6 +22,8 @@ export interface SessionOptions extends TerraformOptions {
 interface OwnOptions {
   /** Whether it takes the names of stacks that have left the program. */
   readonly takesRemoved?: boolean;
+  /** The stacks that the command line means, if it also names services. */
+  readonly stacks?: readonly string[];
 }
 
 /** A synthesized project, for the time of one command. */
@@ -71,7 +73,7 @@ export async function inSession(
       ({ name, canDestroy }) => options.takesRemoved && canDestroy && names.includes(name),
     );
     for (const stack of removed) if (!named.includes(stack)) stack.notice.forEach(progress);
-    const chosen = chosenStacks(all, names, named);
+    const chosen = chosenStacks(all, options.stacks ?? names, named);
     // now, so that they notice every later synth
     const templates = chosen.map((stack) => runnerOf(stack).template);
     checkVariables(options, templates);

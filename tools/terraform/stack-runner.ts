@@ -7,6 +7,7 @@ import { useFolder } from "../stacks/folder-lock";
 import { hasStack, outputFolder, readStack, stackFolder } from "../stacks/stack-files";
 import { StackSnapshot } from "../stacks/stack-snapshot";
 import type { Template } from "../stacks/template";
+import { inVariantFolder } from "../stacks/variant-folder";
 import { progress } from "../terminal/print";
 import { CHANGED_BACKEND, UNSAVED_PLAN } from "./backend-errors";
 import { terraformIn } from "./command-text";
@@ -94,6 +95,7 @@ export class StackRunner {
   public readonly template: Template;
   private readonly snapshot: StackSnapshot;
   private planFolder?: string;
+  private variantFolder?: string;
   private isInitDone = false;
   private isMoving = false;
 
@@ -242,6 +244,27 @@ export class StackRunner {
   }
 
   /**
+   * Makes a plan from a changed copy of the stack, after a plan of the stack itself. A saved plan contains its configuration, so `apply`
+   * needs no copy.
+   *
+   * @throws TerraformFailure
+   */
+  public planVariant(
+    template: Template,
+    { targets, replaced }: PlanScope,
+    signal: AbortSignal,
+  ): Promise<PlannedStack> {
+    return inVariantFolder(this.folder, template, async (folder) => {
+      this.variantFolder = folder;
+      try {
+        return { ...(await this.plan(false, signal, targets, replaced)), template };
+      } finally {
+        this.variantFolder = undefined;
+      }
+    });
+  }
+
+  /**
    * Applies the last plan. Terraform refuses it if the state has changed since.
    *
    * @throws TerraformFailure, also after an interrupt; Error if another synth has changed the stack
@@ -265,7 +288,9 @@ export class StackRunner {
   }
 
   private start(args: readonly string[], options: Omit<RunOptions, "folder">): Promise<TerraformRun> {
-    return runTerraform(args, { environment: this.options.environment, ...options, folder: this.folder });
+    const { folder, variantFolder } = this;
+    const chdir = variantFolder === undefined ? [] : [`-chdir=${variantFolder}`];
+    return runTerraform([...chdir, ...args], { environment: this.options.environment, ...options, folder });
   }
 
   private async runAfterInit(args: readonly string[], signal: AbortSignal): Promise<TerraformRun> {

@@ -26,7 +26,11 @@ interface Invocation {
   readonly project: string;
   /** The names of stacks on the command line. */
   readonly names: readonly string[];
-  readonly options: VariableOptions & { readonly verbose?: boolean };
+  readonly options: VariableOptions & {
+    readonly verbose?: boolean;
+    readonly pull?: boolean;
+    readonly repair?: boolean;
+  };
 }
 
 /** Replaces a failure of Terraform with an error that explains it. Any other error stays as it is. */
@@ -34,6 +38,7 @@ export function explained(error: unknown, { project, names, options }: Invocatio
   if (!(error instanceof TerraformFailure)) return error;
   const again = [
     ...["npx", TOOLS_COMMAND, program.args[0] ?? "deploy", ...names.map(shellWord)],
+    ...(["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
     // a value may be a secret
     ...(options.var ?? []).map((text) => `--var ${text.split("=")[0]}=…`),
     ...(options.varFile ?? []).map((file) => `--var-file ${shellWord(file)}`),
