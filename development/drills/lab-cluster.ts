@@ -2,6 +2,7 @@ import { TASK_DOMAIN } from "../../lib/mesos/workloads/task-definitions/task-dom
 import type { Lab } from "../../tools/simulation/lab";
 import type { LabCommandResult, LabMachine } from "../../tools/simulation/lab";
 import { stretched, within } from "../../tools/simulation/lab/within";
+import type { SimulatedProject } from "../../tools/simulation/project/simulated-project";
 import { differences, type MesosState, type MesosTaskState, type Served, served } from "./cluster-state";
 
 /**
@@ -68,7 +69,9 @@ export type PlacedTask = MesosTaskState & { readonly machine: LabMachine; readon
 
 /** The machines of a cluster in a lab, by role. */
 export class LabCluster {
-  /** Variables that later deploys need, because a drill has given the machines other secrets. */
+  /** The project that has deployed it, for drills that run commands. */
+  public project?: SimulatedProject<Lab>;
+  /** Settings that later deploys need. A drill may change them. */
   public deployEnv: Readonly<Record<string, string>> = {};
   private before: Served = {};
 

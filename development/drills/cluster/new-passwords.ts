@@ -1,6 +1,6 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { type Drill, recovery } from "./drill";
-import { giveNewSecrets, mesosAnswers } from "./new-secrets";
+import { changePasswords, mesosAnswers } from "./new-secrets";
 import { mustSucceed } from "../lab-cluster";
 
 /** Changes the cluster secret of a running cluster. */
@@ -9,7 +9,8 @@ export const NEW_PASSWORDS: Drill = recovery(
   "all passwords of the cluster are changed: the old ones are refused, and the services start again",
   async (cluster) => {
     const old = await mustSucceed(cluster.masters[0] as LabMachine, "cat", "/etc/cdktf-mesos/secrets/curl");
-    await giveNewSecrets(cluster, { tls: false }, () => mesosAnswers(cluster, "401", old));
+    await changePasswords(cluster);
+    await mesosAnswers(cluster, "401", old);
   },
   { short: false },
 );

@@ -1,6 +1,6 @@
 import type { LabMachine } from "../../../tools/simulation/lab/machine";
 import { type Drill, recovery } from "./drill";
-import { giveNewSecrets, mesosAnswers } from "./new-secrets";
+import { changePasswords, mesosAnswers } from "./new-secrets";
 import { killProcess } from "./recoveries";
 
 const PEM = "/etc/cdktf-mesos/secrets/tls.pem";
@@ -10,11 +10,11 @@ export const TLS: Drill = recovery(
   "tls",
   "TLS is switched on in Mesos: clients without a certificate of the cluster are refused, and the services start again",
   async (cluster) => {
-    await giveNewSecrets(cluster, { tls: true }, async () => {
-      await mesosAnswers(cluster, "000", 'proto-default = "http"');
-      await mesosAnswers(cluster, "000", `proto-default = "https"\ncacert = "${PEM}"`);
-      await mesosAnswers(cluster, "401", `proto-default = "https"\ncacert = "${PEM}"\ncert = "${PEM}"`);
-    });
+    cluster.deployEnv = { ...cluster.deployEnv, CDKTF_MESOS_TLS: "true" };
+    await changePasswords(cluster, "--keep-secret");
+    await mesosAnswers(cluster, "000", 'proto-default = "http"');
+    await mesosAnswers(cluster, "000", `proto-default = "https"\ncacert = "${PEM}"`);
+    await mesosAnswers(cluster, "401", `proto-default = "https"\ncacert = "${PEM}"\ncert = "${PEM}"`);
   },
   { short: false },
 );

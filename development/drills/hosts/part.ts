@@ -57,6 +57,7 @@ function play(options: RunOptions): Promise<Run> {
     if (await step(title, () => cdktf(project, ["deploy", ...BOTH_STACKS]))) {
       await takeAddresses(hosts);
       const cluster = new LabCluster(lab);
+      cluster.project = project;
       await cluster.remember();
       await step("systemd finds an order for all services of each host", () => bootsInOrder(hosts));
       await step("the monitoring page shows orders, and within a minute that a database was stopped", () =>

@@ -1,5 +1,6 @@
 import type { EverydayDrill } from "./everyday-project";
 import { SERVICES } from "./services";
+import { UPKEEP } from "./upkeep";
 
 /** All drills of the part, in the order in which they are played. */
-export const DRILLS: readonly EverydayDrill[] = [...SERVICES];
+export const DRILLS: readonly EverydayDrill[] = [...SERVICES, ...UPKEEP];
