@@ -22,7 +22,7 @@ const COPIES = ["web", "queue"].map((service) => ({
 }));
 
 /** A launcher whose only sandbox is the project's folder. */
-const LAUNCHER = `LAUNCHER_ROOT=$HOME LAUNCHER_SECRETS=$HOME
+const LAUNCHER = `LAUNCHER_ROOT=$HOME LAUNCHER_SECRETS=$HOME LAUNCHER_RUN=$HOME/run
 launcher_lock_offers() { :; }
 launcher_unlock_offers() { :; }
 mesos_end_frameworks() { :; }
@@ -45,7 +45,7 @@ Received status update ${state} for task 't'\n  ${details}\n`;
 /** Runs sock-shop in a folder that is also its master, where mesos-execute prints this log. */
 function sockShop(log: string, ...args: string[]) {
   const folder = mkdtempSync(join(directory, "project-"));
-  for (const name of ["bin", "lib", "tasks"]) mkdirSync(join(folder, name));
+  for (const name of ["bin", "lib", "tasks", "jobs"]) mkdirSync(join(folder, name));
   const ports = (...numbers: number[]) =>
     JSON.stringify({ discovery: { ports: { ports: numbers.map((number) => ({ number })) } } });
   const files = {
@@ -55,6 +55,7 @@ function sockShop(log: string, ...args: string[]) {
     "mesos-execute": `cp "\${2#*file://}" task.json; cat log; grep -q Submitted log || exec sleep 30`,
     "bin/status": `echo '${JSON.stringify(COPIES)}'`,
     "bin/is-leading": "",
+    "bin/job-status": `echo '[{"job": "backup"}]'`,
   };
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(folder, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
@@ -63,6 +64,7 @@ function sockShop(log: string, ...args: string[]) {
     stdout: "out\nno end",
     stderr: `Marked '/' as rslave\n${LOG} Forked command at 9\n${LOG} Killed the following process trees:\n[ \n--- 9 sh\n]\nerr\n`,
     "lib/launcher.sh": LAUNCHER,
+    "jobs/backup.job": "",
     "lib/mesos.sh": "",
     "lib/sandbox.sh": "",
     "tasks/web-1-20261224030000.json": ports(80),
@@ -101,7 +103,7 @@ describe("sock-shop run IMAGE", () => {
       "$(id) '",
     );
 
-    expect(run).toMatchObject({ status: 7, stdout: "out\nno end", stderr: "err\n" });
+    expect(run).toMatchObject({ status: 7, stdout: "out\nno end", stderr: "sock-shop: no service is named alpine, so this runs the image alpine:latest\nerr\n" });
     expect(run.read("calls")).not.toContain("s3cret");
     expect(JSON.parse(run.read("task.json"))).toMatchObject({
       command: {
@@ -133,6 +135,15 @@ describe("sock-shop run IMAGE", () => {
     expect(sockShop("", "run", "backup", "--cpus", "1")).toMatchObject({
       status: 2,
       stderr: expect.stringContaining("--cpus is for images"),
+    });
+  });
+});
+
+describe("sock-shop run SERVICE", () => {
+  it("asks for a deploy if the launcher cannot do it yet", () => {
+    expect(sockShop("", "run", "web", "php", "-v")).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/too old .* npx sock-shop deploy\n$/),
     });
   });
 });

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { temporaryDirectory } from "../tools/simulation/rehearsal/support";
@@ -21,7 +21,9 @@ touch root/dev/null && mount --bind /dev/null root/dev/null
 mount -t proc proc root/proc
 ln -s usr/bin usr/lib usr/lib64 root/
 echo app:x:1234:99::/home/app: >root/etc/passwd
-\${SUPERVISE:+"$SUPERVISE" 15 any ''} env -i PATH=/usr/bin MESOS_EXECUTOR_ID=web GREETING='a b' unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
+printf "%s\\n" lp:x:7:app mail:x:8:other,app >root/etc/group
+ln -s /proc/1/root root/out
+\${SUPERVISE:+"$SUPERVISE" 15 any ''} env -i PATH=/usr/bin unshare --mount --root root --wd /work setpriv --reuid 1234 --regid 99 \\
   --groups 7,8 --bounding-set -all,+chown,+net_bind_service --inh-caps +net_bind_service --ambient-caps +net_bind_service \\
   --no-new-privs perl -e "$TASK" &
 wait`;
@@ -34,7 +36,7 @@ afterAll(async () => {
 });
 
 /** Starts a task that runs some Perl and then waits. Returns its framework. */
-async function start(code: string, flags: string[] = [], SUPERVISE = ""): Promise<string> {
+async function start(code: string, flags = ["--working_directory=/work"], SUPERVISE = ""): Promise<string> {
   const framework = `test-${process.pid}-${executors.length}`;
   const cwd = join(directory, "frameworks", framework, "executors/web/runs/1");
   mkdirSync(join(cwd, "root"), { recursive: true });
@@ -54,6 +56,8 @@ async function start(code: string, flags: string[] = [], SUPERVISE = ""): Promis
     env: {
       PATH: process.env.PATH,
       SUPERVISE,
+      CDKTF_MESOS_USER: "app",
+      GREETING: "a b",
       DECLARED: "own",
       TASK: `${code}; syswrite STDOUT, 1; sleep 100`,
     },
@@ -65,13 +69,17 @@ async function start(code: string, flags: string[] = [], SUPERVISE = ""): Promis
 }
 
 function argumentsFor(framework: string, command: readonly string[]): string[] {
-  return ["-e", SCRIPT, "--", framework, "DECLARED", "", ...command];
+  return ["-e", SCRIPT, "--", framework, "DECLARED", ...command];
 }
 
 function enter(framework: string, ...command: string[]) {
+  return enterWith({}, framework, ...command);
+}
+
+function enterWith(settings: object, framework: string, ...command: string[]) {
   const { status, stdout, stderr } = spawnSync("perl", argumentsFor(framework, command), {
     encoding: "utf8",
-    env: { PATH: process.env.PATH, OF_THE_HOST: "yes" },
+    env: { PATH: process.env.PATH, OF_THE_HOST: "yes", ...settings },
     input: "input\n",
   });
   return { status, stdout, stderr };
@@ -97,12 +105,10 @@ describe("enter-task", () => {
       const rights = enter(framework, "grep", "-E", "^(Uid|Gid|Groups|Cap|NoNew)", "/proc/self/status");
 
       expect(rights.stdout.split("\n").map((line) => line.replace(/\s+0*/g, " ").trim())).toEqual([
-        ...["Uid: 1234 1234 1234 1234", "Gid: 99 99 99 99", "Groups: 7 8"],
+        ...["Uid: 1234 1234 1234 1234", "Gid: 99 99 99 99", "Groups: 7 8 99"],
         ...["CapInh: 400", "CapPrm: 400", "CapEff: 400", "CapBnd: 401", "CapAmb: 400", "NoNewPrivs: 1", ""],
       ]);
-      expect(enter(framework, "env").stdout.trimEnd().split("\n").sort()).toEqual([
-        ...["GREETING=a b", "HOME=/home/app", "MESOS_EXECUTOR_ID=web", "PATH=/usr/bin"],
-      ]);
+      expect(enter(framework, "printenv", "GREETING", "HOME", "OF_THE_HOST", "CDKTF_MESOS_USER").stdout).toBe("a b\n/home/app\n");
       expect(enter(framework, "sh", "-c", 'cat; pwd; echo "$1" >&2; exit 7', "sh", "$(id) '")).toEqual({
         status: 7,
         stdout: "input\n/work\n",
@@ -122,8 +128,34 @@ describe("enter-task", () => {
     expect(enter(framework, "printenv", "DECLARED", "SECRET").stdout).toBe('own\nä"\n\\\n');
   });
 
+  itAsRoot("takes the image's user and folder, although the task has changed to others", async () => {
+    const variables = [{ name: "CDKTF_MESOS_USER", value: "" }, { name: "CDKTF_MESOS_IMAGE_USER", value: "5:mail" }];
+    const framework = await start("", [`--task_environment=${JSON.stringify({ variables })}`]);
+
+    expect(enter(framework, "sh", "-c", "id -u; id -G; pwd").stdout).toBe("5\n8\n/\n");
+  });
+
+  itAsRoot("takes another user, folder and variables, but no more rights than the container has", async () => {
+    const framework = await start("");
+    const file = join(directory, "variables");
+    writeFileSync(file, "GREETING=a=\nb\0");
+    const settings = { AS_USER: "0", IN_FOLDER: "/etc", VARIABLES_FILE: file };
+
+    const { stdout } = enterWith(settings, framework, "sh", "-c", 'id -u; pwd; echo "$GREETING"; grep CapPrm /proc/self/status');
+
+    expect(stdout).toBe("0\n/etc\na=\nb\nCapPrm:\t0000000000000401\n");
+    expect(existsSync(file)).toBe(false);
+    for (const [wrong, words] of [
+      [{ AS_USER: "absent" }, "has no 'absent' in /etc/passwd"],
+      [{ AS_USER: "4294967295" }, "has no '4294967295'"],
+      [{ IN_FOLDER: "/out" }, "cannot enter the folder /out"],
+      [{ VARIABLES_FILE: file }, "have not arrived"],
+    ] as const)
+      expect(enterWith(wrong, framework, "true")).toMatchObject({ status: 2, stderr: expect.stringContaining(words) });
+  });
+
   itAsRoot("finds a task below the supervisor of an agent", async () => {
-    const framework = await start("", [], SUPERVISOR);
+    const framework = await start("", undefined, SUPERVISOR);
 
     expect(enter(framework, "sh", "-c", "id -u; pwd; echo $GREETING").stdout).toBe("1234\n/work\na b\n");
   });

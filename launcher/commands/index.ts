@@ -4,6 +4,7 @@ import { declareAliases } from "./declare-aliases";
 import { IMAGE_COMMANDS } from "./images";
 import { installCommands } from "./install";
 import { JOB_COMMANDS } from "./jobs";
+import { oneOffTask } from "./one-off/one-off-task";
 import { REPORT_COMMANDS } from "./reports";
 import { ROUTE_COMMANDS } from "./routes";
 import { SERVICE_COMMANDS } from "./services";
@@ -16,6 +17,7 @@ export const COMMANDS: Commands = {
   ...ROUTE_COMMANDS,
   ...AGENT_COMMANDS,
   ...IMAGE_COMMANDS,
+  "one-off-task": oneOffTask,
   "declare-aliases": declareAliases,
   ...installCommands(() => COMMANDS),
 };

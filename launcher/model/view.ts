@@ -12,6 +12,7 @@ import {
   type StatusJson,
   type TaskJson,
 } from "./mesos-json";
+import { parseOneOffId } from "./one-off";
 import type { Periods } from "./periods";
 import { heldVolumes } from "./volume-use";
 
@@ -35,6 +36,8 @@ export interface View {
 export interface Visitor extends Pick<Task, "agent" | "address" | "container" | "startedAt"> {
   /** The services that it may reach although they are protected, or `*`. */
   readonly visits?: readonly string[];
+  /** Only present if it is a one-off task of this service. */
+  readonly service?: string;
 }
 
 export interface Leader {
@@ -153,9 +156,15 @@ export function viewOf(state: MasterState | undefined, askedAt: number): View {
   return { askedAt, leader, agents, awaited, frameworks, tasks, ...(visitors.length > 0 && { visitors }) };
 }
 
-function visitorOf({ slave_id: agent, statuses = [], labels }: TaskJson): Visitor {
+function visitorOf({ id, slave_id: agent, statuses = [], labels }: TaskJson): Visitor {
   const visits = labels?.find(({ key }) => key === VISITS_LABEL)?.value?.split(" ");
-  return { agent, ...placeOf(statuses), startedAt: statuses[0]?.timestamp ?? 0, visits };
+  return {
+    agent,
+    ...placeOf(statuses),
+    startedAt: statuses[0]?.timestamp ?? 0,
+    visits,
+    service: parseOneOffId(id)?.service,
+  };
 }
 
 function placeOf(statuses: readonly StatusJson[]): Pick<Task, "address" | "container"> {

@@ -4,7 +4,7 @@ import type { View } from "../model/view";
 /** A container that has an address. */
 export interface Member {
   readonly container: string;
-  /** The name of its service or job; `VISITOR` for a task that no launcher has started. */
+  /** The name of its service or job; `VISITOR` for a task that has neither. */
   readonly service: string;
   /** The address of its agent. */
   readonly agent: string;
@@ -36,7 +36,12 @@ export function membersOf({ agents, tasks, visitors }: View): Member[] {
       .filter(({ isLive }) => isLive)
       .map((task) => ({ ...task, routed: task.route?.ports.match(/\d+/g)?.map(Number), visits: undefined })),
     // Stryker disable next-line ArrayDeclaration: a text in place of a missing list has no container
-    ...(visitors ?? []).map((one) => ({ ...one, service: VISITOR, routed: undefined, hostPorts: undefined })),
+    ...(visitors ?? []).map((one) => ({
+      ...one,
+      service: one.service ?? VISITOR,
+      routed: undefined,
+      hostPorts: undefined,
+    })),
   ];
   const members = all.flatMap((one): Member[] => {
     const { container = "", service, address = "", startedAt, routed, hostPorts, visits } = one;

@@ -9,6 +9,7 @@ import { type Agent, isSettled, type View } from "../model/view";
 import { FilePublisher, type RuleFiles } from "./file-publisher";
 import { isAddress, type Member, membersOf } from "./members";
 import { Newcomers } from "./newcomers";
+import { servicesWithOneOffs, withOwnNetworks } from "./one-offs";
 import {
   amendedNames,
   amendmentFile,
@@ -28,6 +29,7 @@ export const ALL_POLICIES = "*";
 interface Published {
   view?: View;
   readonly text: string;
+  readonly oneOffs: readonly string[];
   readonly members: Rows<Member>;
   readonly agents: Rows<true>;
   readonly policies: Policies;
@@ -122,11 +124,16 @@ class Publisher implements Part {
     const agents = addressesOf(view.agents);
     const readers = addressesOf(view.agents.filter((one) => !followsFeed(one)));
     const members = membersOf(this.newcomers.addTo(view));
-    const text = JSON.stringify([agents, readers, members]);
+    const oneOffs = servicesWithOneOffs(view);
+    const text = JSON.stringify([agents, readers, members, oneOffs]);
     if (text !== this.published?.text) {
-      const policies = this.published?.policies ?? new Map(this.policies);
+      const policies =
+        this.published?.oneOffs.join() === oneOffs.join()
+          ? this.published.policies
+          : withOwnNetworks(this.policies, oneOffs);
       this.published = {
         text,
+        oneOffs,
         policies,
         members: new Map(members.map((one) => [one.container, one])),
         agents: new Map(agents.map((one) => [one, true])),

@@ -7,6 +7,7 @@
 import { sharedResource } from "../model/definition";
 import { parseTaskId, type TaskId } from "../model/ids";
 import type { AgentState } from "../model/mesos-json";
+import { parseOneOffId } from "../model/one-off";
 import type { Agent, View } from "../model/view";
 import { heldVolumes, isRival, type VolumeUse } from "../model/volume-use";
 import type { Host } from "../system/ports";
@@ -51,12 +52,16 @@ export function notEnded(task: string): string {
 }
 
 /** An executor that has had one of the volumes and must not share it. One of the same replica may not list its task. */
-function volumesUser(state: AgentState, { replica }: TaskId, use: VolumeUse): string | undefined {
+function volumesUser(state: AgentState, { service, replica }: TaskId, use: VolumeUse): string | undefined {
   // Stryker disable next-line ArrayDeclaration: a text in place of a missing list has no id and no tasks
   const executors = (state.frameworks ?? []).flatMap((framework) => framework.executors ?? []);
   return executors.find(({ id, tasks, queued_tasks: queued, completed_tasks: completed }) => {
     const other = parseTaskId(id);
     const held = [tasks, queued, completed].flat().flatMap((one) => heldVolumes(one?.resources));
+    const oneOff = parseOneOffId(id);
+    // Beside its service, it only reads, unless the user has asked for a second writer.
+    if (oneOff !== undefined)
+      return (oneOff.isAlone || oneOff.service !== service) && isRival(use, oneOff.service, held);
     return isRival(use, other?.service, other?.replica === replica ? [...use.keys()] : held);
   })?.id;
 }

@@ -69,6 +69,9 @@ export function declareApplication(
       place: `services["${service.name}"] of the ComposeApplication`,
       composeName: service.name,
     });
+    const { entrypoint } = service.keys;
+    if (entrypoint && service.options.command === undefined)
+      Launcher.of(cluster).amendments.setEntrypoint(service.taskName, entrypoint.length);
     const common = {
       cluster,
       image: NO_IMAGE,

@@ -10,6 +10,8 @@ export interface Amendment {
   readonly info?: object;
   /** The task's user if its definition names none. */
   readonly user?: string;
+  /** How many words of its command are an entrypoint, which `run` keeps. */
+  readonly entrypointWords?: number;
   /** The services that restart each time this one has started, with spaces between. */
   readonly restarts?: string;
   /** Only present if its replicas may complete, which the masters must then tell each other. */

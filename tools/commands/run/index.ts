@@ -1,83 +1,147 @@
-import { Command } from "commander";
 import { cluster } from "../../cluster-client/chosen-cluster";
 import { jobNames } from "../../cluster-client/jobs";
+import { declaredReplicas } from "../../cluster-client/replicas";
+import { fullName, serviceName } from "../../cluster-client/service-names";
+import {
+  ContainerCommand,
+  type ContainerOptions,
+  variablesOf,
+  wantsTerminal,
+} from "../../command-line/container-command";
 import { numberParser, parser } from "../../command-line/parsers";
 import { COMMAND } from "../../terminal/command-name";
-import { type ImageRun, runImage } from "./run-image";
+import { warn } from "../../terminal/print";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { entrypointWords } from "./entrypoint-words";
+import { runImage } from "./run-image";
 import { runJob } from "./run-job";
+import { runService } from "./run-service";
 
 const HELP = `
-The first argument is an image if it has ":" or "/", or if a command follows.
-The options are for images only. Ctrl-C ends an image's run, but not a job's.
+Put the options before the command.
 
-An image gets no input and no volumes, and its output must be text. To run one,
-the cluster needs at least one deployed task or job.
+A service's command runs in a new container with its image, entrypoint,
+variables, secrets, files, volumes and links, and with your input and terminal.
+It gets none of the service's requests. Volumes that allow only one writer are
+read-only, unless the service is stopped or you add --write-volumes.
+
+A job runs as it was deployed, and goes on after Ctrl-C.
+
+Any other name is an image, if it has ":" or "/" or a command follows. That
+command replaces the entrypoint, gets no input, and must print text.
 
 Examples:
+  $ npx ${COMMAND} run web python manage.py migrate
+  $ npx ${COMMAND} run --entrypoint sh web
   $ npx ${COMMAND} run backup
-  $ npx ${COMMAND} run --env PGPASSWORD postgres:17 -- psql -h DB -c 'select 1'
+  $ npx ${COMMAND} run -e PGPASSWORD postgres:17 -- psql -h DB -c 'select 1'
 
 Exit codes:
   0    the job or command succeeded; other codes are the command's own, or:
   1    the job failed
   2    it did not run, or its agent was lost
   124  the command reached its time limit
+  126  the program in the service's image cannot be run
+  127  the service's image has no such program
   130  you pressed Ctrl-C
   137  the command was killed, or ran out of memory
-  255  the connection to the master failed`;
+  255  the connection failed`;
 
-type RunOptions = Pick<ImageRun, "cpus" | "memory" | "user" | "timeLimit"> & {
-  readonly env?: readonly string[];
-};
+interface RunOptions extends ContainerOptions {
+  readonly entrypoint?: readonly string[];
+  readonly writeVolumes?: boolean;
+  readonly cpus?: number;
+  readonly memory?: number;
+  readonly timeLimit?: number;
+}
 
-const cpus = numberParser("a number from 0.01 to 99.9", /^\d+(\.\d+)?$/, 0.01, 99.9);
+/** The options that change nothing for a job. */
+const FOR_ALL = ["rm", "deps", "TTY", "tty", "interactive"];
+
+/** The options that also count after the command of an image, if that has none of its own. */
+const AFTER_IMAGE = /^(-e|--(cpus|memory|env|user|time-limit)(=|$))/;
+
 const between = (least: number, most: number) =>
   numberParser(`a whole number from ${least} to ${most}`, /^\d+$/, least, most);
-const user = parser(
-  "a user like app, 1000 or app:web",
-  (text) => /^\w[\w.-]*\$?(:\w[\w.-]*)?$/.exec(text)?.[0],
-);
 
-export const command: Command = new Command("run")
-  .description("Run a job now, or any image once. Print its output, and wait for its end.")
-  .argument("<job|image>")
-  .argument("[command...]", "replaces the image's entrypoint; put -- before a command with options")
-  .option("--cpus <number>", "CPUs to reserve", cpus, 0.2)
-  .option("--memory <MiB>", "memory limit", between(32, 2 ** 24), 256)
+export const command: ContainerCommand = new ContainerCommand("run")
+  .description("Run a command in a new container of a service or an image, or run a job now.")
+  .argument("<service|job|image>")
+  .argument("[command...]", "a program with its arguments (default: its own)")
   .option(
-    "-e, --env <name[=value]>",
-    "set a variable; without a value, to the one it has here. Can be repeated",
-    (text: string, before: string[] = []) => [...before, text],
+    "--entrypoint <command>",
+    'replace the entrypoint; "" removes it',
+    parser("a command with matching quotes", entrypointWords),
   )
-  .option("--user <user[:group]>", "name or number (default: the image's user)", user)
+  .option("--write-volumes", "write to the volumes even while the service does")
+  .option(
+    "--cpus <number>",
+    "CPUs to reserve (default: 0.01, or 0.2 for an image)",
+    numberParser("a number from 0.01 to 99.9", /^\d+(\.\d+)?$/, 0.01, 99.9),
+  )
+  .option("--memory <MiB>", "memory limit (default: the service's, or 256)", between(32, 2 ** 24))
   .option("--time-limit <seconds>", "kill the command after this time", between(1, 604_800))
+  .option("--rm", "no effect: the container is always removed")
+  .option("--no-deps", "no effect: no other service is ever started")
   .addHelpText("after", HELP)
-  .action(async (name: string, command: string[], { env = [], ...options }: RunOptions, self: Command) => {
-    if (/[:/]/.test(name) || command.length > 0) {
-      const variables = Object.fromEntries(env.map(variable));
-      const deployed = await cluster();
-      if (!/[:/]/.test(name) && (await jobNames(deployed)).includes(name))
-        throw new Error(
-          `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
-        );
-      return runImage(deployed, { image: name, command, variables, ...options });
-    }
-    const given = self.options.find((one) => self.getOptionValueSource(one.attributeName()) === "cli");
-    if (given !== undefined) {
-      throw new Error(
-        `${given.long} is for images, and a job runs as it was deployed; to run an image, give it a tag or a command`,
-      );
-    }
-    return runJob(await cluster(), name);
+  .action(async (name: string, words: string[], options: RunOptions) => {
+    process.exitCode = await run(name, words, options);
   });
 
-/** Parses `--env`. Commander must not do this, because its errors would print the value, which may be secret. */
-function variable(text: string): [string, string] {
-  const [, name, given] = /^([!-<>-~]+)(?:=(.*))?$/s.exec(text) ?? [];
-  if (name === undefined)
-    throw new Error("--env must be NAME or NAME=VALUE, with a name of ASCII characters without blanks");
-  const value = given ?? process.env[name];
-  if (value === undefined)
-    throw new Error(`--env ${name} is not set on this computer; export it, or write ${name}=VALUE`);
-  return [name, value];
+async function run(name: string, words: string[], options: RunOptions): Promise<number> {
+  const { entrypoint, user, workdir, cpus, memory, timeLimit, writeVolumes } = options;
+  const variables = variablesOf(options);
+  if (entrypoint?.length === 0 && words.length === 0)
+    throw new Error("an empty --entrypoint needs a command");
+  if (/[:/]/.test(name)) return image(name, words);
+  const deployed = await cluster();
+  const [replicas, jobs] = [declaredReplicas(deployed), await jobNames(deployed)];
+  const found = fullName(name, [...replicas, ...jobs]);
+  if (found !== undefined && jobs.includes(found)) return job(deployed, found, words);
+  if (found === undefined && words.length > 0) {
+    warn(`no service is named ${name}, so this runs the image ${name}:latest`);
+    return image(name, words);
+  }
+  const service = serviceName(name, replicas);
+  const request = {
+    service,
+    command: words,
+    entrypoint,
+    user,
+    workdir,
+    cpus,
+    memory,
+    timeLimit,
+    writeVolumes,
+  };
+  return runService(deployed, request, { variables, hasTerminal: wantsTerminal(options) });
+}
+
+function job(deployed: DeployedCluster, name: string, words: readonly string[]): Promise<number> {
+  if (words.length > 0)
+    throw new Error(
+      `${name} is a job, which runs as it was deployed; leave out the command, or give the image a tag`,
+    );
+  const given = command.options.find(
+    (one) =>
+      !FOR_ALL.includes(one.attributeName()) && command.getOptionValueSource(one.attributeName()) === "cli",
+  );
+  if (given !== undefined)
+    throw new Error(`${given.long} is for images and services, and a job runs as it was deployed`);
+  return runJob(deployed, name);
+}
+
+async function image(name: string, typed: string[]): Promise<number> {
+  const words = command.withoutOptions(typed, AFTER_IMAGE);
+  const options = command.opts<RunOptions>();
+  const { entrypoint = [], cpus = 0.2, memory = 256 } = options;
+  if (options.writeVolumes) throw new Error("--write-volumes is for services; an image has no volumes");
+  return runImage(await cluster(), {
+    ...options,
+    image: name,
+    command: [...entrypoint, ...words],
+    cpus,
+    memory,
+    variables: variablesOf(options),
+  });
 }

@@ -1,21 +1,23 @@
 import * as os from "node:os";
-import { ServerChannel, Session } from "ssh2";
+import { PseudoTtyInfo, ServerChannel, Session } from "ssh2";
+import { shellWord } from "../../terminal/shell-word";
 import type { Outcome } from "../mesos/status-update";
 import { Login } from "./authorized-keys";
 import { Machine } from "./machine";
 import { MachineCommand } from "./machine-command";
 
 /**
- * Serves one session of a connection: variables and one command. Requests for a terminal succeed, but create none.
+ * Serves one session of a connection: variables and one command. Only a person gets a terminal: Terraform asks for one without echo.
  *
  * A command keeps running when its client disconnects, as under sshd without a terminal.
  */
 export function serveSession(session: Session, machine: Machine, { user, home }: Login): void {
   const env: Record<string, string> = { HOME: home, USER: user, LOGNAME: user, SHELL: "/bin/bash" };
   let command: MachineCommand | undefined;
+  let terminal: PseudoTtyInfo | undefined;
   const run = (channel: ServerChannel, argv: string[]) => {
     if (!machine.running) return void channel.close();
-    command = machine.start(argv, { env, cwd: home });
+    command = machine.start(terminal === undefined ? argv : inTerminal(argv, terminal), { env, cwd: home });
     relay(command, channel);
   };
 
@@ -23,7 +25,10 @@ export function serveSession(session: Session, machine: Machine, { user, home }:
     env[key] = val;
     (accept as (() => void) | undefined)?.();
   });
-  session.on("pty", (accept) => (accept as (() => void) | undefined)?.());
+  session.on("pty", (accept, _reject, info) => {
+    if (info.modes.ECHO === 1) terminal = info;
+    (accept as (() => void) | undefined)?.();
+  });
   session.on("window-change", (accept) => (accept as (() => void) | undefined)?.());
   session.on("signal", (accept, _reject, { name }) => {
     const signal = `SIG${name}`;
@@ -32,6 +37,11 @@ export function serveSession(session: Session, machine: Machine, { user, home }:
   });
   session.on("exec", (accept, _reject, info) => run(accept(), ["/bin/bash", "-c", info.command]));
   session.on("shell", (accept) => run(accept(), ["/bin/bash", "-l"]));
+}
+
+function inTerminal(argv: readonly string[], { rows, cols }: PseudoTtyInfo): string[] {
+  const line = `stty rows ${rows} cols ${cols}; exec ${argv.map(shellWord).join(" ")}`;
+  return ["script", "--quiet", "--return", "--command", line, "/dev/null"];
 }
 
 function relay(command: MachineCommand, channel: ServerChannel): void {

@@ -18,6 +18,7 @@ interface Declared {
  */
 export class Amendments {
   private readonly infos = new Map<string, object>();
+  private readonly entrypoints = new Map<string, number>();
   private readonly users = new Map<string, string>();
 
   constructor(
@@ -33,6 +34,11 @@ export class Amendments {
   /** Sets the user of a service that has no `user`, instead of that of its image. It applies to definitions that are installed later. */
   public setUser(taskName: string, user: string): void {
     this.users.set(taskName, user);
+  }
+
+  /** Notes how many words of a service's `command` are an entrypoint, which the command `run` keeps. */
+  public setEntrypoint(taskName: string, words: number): void {
+    this.entrypoints.set(taskName, words);
   }
 
   /** A line for each service and job with its name and its amendment in JSON, which is `{}` if there is nothing to add. */
@@ -68,6 +74,7 @@ export class Amendments {
     return definitionText({
       info: this.infos.get(taskName),
       user: this.users.get(taskName),
+      entrypointWords: this.entrypoints.get(taskName),
       restarts: restarts === "" ? undefined : restarts,
       sharers: this.declared().volumeUsers.sharersOf(taskName),
       address: this.addressOf(taskName),

@@ -33,10 +33,7 @@ export interface Container {
   readonly cgroup?: string;
   /** All capabilities that its processes may have. */
   readonly capabilities?: readonly string[];
-  /**
-   * Whether its first process has all variables in an argument, like a real executor. `exec` reads them there if the program has
-   * overwritten its own, as nginx does.
-   */
+  /** Whether its first process has all variables in an argument, like a real executor. */
   readonly showsVariables?: boolean;
 }
 
@@ -61,32 +58,40 @@ export function containerCommand(
 ): { readonly argv: Argv; readonly env: Readonly<Record<string, string>> } {
   const { root, kind = "", sandbox, program, isolators, network, hostname } = container;
   const own = (name: string) => path.posix.join(programs, name);
-  const shown = container.showsVariables
-    ? [`--task_environment=${JSON.stringify(environmentOf(program))}`]
-    : [];
+  // `exec` reads these flags of the executor, which Mesos takes from arguments or variables.
+  const environment = JSON.stringify(environmentOf(program));
+  const shown = container.showsVariables ? [`--task_environment=${environment}`] : [];
+  const flags = {
+    MESOS_WORKING_DIRECTORY: program.workdir,
+    ...(shown.length === 0 && { MESOS_TASK_ENVIRONMENT: environment }),
+  };
+  const executor = ["env", "--unset=PATH", own("first-process.sh"), ...shown];
   const setUp: Argv = [
     "unshare",
     "--mount",
     "--uts",
     // without a PID namespace of its own, a container sees its host's processes
-    ...(isolators.includes("namespaces/pid")
-      ? ["--pid", "--fork", "--kill-child=SIGKILL", own("first-process.sh"), ...shown]
-      : []),
+    ...(isolators.includes("namespaces/pid") ? ["--pid", "--fork", "--kill-child=SIGKILL", ...executor] : []),
     ...(isolators.includes("linux/nnp") ? ["setpriv", "--no-new-privs"] : []),
     ...container.mounts.flatMap(mountFirst),
     ...[own("container.sh"), kind, root ?? "/", sandbox, files, network === undefined ? "" : hostname],
   ];
   if (launcherDir === undefined) {
-    const settings = { TASK_FOLDER: program.workdir, TASK_PATH: program.env.PATH ?? "", PATH: SYSTEM_PATH };
-    return { argv: [...setUp, ...program.argv], env: { ...program.env, ...settings } };
+    const settings = {
+      CDKTF_MESOS_START_FOLDER: program.workdir,
+      CDKTF_MESOS_START_PATH: program.env.PATH ?? "",
+      PATH: SYSTEM_PATH,
+    };
+    return { argv: [...setUp, ...program.argv], env: { ...program.env, ...flags, ...settings } };
   }
   const capabilities = isolators.includes("linux/capabilities") ? container.capabilities : undefined;
   return {
     argv: [...setUp, path.posix.join(launcherDir, "mesos-containerizer")],
     env: {
       ...settingsOf(container.task),
-      ...(container.cgroup !== undefined && { TASK_CGROUP: container.cgroup }),
-      TASK_LAUNCH_INFO: launchInfo(program, root, capabilities, container.cgroup),
+      ...flags,
+      ...(container.cgroup !== undefined && { CDKTF_MESOS_START_CGROUP: container.cgroup }),
+      CDKTF_MESOS_START_INFO: launchInfo(program, root, capabilities, container.cgroup),
       PATH: SYSTEM_PATH,
     },
   };

@@ -2,8 +2,8 @@
 # Mounts the files of a container, as an agent does before the executor starts, and then starts its task.
 #
 # Runs in a mount namespace of its own. Arguments: kind of image, root (/ without an image), sandbox, directory of the files for /etc, host
-# name (may be empty), and a program with its arguments. That program is mesos-containerizer if TASK_LAUNCH_INFO is set. Otherwise it is the
-# task's, which starts in TASK_FOLDER with TASK_PATH as its PATH. TASK_CGROUP is the folder of the control group that the task sees.
+# name (may be empty), and a program with its arguments. That program is mesos-containerizer if CDKTF_MESOS_START_INFO is set. Otherwise it is the
+# task's, which starts in CDKTF_MESOS_START_FOLDER with CDKTF_MESOS_START_PATH as its PATH. CDKTF_MESOS_START_CGROUP is the folder of the control group that the task sees.
 set -euo pipefail
 shopt -s nullglob
 
@@ -84,8 +84,8 @@ remove_links() {
 }
 
 main() {
-  local file info=${TASK_LAUNCH_INFO:-} folder=${TASK_FOLDER:-} path=${TASK_PATH:-} cgroup=${TASK_CGROUP:-}
-  unset TASK_LAUNCH_INFO TASK_FOLDER TASK_PATH TASK_CGROUP
+  local file info=${CDKTF_MESOS_START_INFO:-} folder=${CDKTF_MESOS_START_FOLDER:-} path=${CDKTF_MESOS_START_PATH:-} cgroup=${CDKTF_MESOS_START_CGROUP:-}
+  unset "${!CDKTF_MESOS_START_@}" MESOS_TASK_ENVIRONMENT MESOS_WORKING_DIRECTORY
   if [[ -n $hostname ]]; then hostname "$hostname"; fi
   if [[ $root != / ]]; then
     # as in Mesos, the root is a mount of its own

@@ -1,6 +1,7 @@
 import { findImage, type Image, repositoryOf, type RunnableImage } from "../image";
 import { MESSAGES } from "../messages";
 import type { CommandInfo, TaskInfo } from "../task-info";
+import { NOT_RUN } from "./not-run";
 import { type Argv, taskArgv, taskEnvironment } from "./task-command";
 
 /** Beginning of the repositories of which every image has a stand-in. */
@@ -8,7 +9,7 @@ const SOCK_SHOP = "weaveworksdemos/";
 
 const PLACEHOLDER = "placeholder";
 
-/** Names of the task of `run IMAGE`, in each of the two commands. */
+/** Names of the task of `run`, in each of the two commands. */
 const RUN_BY_HAND = ["cdktf-mesos-run", "sock-shop-run"];
 
 /** Where a container with an image has its sandbox. */
@@ -80,7 +81,7 @@ function imageSettings(task: TaskInfo, { manifest, isPlaceholder }: RunnableImag
   };
 }
 
-/** In place of an unknown image, a service only answers on its ports. A task that is meant to end succeeds, and says that nothing was run. */
+/** In place of an unknown image, a service only answers on its ports. A job succeeds, and a command of `run` fails; both say that nothing was run. */
 function placeholderCommand(task: TaskInfo): CommandInfo {
   const { max_completion_time: limit, name, discovery, health_check: check } = task;
   const declared = (discovery?.ports?.ports ?? []).map(({ number }) => number);
@@ -89,8 +90,6 @@ function placeholderCommand(task: TaskInfo): CommandInfo {
   );
   if (limit === undefined && !RUN_BY_HAND.includes(name))
     return { shell: false, arguments: [...new Set(ports)] };
-  return {
-    shell: true,
-    value: "echo 'this image is simulated, so its command was not run; to run it, give the image by --image'",
-  };
+  const value = RUN_BY_HAND.includes(name) ? `echo '${NOT_RUN}' >&2; exit 2` : `echo '${NOT_RUN}'`;
+  return { shell: true, value };
 }

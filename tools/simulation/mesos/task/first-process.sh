@@ -26,6 +26,9 @@ signal_tree() {
 # This argument is only there to be read.
 if [[ $1 == --task_environment=* ]]; then shift; fi
 
+# It starts without this, because `exec` would take it for the task's.
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin
+
 mount -t proc proc /proc
 setsid "$@" &
 task=$!

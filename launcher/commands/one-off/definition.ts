@@ -1,0 +1,137 @@
+/** Derives the definition of a one-off task from that of its service. */
+import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import {
+  ALIAS_NETWORK_NAME,
+  type CommandInfo,
+  COMPLETE_VARIABLE,
+  IMAGE_VOLUMES_PATH,
+  labelOf,
+  LABELS,
+  MOUNTS_VARIABLE,
+  type NetworkInfo,
+  type Scalar,
+  type TaskInfo,
+  USER_VARIABLE,
+  volumeResources,
+} from "../../model/definition";
+import { isOfVolume } from "../../model/volume-use";
+
+/** Its name in DNS, and its host name. With those of the service, it would get requests, and take the service's name for itself. */
+const NAME = "cdktf-mesos-run";
+
+/** It reserves the least that Mesos offers, so that it fits into a full cluster, and leaves a crashing service its room. */
+const RESERVED = { cpus: 0.01, mem: 32 };
+
+/** The least amount that Mesos counts. */
+export const LITTLE = 0.001;
+
+const ARGS_VARIABLE = "CDKTF_MESOS_ARGS";
+
+export interface OneOffPlan {
+  readonly id: string;
+  /** How many words of the service's `command` are its entrypoint. */
+  readonly entrypointWords: number;
+  /** The resources of the volumes that it must not write to. */
+  readonly readOnly: readonly string[];
+  /** The resources that choose its agent, besides the service's group and level. */
+  readonly place: readonly Scalar[];
+}
+
+export const scalar = (name: string, value: number): Scalar => ({ name, type: "SCALAR", scalar: { value } });
+
+/** As in Docker, each container has its own folders for the image's `VOLUME`, so a one-off task does not get those of a replica. */
+export function withoutImageVolumes(definition: TaskInfo): TaskInfo {
+  const { command, container, resources } = definition;
+  const volumes = container.volumes?.filter((mount) => mount.container_path !== IMAGE_VOLUMES_PATH);
+  const unused = volumeResources(resources).filter(
+    (name) => !volumes?.some((mount) => isOfVolume(mount.host_path, name)),
+  );
+  const steps = valueOf(command, MOUNTS_VARIABLE)
+    ?.split("\n")
+    .filter((line) => !line.endsWith(`\t${IMAGE_VOLUMES_PATH}`));
+  return {
+    ...definition,
+    resources: resources.filter(({ name }) => !unused.includes(name)),
+    command: withSettings(command, { [MOUNTS_VARIABLE]: steps?.join("\n") }),
+    container: { ...container, volumes },
+  };
+}
+
+/** It has no ports, routes, aliases or health check. */
+export function oneOffDefinition(service: TaskInfo, request: OneOffRequest, plan: OneOffPlan): TaskInfo {
+  const { command, container, resources, limits } = service;
+  const reserved = resources.find((one): one is Scalar => one.name === "mem")?.scalar.value;
+  const memory = request.memory ?? limits?.mem.value ?? reserved ?? RESERVED.mem;
+  const volumes = container.volumes?.map((mount) => ({
+    ...mount,
+    mode: plan.readOnly.some((name) => isOfVolume(mount.host_path, name)) ? ("RO" as const) : mount.mode,
+    // The agent would give the service's files to another user.
+    is_bind: request.user === undefined ? mount.is_bind : undefined,
+  }));
+  return {
+    name: NAME,
+    task_id: { value: plan.id },
+    agent_id: { value: "" },
+    resources: [
+      scalar("cpus", request.cpus ?? RESERVED.cpus),
+      scalar("mem", RESERVED.mem),
+      ...resources.filter(
+        ({ name }) => /^(group|level)-/.test(name) && plan.place.every((one) => one.name !== name),
+      ),
+      ...plan.place,
+    ],
+    limits: { mem: { value: Math.max(memory, RESERVED.mem) } },
+    command: withSettings(programOf(command, request, plan.entrypointWords), {
+      // Tasks of the first releases have no user, and run as root.
+      [USER_VARIABLE]: request.user ?? valueOf(command, USER_VARIABLE) ?? "0",
+      ...(request.workdir !== undefined && { CDKTF_MESOS_WORKING_DIRECTORY: request.workdir }),
+      CDKTF_MESOS_HELD: request.isHeld ? "yes" : undefined,
+      CDKTF_MESOS_HEALTH_CHECK: undefined,
+      [COMPLETE_VARIABLE]: undefined,
+    }),
+    container: { ...container, hostname: NAME, network_infos: [networkOf(service)], volumes },
+    max_completion_time:
+      request.timeLimit === undefined ? undefined : { nanoseconds: request.timeLimit * 1e9 },
+    labels: { labels: [] },
+    discovery: { visibility: "CLUSTER", name: NAME },
+  };
+}
+
+function programOf(
+  own: CommandInfo,
+  { command, entrypoint }: OneOffRequest,
+  entrypointWords: number,
+): CommandInfo {
+  if (command.length === 0 && entrypoint === undefined) return own;
+  if (entrypoint === undefined && own.value === undefined)
+    return withSettings({ ...own, arguments: command }, { [ARGS_VARIABLE]: `${command.length}` });
+  const words = [...(entrypoint ?? own.arguments?.slice(0, entrypointWords) ?? []), ...command];
+  return withSettings(
+    { ...own, shell: false, value: words[0], arguments: words },
+    { [ARGS_VARIABLE]: undefined },
+  );
+}
+
+/** Also for a service with `hostPorts`: on its agent's network, the task could take the service's port. */
+function networkOf(service: TaskInfo): NetworkInfo {
+  const application = labelOf(service, "names")?.split(" ")[0];
+  if (application === undefined) return { name: "weave" };
+  return { name: ALIAS_NETWORK_NAME, labels: { labels: [{ key: LABELS.names, value: application }] } };
+}
+
+function valueOf({ environment }: CommandInfo, variable: string): string | undefined {
+  return environment?.variables.find(({ name }) => name === variable)?.value;
+}
+
+/** Sets variables, and removes those whose value is undefined. */
+function withSettings(
+  command: CommandInfo,
+  settings: Readonly<Record<string, string | undefined>>,
+): CommandInfo {
+  const names = Object.keys(settings);
+  const variables = [
+    ...(command.environment?.variables ?? []).filter(({ name }) => !names.includes(name)),
+    ...Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : { name, value })),
+  ];
+  return { ...command, environment: { variables } };
+}

@@ -1,0 +1,86 @@
+import { randomBytes } from "crypto";
+import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import { hasCompleted, readDefinition, readService, type Service } from "../../model/declared";
+import { parseJson, type TaskInfo } from "../../model/definition";
+import { oneOffId } from "../../model/one-off";
+import { withFiles } from "../../model/task-files";
+import { isOfVolume, readVolumeUse } from "../../model/volume-use";
+import { pinned } from "../../pins/pins";
+import { withProtection } from "../../protection/policies";
+import { withStoredSecrets } from "../../services/preparation";
+import { forAgent, withMounts } from "../../services/volume-mounts";
+import { volumesObstacle } from "../../services/volumes";
+import { type Command, Failure, requireName } from "../command";
+import { amendmentText, parseAmendment } from "../services/amendments";
+import { oneOffDefinition, withoutImageVolumes } from "./definition";
+import { placeOf, requireRoom } from "./placement";
+
+/** Exit code if the service is stopped, but a task that may end soon still has its volumes. */
+export const BUSY = 4;
+
+/**
+ * Prints the definition for `run SERVICE`, with its secrets and files. The caller must hold the lock on offers until it has submitted it,
+ * so that no task takes the volumes meanwhile. With `now`, volumes that are busy become read-only.
+ */
+export const oneOffTask: Command = {
+  usage: "now|soon < REQUEST",
+  accepts: (args) => args.length === 1 && ["now", "soon"].includes(args[0] ?? ""),
+  async run(context, [when]) {
+    const request = parseJson<OneOffRequest>(await context.input());
+    if (request === undefined) throw new Failure("the request must be JSON");
+    const name = requireName(request.service);
+    const service = readService(context, name);
+    const [task] = service.wanted;
+    const installed = task && readDefinition(context, task.id);
+    if (task === undefined || installed === undefined)
+      throw new Failure(`the leading master has no definition of ${name}; deploy again`);
+    const view = await context.launcher.view(0);
+    if (view.leader === undefined)
+      throw new Failure("no leading Mesos master answers; see: npx cdktf-mesos status");
+
+    const own = withoutImageVolumes(pinned(context, name, installed, view));
+    const use = readVolumeUse(context, name, own);
+    const exclusive = [...use].flatMap(([volume, sharers]) => (sharers.includes(name) ? [] : volume));
+    const mayBeAlone = exclusive.length > 0 && isOff(service);
+    const obstacle = mayBeAlone ? await volumesObstacle(context, view, task, use) : undefined;
+    const isAlone = mayBeAlone && obstacle === undefined;
+    const readOnly = isAlone || request.writeVolumes === true ? [] : exclusive;
+    if (obstacle !== undefined && readOnly.length > 0 && when === "soon") throw new Failure("", BUSY);
+
+    const { agents, place } = placeOf(own, view.agents, { isHeld: request.isHeld, isAlone });
+    const id = oneOffId({ service: name, isAlone }, randomBytes(6).toString("hex"));
+    const { entrypointWords = 0 } = parseAmendment(name, amendmentText(context, name));
+    const definition = oneOffDefinition(forAgent(own, use, agents), request, {
+      id,
+      entrypointWords,
+      readOnly,
+      place,
+    });
+    requireRoom(definition, agents);
+    const fetched = await withStoredSecrets(context, id.replace(/\./g, "-"), withMounts(definition));
+    if ("problem" in fetched) throw new Failure(fetched.problem);
+    if (readOnly.length > 0) context.log(readOnlyNote(name, own, readOnly, obstacle));
+    context.print(withFiles(context, name, withProtection(context, name, fetched.definition)));
+  },
+};
+
+/** Whether the launcher starts none of its replicas. A service that crashes may start at any moment. */
+function isOff({ isPaused, installed }: Service): boolean {
+  return isPaused || installed.every(hasCompleted);
+}
+
+function readOnlyNote(
+  name: string,
+  { container }: TaskInfo,
+  volumes: readonly string[],
+  obstacle?: string,
+): string {
+  const paths = (container.volumes ?? [])
+    .filter((mount) => mount.mode === "RW" && volumes.some((one) => isOfVolume(mount.host_path, one)))
+    .map((mount) => mount.container_path);
+  const [why, fix] =
+    obstacle === undefined
+      ? [`${name} may be writing there`, "stop it first"]
+      : [obstacle, "try again later"];
+  return `${paths.join(", ")} ${paths.length > 1 ? "are" : "is"} read-only, because ${why}; to write, ${fix}, or add --write-volumes`;
+}

@@ -1,0 +1,65 @@
+/** Decides on which agents a one-off task may run. `mesos-execute` chooses one only by its resources. */
+import { type Scalar, sharedResource, type TaskInfo } from "../../model/definition";
+import { hasRoom } from "../../model/room";
+import type { Agent } from "../../model/view";
+import { Failure } from "../command";
+import { LITTLE, scalar } from "./definition";
+
+/** Exit code if the agents cannot hold a container, but could run its command without input. */
+export const CANNOT_HOLD = 3;
+
+/**
+ * The agents that could run a service, and the resources that lead a one-off task to them.
+ *
+ * @throws Failure with the fix if there is none
+ */
+export function placeOf(
+  { resources }: TaskInfo,
+  all: readonly Agent[],
+  { isHeld, isAlone }: { readonly isHeld: boolean; readonly isAlone: boolean },
+): { agents: Agent[]; place: Scalar[] } {
+  const names = resources.map(({ name }) => name).filter((name) => /^(group|volume)-/.test(name));
+  const suitable = all.filter((one) => one.isActive && names.every((name) => name in one.resources));
+  if (suitable.length === 0)
+    throw new Failure(
+      `no active agent offers ${names.join(" and ") || "anything"}; see: npx cdktf-mesos status`,
+    );
+  const level = isHeld ? "level-5" : "level-1";
+  const agents = suitable.filter((one) => level in one.resources);
+  const [agent] = agents;
+  if (agent === undefined && isHeld) throw new Failure("", CANNOT_HOLD);
+  if (agent === undefined)
+    throw new Failure(
+      "its agents were set up by an earlier release, or not by this library; run its image by name and tag, or renew them: npx cdktf-mesos renew",
+    );
+  const volumes = names.filter((name) => name.startsWith("volume-"));
+  return { agents, place: [scalar(level, LITTLE), ...volumes.map((name) => claimOf(agent, name, isAlone))] };
+}
+
+/** With all of a volume, Mesos itself keeps a second such task away. A share leaves the volume to the service. */
+function claimOf(agent: Agent, volume: string, isAlone: boolean): Scalar {
+  const [whole, share] = [scalar(volume, 1), scalar(sharedResource(volume), LITTLE)];
+  if (isAlone && hasRoom(agent, [whole])) return whole;
+  if (share.name in agent.resources) return share;
+  throw new Failure(
+    `the agent with its volumes cannot share them yet; stop the service, or run once: npx cdktf-mesos ssh ${agent.hostname} -- ` +
+      `sudo /opt/cdktf-mesos/bin/volumes offer require ${share.name}`,
+  );
+}
+
+/** @throws Failure that says what the task needs and what is free, if it fits on none of these agents */
+export function requireRoom({ resources }: TaskInfo, agents: readonly Agent[]): void {
+  if (agents.some((agent) => hasRoom(agent, resources))) return;
+  const size = (amount: (name: string) => number): string =>
+    `${Number(amount("cpus").toFixed(3))} CPUs and ${Math.floor(amount("mem"))} MiB`;
+  const needed = size((name) => resources.find((one): one is Scalar => one.name === name)?.scalar.value ?? 0);
+  const free = agents
+    .slice(0, 3)
+    .map(
+      (one) =>
+        `${one.hostname} has ${size((name) => Number(one.resources[name] ?? 0) - Number(one.used[name] ?? 0))} left`,
+    );
+  throw new Failure(
+    `no agent has room for ${needed}: ${free.join(", ")}; use exec, which needs no room, or stop a service`,
+  );
+}

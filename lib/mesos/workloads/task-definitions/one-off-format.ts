@@ -1,0 +1,19 @@
+/** The request of `run SERVICE` to the launcher's `one-off-task`. It has no values of `--env`, which go straight to the agent. */
+export interface OneOffRequest {
+  readonly service: string;
+  /** Follows the entrypoint. If it is empty, the service's own command runs, unless `entrypoint` is given. */
+  readonly command: readonly string[];
+  /** Replaces the entrypoint of the service and of its image. It may be empty. */
+  readonly entrypoint?: readonly string[];
+  readonly user?: string;
+  readonly workdir?: string;
+  readonly cpus?: number;
+  /** The limit, in MiB. */
+  readonly memory?: number;
+  /** In seconds. */
+  readonly timeLimit?: number;
+  /** Whether it may write to the volumes although the service may do so too. */
+  readonly writeVolumes?: boolean;
+  /** Whether the agent only prepares the container, and leaves the start of the command to `enter-task`. */
+  readonly isHeld: boolean;
+}

@@ -1,0 +1,18 @@
+import { replicaName, replicasAmong, type ReplicaStatus } from "../../cluster-client/replicas";
+import { fullName } from "../../cluster-client/service-names";
+
+/**
+ * The replicas of a service, or the one that a name like `web-2` or an index chooses.
+ *
+ * @throws Error that lists the services or the numbers, if there is no such replica
+ */
+export function chosenReplicas(all: readonly ReplicaStatus[], name: string, index?: number): ReplicaStatus[] {
+  const [, stem, digits] = /^(.+)-(\d+)$/.exec(name) ?? [];
+  if (stem !== undefined && index === undefined && !fullName(name, all) && fullName(stem, all))
+    return chosenReplicas(all, stem, Number(digits));
+  const replicas = replicasAmong(all, name);
+  const numberOf = (replica: ReplicaStatus) => Number(replicaName(replica).slice(replica.service.length + 1));
+  const chosen = replicas.filter((replica) => index === undefined || numberOf(replica) === index);
+  if (chosen.length > 0) return chosen;
+  throw new Error(`${name} has no replica ${index}; it has: ${replicas.map(numberOf).join(", ")}`);
+}

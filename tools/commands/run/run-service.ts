@@ -1,0 +1,79 @@
+import { fstatSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { findHost } from "../../cluster-client/nodes";
+import { warn } from "../../terminal/print";
+import { COMMAND } from "../../terminal/command-name";
+import { enterTask, type Entry } from "../exec/enter-task";
+import { launchingMaster, OneRun } from "./one-run";
+import { StartLines } from "./start-lines";
+
+type Request = Omit<OneOffRequest, "isHeld">;
+type Session = Pick<Entry, "variables" | "hasTerminal">;
+
+/** Exit code of the launcher's `one-off-task` if the agents are too old to hold a container. */
+const CANNOT_HOLD = 3;
+
+/** Exit codes of a command that may have ended with its container, and how long Mesos may take to report why, in milliseconds. */
+const KILLED = [137, 143];
+const REASON_MS = 4000;
+
+/** Runs a command in a new container of a service, and returns its exit code. The container ends with this process. */
+export async function runService(
+  cluster: DeployedCluster,
+  request: Request,
+  session: Session,
+): Promise<number> {
+  const master = await launchingMaster(cluster);
+  const start = (isHeld: boolean) => new OneRun(cluster, master, "--service", { ...request, isHeld });
+  const result = await attach(cluster, start(true), session);
+  if (typeof result === "number") return result;
+  const input = fstatSync(0);
+  if (input.isFile() || input.isFIFO())
+    throw new Error(
+      `the command cannot get your input, because ${result}; to run it without input, add </dev/null`,
+    );
+  if (Object.keys(session.variables).length > 0)
+    throw new Error(
+      `--env does not work, because ${result}; if the value is no secret, begin the command with: env NAME=VALUE`,
+    );
+  warn(`the command gets no input and no terminal, and its output must be text, because ${result}`);
+  return start(false).print();
+}
+
+/** Starts the command in the container that an agent holds. Returns its exit code, or why this is impossible. */
+async function attach(cluster: DeployedCluster, run: OneRun, session: Session): Promise<number | string> {
+  try {
+    const [, framework, agent] = (await heldLine(run))?.split(" ") ?? [];
+    if (framework === undefined || agent === undefined) {
+      const status = await run.ended;
+      if (status === CANNOT_HOLD)
+        return `an earlier release has set up its agents (see: npx ${COMMAND} renew)`;
+      return status || 2;
+    }
+    const host = await findHost(cluster, agent);
+    if (run.isInterrupted) return await run.ended;
+    if (host === undefined) return `its agent ${agent} accepts no login, like those that AWS scales`;
+    const lines = new StartLines();
+    const status = await enterTask(cluster, host, {
+      ...session,
+      args: ["--held", framework],
+      filter: (errors) => lines.filter(errors),
+    });
+    if (!KILLED.includes(status)) return lines.exitCode(status);
+    return (await Promise.race([run.ended, sleep(REASON_MS, status, { ref: false })])) || status;
+  } finally {
+    await run.end();
+  }
+}
+
+/** The line `held FRAMEWORK AGENT` of `run-once`; undefined if that ends without one. */
+function heldLine({ output }: OneRun): Promise<string | undefined> {
+  return new Promise((done) => {
+    createInterface({ input: output })
+      .on("line", (line) => line.startsWith("held ") && done(line))
+      .on("close", () => done(undefined));
+  });
+}
