@@ -141,7 +141,11 @@ if (require.main === module) {
     bundle({ launcher: "launcher/main.ts" }, folder, false);
     bundle(PROGRAMS, join(folder, "../../machine/bundles"), true);
     // Apart, because routers get all of that folder.
-    bundle({ upload: "agent/uploads/main.ts" }, join(folder, "../../machine/upload-bundle"), true);
+    bundle(
+      { upload: "agent/uploads/main.ts", copy: "agent/copy/main.ts" },
+      join(folder, "../../machine/upload-bundle"),
+      true,
+    );
   } catch (error) {
     process.stderr.write(`${/** @type {Error} */ (error).message}\n`);
     process.exitCode = 1;

@@ -1,13 +1,8 @@
 /** Both ends of an upload into a volume. A synth puts this program beside each manifest, and it sends itself to the agent. */
 import { readFileSync } from "fs";
-import { loaderArguments, VERBS } from "./request";
+import { loaderCommand, VERBS } from "./request";
 import { receive } from "./system/receiver";
 import { send } from "./system/sender";
-
-/** The Node that the agent's own program uses. Agents of the first releases have none. */
-const WITH_NODE =
-  "node=$({ . /opt/cdktf-mesos/lib/programs.sh && find_node; } 2>/dev/null || command -v node) || " +
-  '{ echo "this agent lacks Node, so it cannot receive files; renew it: npx cdktf-mesos renew" >&2; exit 1; }; exec "$node" "$@"';
 
 async function main([program = "", word, ...overwrite]: readonly string[]): Promise<void> {
   const verb = VERBS.find((one) => one === word);
@@ -15,7 +10,7 @@ async function main([program = "", word, ...overwrite]: readonly string[]): Prom
   if (word === "receive") return receive();
   if (word !== "command")
     throw new Error(`usage: upload.cjs command | ${VERBS.join("|")} [PATH_TO_OVERWRITE]…`);
-  console.log(`sudo bash -c '${WITH_NODE}' - ${loaderArguments(readFileSync(program).length)}`);
+  console.log(loaderCommand(readFileSync(program).length));
 }
 
 main(process.argv.slice(1)).catch((error: NodeJS.ErrnoException) => {

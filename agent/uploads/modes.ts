@@ -2,7 +2,7 @@
 import type { UploadEntry } from "../../lib/mesos/workloads/volumes/uploads/upload-format";
 
 /** The group by which the agent tells uploaded files from those that a task has created as root. */
-const UPLOADED_GROUP = 65500;
+export const UPLOADED_GROUP = 65500;
 
 /** An owner and a mode. */
 export type Access = Readonly<Record<"uid" | "gid" | "mode", number>>;

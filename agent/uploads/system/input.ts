@@ -1,16 +1,22 @@
-import { createGunzip } from "zlib";
+/** Time after which an agent gives up a silent sender, which may have lost its network, in milliseconds. */
+export const IDLE_MS = 120_000;
 
-/** A sender that has lost its network must not keep the next deploy waiting for the lock. */
-const IDLE_MS = 120_000;
-
-const BROKEN = "the upload broke off, and no file has changed; deploy again to resume it";
-
-/** The rest of this process's input, unpacked. */
+/** Reads lines and bytes from a stream. */
 export class Input {
-  private readonly chunks: AsyncIterator<Buffer> = process.stdin
-    .pipe(createGunzip({ chunkSize: 1 << 18 }))
-    [Symbol.asyncIterator]();
+  private readonly chunks: AsyncIterator<Buffer>;
   private rest: Buffer = Buffer.alloc(0);
+
+  /**
+   * @param broken the error message if the stream ends too early, fails, or stays silent
+   * @param idleMs the longest wait for more bytes; by default it has no limit
+   */
+  constructor(
+    stream: AsyncIterable<Buffer>,
+    private readonly broken: string,
+    private readonly idleMs?: number,
+  ) {
+    this.chunks = stream[Symbol.asyncIterator]();
+  }
 
   public async line(): Promise<string> {
     const pieces = [];
@@ -30,15 +36,29 @@ export class Input {
     return taken;
   }
 
+  /** Exactly this many bytes, as they arrive. */
+  public async *bytes(count: number): AsyncGenerator<Buffer> {
+    for (let left = count; left > 0;) {
+      const chunk = await this.take(left);
+      left -= chunk.length;
+      yield chunk;
+    }
+  }
+
+  /** Reads to the end, so that the writer can finish, and gzip compares its checksum. */
+  public async drain(): Promise<void> {
+    while (!(await this.chunks.next()).done);
+  }
+
   private async fill(): Promise<void> {
-    if (this.rest.length > 0) return;
-    this.rest = await new Promise<Buffer>((resolve, reject) => {
-      const fail = () => reject(new Error(BROKEN));
-      const timer = setTimeout(fail, IDLE_MS);
-      void this.chunks
-        .next()
-        .then((next) => (next.done ? fail() : resolve(next.value)), fail)
-        .finally(() => clearTimeout(timer));
-    });
+    while (this.rest.length === 0)
+      this.rest = await new Promise<Buffer>((resolve, reject) => {
+        const fail = () => reject(new Error(this.broken));
+        const timer = this.idleMs && setTimeout(fail, this.idleMs);
+        void this.chunks
+          .next()
+          .then((next) => (next.done ? fail() : resolve(next.value)), fail)
+          .finally(() => clearTimeout(timer));
+      });
   }
 }

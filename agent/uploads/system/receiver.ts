@@ -1,6 +1,7 @@
 /** The end of an upload that runs on the agent, as root. It prints answers to its output, and messages for people to its error output. */
 import * as fs from "fs";
 import { basename } from "path";
+import { createGunzip } from "zlib";
 import { digestOf } from "../../../lib/mesos/workloads/volumes/uploads/file-digest";
 import {
   lineage,
@@ -13,8 +14,8 @@ import {
 import { changesText, conflictLines, shownPath } from "../report";
 import type { Part, Request } from "../request";
 import { type Merge, merge, plain, type Uploaded } from "../three-way";
-import { Input } from "./input";
-import { type Earlier, KEEP_DAYS, UploadStore } from "./upload-store";
+import { IDLE_MS, Input } from "./input";
+import { type Earlier, KEEP_DAYS, lacksData, UploadStore } from "./upload-store";
 import { VolumeTree } from "./volume-tree";
 
 /** Bytes that an upload leaves free for the tasks, and bytes that a file takes beyond its size. */
@@ -22,10 +23,12 @@ const [SPARE, BLOCK] = [64e6, 4096];
 
 const PROGRESS_MS = 2000;
 
+const BROKEN = "the upload broke off, and no file has changed; deploy again to resume it";
+
 /** Answers the request in this process's input. */
 export async function receive(): Promise<void> {
   process.umask(0o022);
-  const input = new Input();
+  const input = new Input(process.stdin.pipe(createGunzip({ chunkSize: 1 << 18 })), BROKEN, IDLE_MS);
   const request = JSON.parse(await input.line()) as Request;
   const answer = await new Receiver(request, input).answer();
   if (answer !== undefined) console.log(typeof answer === "string" ? answer : JSON.stringify(answer));
@@ -49,7 +52,7 @@ class Receiver {
     const { store, request } = this;
     const { verb, folder } = request;
     if (verb === "preview") return this.preview();
-    if (store.lacksData) {
+    if (lacksData(folder)) {
       // No failure, as `renew` copies the data only after Terraform has set up the new agent.
       if (verb === "send")
         this.say(

@@ -58,12 +58,6 @@ export class UploadStore {
     this.recordFile = `${upload.folder}/.cdktf-mesos-uploads`;
   }
 
-  /** Whether the volume waits for its disk or its data, as `fill-volumes` sees it. Files in it would let tasks start without that. */
-  public get lacksData(): boolean {
-    const { folder } = this.upload;
-    return !fs.existsSync(folder) || (fs.existsSync(`${folder}/filled`) && !fs.existsSync(`${folder}/data`));
-  }
-
   /** Waits for other requests for this upload, and finishes what an interrupted one has begun. */
   public open(tree: VolumeTree): void {
     fs.mkdirSync(this.own, { recursive: true, mode: 0o700 });
@@ -185,6 +179,11 @@ function nameFor(text: string): string {
 
 function filesIn(folder: string): string[] {
   return fs.existsSync(folder) ? fs.readdirSync(folder).map((name) => `${folder}/${name}`) : [];
+}
+
+/** Whether a volume waits for its disk or its data, as `fill-volumes` sees it. Files in it would let tasks start without that. */
+export function lacksData(folder: string): boolean {
+  return !fs.existsSync(folder) || (fs.existsSync(`${folder}/filled`) && !fs.existsSync(`${folder}/data`));
 }
 
 /** The lock lasts until the returned descriptor is closed, or this process ends. */

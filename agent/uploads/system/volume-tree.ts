@@ -12,7 +12,7 @@ import { plain, type Remote, type Step } from "../three-way";
 const { O_DIRECTORY, O_NOFOLLOW } = fs.constants;
 
 /** Opens a name without opening what it is, which may be a pipe or a device. Node lacks this constant; see open(2). */
-const O_PATH = 0o10000000;
+export const O_PATH = 0o10000000;
 
 /** Errors that mean that a path is not what it was taken for. */
 const MISMATCH = ["ENOENT", "ENOTDIR", "ELOOP", "EEXIST", "ENOTEMPTY", "EISDIR", "ENAMETOOLONG"];
@@ -111,7 +111,8 @@ function makeFolder(target: string, entry: UploadEntry): void {
   opened(target, O_DIRECTORY | O_NOFOLLOW, (folder) => setOwner(`${folder}/.`, access));
 }
 
-function setOwner(path: string, { uid, gid }: Access): void {
+/** Sets the owner where that is possible, without following a link. */
+export function setOwner(path: fs.PathLike, { uid, gid }: Access): void {
   try {
     fs.lchownSync(path, uid, gid);
   } catch (error) {
