@@ -33,6 +33,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["rollback", "cluster", "Return to an earlier version of an image"],
   ],
   Data: [
+    ["cp", "cluster", "Copy files to or from a container or a volume"],
     ["backup", "cluster", "Back up volumes, or list their backups"],
     ["restore", "cluster", "Restore a volume from a backup"],
     ["upload", "cluster", "Settle conflicts between your files and a volume's"],
