@@ -4,7 +4,7 @@ export { ComposeMount, ComposeServiceOptions } from "./compose/planning/compose-
 export { CostReport, CostReportProps } from "./guard/cost-report";
 export { SecurityCheck } from "./guard/finding";
 export { SecurityGuard } from "./guard/security-guard";
-export { AgentGroupProps, ScalingGroupProps } from "./mesos/cluster/aws/agent-group";
+export { AgentGroup, AgentGroupProps, ScalingGroupProps } from "./mesos/cluster/aws/agent-group";
 export { AptPackage, ArtifactSource, DownloadOptions } from "./machine/artifact-source";
 export { MachineSize } from "./machine/instance-type";
 export { MachineImage } from "./machine/machine-image";
@@ -19,7 +19,7 @@ export { MesosClusterAttributes } from "./mesos/cluster/imported/imported-cluste
 export { LauncherOptions } from "./mesos/workloads/deployment/launcher";
 export { IMesosCluster } from "./mesos/workloads/i-mesos-cluster";
 export { MesosCluster } from "./mesos/cluster/aws/mesos-cluster";
-export { MesosClusterProps } from "./mesos/cluster/aws/cluster-props";
+export { MesosClusterOptions, MesosClusterProps } from "./mesos/cluster/aws/cluster-props";
 export { OutboundProtocol, OutboundRule } from "./mesos/access/firewall/outbound-rule";
 export { MesosJob } from "./mesos/workloads/jobs/mesos-job";
 export { MesosJobProps } from "./mesos/workloads/jobs/mesos-job-props";

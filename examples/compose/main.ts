@@ -1,13 +1,11 @@
 import { join } from "node:path";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, MesosCluster, Network, NetworkLoadBalancer } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "compose");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
-new NullProvider(stack, "Null");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "blog",

@@ -1,10 +1,8 @@
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { HealthCheck, MesosCluster, MesosTask, Protection } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "existing-cluster");
-new NullProvider(stack, "Null");
 
 const cluster = MesosCluster.fromAttributes(stack, "Mesos", {
   clusterName: "metal",

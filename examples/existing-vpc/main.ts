@@ -1,12 +1,10 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion, MesosCluster, Network } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "existing-vpc");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
-new NullProvider(stack, "Null");
 
 new MesosCluster(stack, "Mesos", {
   clusterName: "payments",

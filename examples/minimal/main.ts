@@ -1,17 +1,14 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
-import { DefaultsVersion, MesosCluster, MesosTask, Network } from "cdktf-mesos";
+import { DefaultsVersion, MesosCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "minimal");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
-new NullProvider(stack, "Null");
 
 const cluster = new MesosCluster(stack, "Mesos", {
   clusterName: "minimal",
   defaultsVersion: DefaultsVersion.V10,
-  network: new Network(stack, "Network", { networkName: "minimal" }),
   agentCount: 1,
   agentType: "t3.small",
   keyName: "my-key-pair",

@@ -1,5 +1,4 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
 import {
   DefaultsVersion,
@@ -14,7 +13,6 @@ import {
 const app = new App();
 const stack = new TerraformStack(app, "own-application");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
-new NullProvider(stack, "Null");
 
 const password = TaskSecret.fromVariable(stack, "database_password");
 

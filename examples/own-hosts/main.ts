@@ -1,10 +1,8 @@
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion, HealthCheck, HostCluster, MesosTask } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "own-hosts");
-new NullProvider(stack, "Null");
 
 const cluster = new HostCluster(stack, "Mesos", {
   clusterName: "metal",

@@ -2,7 +2,6 @@ import { DataAwsAmi } from "@cdktf/provider-aws/lib/data-aws-ami";
 import { Instance } from "@cdktf/provider-aws/lib/instance";
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
 import { SecurityGroup } from "@cdktf/provider-aws/lib/security-group";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformOutput, TerraformStack } from "cdktf";
 import { DefaultsVersion, MesosCluster, NatGateways, Network } from "cdktf-mesos";
 
@@ -11,7 +10,6 @@ const KEY_NAME = "my-key-pair";
 const app = new App();
 const stack = new TerraformStack(app, "private-masters");
 new AwsProvider(stack, "Aws", { region: "eu-west-1" });
-new NullProvider(stack, "Null");
 
 const network = new Network(stack, "Network", {
   networkName: "payments",

@@ -1,12 +1,10 @@
 from cdktf import App, TerraformStack
 from cdktf_cdktf_provider_aws.provider import AwsProvider
-from cdktf_cdktf_provider_null.provider import NullProvider
 from cdktf_mesos import DefaultsVersion, MesosCluster, Network, SockShop
 
 app = App()
 stack = TerraformStack(app, "payments")
 AwsProvider(stack, "Aws", region="eu-west-1")
-NullProvider(stack, "Null")
 
 cluster = MesosCluster(
     stack,

@@ -1,5 +1,4 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion, MesosCluster, MesosTask, Network } from "cdktf-mesos";
 
@@ -8,7 +7,6 @@ const ssh = { privateKeyFile: "~/.ssh/id_ed25519" };
 
 const machines = new TerraformStack(app, "machines");
 new AwsProvider(machines, "Aws", { region: "eu-west-1" });
-new NullProvider(machines, "Null");
 const mesos = new MesosCluster(machines, "Mesos", {
   clusterName: "payments",
   defaultsVersion: DefaultsVersion.V10,
@@ -20,7 +18,6 @@ const mesos = new MesosCluster(machines, "Mesos", {
 });
 
 const services = new TerraformStack(app, "services");
-new NullProvider(services, "Null");
 const cluster = MesosCluster.fromAttributes(services, "Mesos", {
   clusterName: mesos.clusterName,
   masters: mesos.masters,

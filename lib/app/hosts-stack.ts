@@ -4,6 +4,8 @@ import type { Construct } from "constructs";
 import { SecurityGuard } from "../guard/security-guard";
 import { HostCluster } from "../mesos/cluster/hosts/host-cluster";
 import { HOST_MTU } from "../mesos/cluster/hosts/host-plan";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { addProperties, VOLUMES } from "../private/added-members";
 import { addShopVolumes, SHOP_VOLUMES } from "../sock-shop/shop-volumes";
 import { WeaveNetwork } from "../weave/weave-network";
 import { agentResources } from "./agent-resources";
@@ -31,6 +33,9 @@ import { Variables } from "./variables/variables";
 
 /** The stack `mesos` on hosts of your own, without AWS. */
 export class HostsStack extends TerraformStack {
+  /** @internal */
+  public readonly [VOLUMES]: Record<string, IVolume>;
+
   constructor(
     scope: Construct,
     id: string,
@@ -69,7 +74,9 @@ export class HostsStack extends TerraformStack {
       registryAuthVersion: settings.registryAuthVersion,
     });
     this.#openShop(cluster, settings, variables.shopCidrs);
-    if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster, SHOP_VOLUMES, volumeHost);
+    this[VOLUMES] = hasShopVolumes(settings, cluster)
+      ? addShopVolumes(cluster, SHOP_VOLUMES, volumeHost)
+      : {};
     prepareMonitoring(cluster, settings);
     addClusterOutputs(this, cluster, settings, variables, bastion);
     this.#addOutputs(cluster, hosts);
@@ -97,3 +104,11 @@ export class HostsStack extends TerraformStack {
     addOutput(this, "ports_to_open", "Ports that your own firewall must open, besides SSH", ports);
   }
 }
+
+/** Properties that a subclass may replace. */
+export interface HostsStack {
+  /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
+  readonly shopVolumes: Record<string, IVolume>;
+}
+
+addProperties(HostsStack, { shopVolumes: (owner) => ({ ...owner[VOLUMES] }) });

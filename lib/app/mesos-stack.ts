@@ -11,6 +11,8 @@ import type { DefaultsVersion } from "../mesos/workloads/task-properties/default
 import { FlowLogs } from "../network/flow-logs";
 import type { INetwork } from "../network/i-network";
 import { Network } from "../network/network";
+import type { IVolume } from "../mesos/workloads/volumes/volume";
+import { addProperties, VOLUMES } from "../private/added-members";
 import type { TerraformData } from "../private/terraform-data";
 import { ownProps } from "../private/unknown-properties";
 import { addShopVolumes } from "../sock-shop/shop-volumes";
@@ -60,6 +62,9 @@ export interface MesosStackOptions extends NetworkSettings {
 
 /** The stack `mesos`: a network and a Mesos cluster in it. */
 export class MesosStack extends TerraformStack {
+  /** @internal */
+  public readonly [VOLUMES]: Record<string, IVolume>;
+
   constructor(
     scope: Construct,
     id: string,
@@ -116,7 +121,7 @@ export class MesosStack extends TerraformStack {
     const versioned = { ...settings, defaultsVersion };
     const cluster = this.#createCluster(versioned, artifacts, variables, { network, bastion, outbound });
     addGroups(cluster, groups);
-    if (hasShopVolumes(settings, cluster)) addShopVolumes(cluster);
+    this[VOLUMES] = hasShopVolumes(settings, cluster) ? addShopVolumes(cluster) : {};
     prepareMonitoring(cluster, settings);
     tagScaledMachines(cluster, tags);
     addClusterOutputs(this, cluster, settings, variables, bastion);
@@ -211,6 +216,14 @@ export class MesosStack extends TerraformStack {
     return [url];
   }
 }
+
+/** Properties that a subclass may replace. */
+export interface MesosStack {
+  /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
+  readonly shopVolumes: Record<string, IVolume>;
+}
+
+addProperties(MesosStack, { shopVolumes: (owner) => ({ ...owner[VOLUMES] }) });
 
 /**
  * Adds the options that programs of earlier releases give as further arguments. Their sixth argument has deployed settings in place of

@@ -44,3 +44,5 @@ export const FORMER_SUBNETS = Symbol("formerSubnets");
 export const KEEP_PLACE = Symbol("keepPlace");
 /** Key of a member of `WeaveNetwork`. */
 export const WARN_OF_ADMINISTRATORS = Symbol("warnOfAdministrators");
+/** Key of a member of `SockShop`, `MesosStack` and `HostsStack`. */
+export const VOLUMES = Symbol("volumes");

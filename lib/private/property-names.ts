@@ -5,6 +5,7 @@
  */
 // prettier-ignore
 export const PROPERTY_NAMES = {
+  AgentGroup: "groupName agents:MesosHost* agentAddresses agentResources:MachineSize",
   AgentGroupProps: "agentType agentCount agentResources:MachineSize spot subnetIds",
   AlertOptions: "mail:MailOptions slack teams discord ntfy webhook heartbeat links:TaskLink* clusterAccess",
   AptPackage: "packageName version url keyUrl keyFingerprint",
@@ -24,7 +25,8 @@ export const PROPERTY_NAMES = {
   MachineSize: "cpus memoryMiB",
   MailOptions: "to sender server port user password requireTls",
   MesosClusterAttributes: "clusterName masters:MesosHost* masterUrl ssh:SshAccess agentCount mastersRunTasks agentResources:MachineSize masterType masterRoleArn agentRoleArns directory repair defaultsVersion protection fixedAddresses forget",
-  MesosClusterProps: "clusterName network keyName ssh:SshAccess adminCidrs bastionSecurityGroupId outbound:OutboundRule* masterCount masterType mastersRunTasks masterResources:MachineSize agentCount agentType agentResources:MachineSize weave image publicAddresses volumeKeyArn taskLogDays allowSameName directory repair defaultsVersion protection fixedAddresses forget artifacts:NodeArtifacts artifactMirror registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
+  MesosClusterOptions: "clusterName network keyName ssh:SshAccess adminCidrs bastionSecurityGroupId outbound:OutboundRule* masterCount masterType mastersRunTasks masterResources:MachineSize agentCount agentType agentResources:MachineSize weave image publicAddresses volumeKeyArn taskLogDays allowSameName directory repair defaultsVersion protection fixedAddresses forget artifacts:NodeArtifacts artifactMirror registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
+  MesosClusterProps: "network clusterName keyName ssh:SshAccess adminCidrs bastionSecurityGroupId outbound:OutboundRule* masterCount masterType mastersRunTasks masterResources:MachineSize agentCount agentType agentResources:MachineSize weave image publicAddresses volumeKeyArn taskLogDays allowSameName directory repair defaultsVersion protection fixedAddresses forget artifacts:NodeArtifacts artifactMirror registryAuth registryAuthVersion clusterSecret tls router:RouterOptions rebootHours startTimeoutSec",
   MesosHost: "host name instanceId port user privateKeyFile",
   MesosJobProps: "jobName schedule timeZone runOnDeploy timeLimitSec tries startTimeoutSec cluster image shellCommand command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* labels links:TaskLink* killGraceSec defaultsVersion agentGroup startAfterJobs startAfterTasks restartWith workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities application aliases localHostName extraHosts protection networks clusterAccess",
   MesosTaskProps: "taskName ports hostPorts routes:TaskRoute* publishedPorts:PublishedPort* drainSec healthCheck mayComplete replicas fixedAddress spread updateStrategy startTimeoutSec cluster image shellCommand command args user environment secrets secretsVersion cpus memoryMiB volumes:TaskVolume* labels links:TaskLink* killGraceSec defaultsVersion agentGroup startAfterJobs startAfterTasks restartWith workingDirectory stopSignal files tmpfs:TaskTmpfs* sharedMemoryMiB readOnlyRoot memoryLimitMiB ulimits:TaskUlimit* capabilities application aliases localHostName extraHosts protection networks clusterAccess",

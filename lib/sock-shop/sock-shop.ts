@@ -9,6 +9,7 @@ import type { TaskRoute } from "../mesos/workloads/task-properties/task-route";
 import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { Monitoring } from "../monitoring/monitoring";
 import type { MonitoringOptions } from "../monitoring/monitoring-props";
+import { addProperties, VOLUMES } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
 import { validateKind } from "../private/property-kinds";
 import { validateWholeNumber } from "../private/whole-number";
@@ -110,6 +111,8 @@ const START_TIMEOUT_SEC = 900;
 
 /** The Sock Shop microservices, which every agent serves: by routes, or by the shop's own edge router. */
 export class SockShop extends Construct {
+  /** @internal */
+  public readonly [VOLUMES]: Record<string, IVolume>;
   /** Names of the enabled services. */
   public readonly serviceNames: string[];
 
@@ -127,11 +130,8 @@ export class SockShop extends Construct {
     refuseTooManyReplicas(this, props);
     const enabled = SOCK_SHOP_SERVICES.filter(({ name }) => services[name]?.enabled !== false);
     this.serviceNames = enabled.map(({ name }) => name);
-    const shop = {
-      ...props,
-      routes,
-      volumes: shopVolumes(this, props.cluster, this.serviceNames, props.volumes),
-    };
+    this[VOLUMES] = shopVolumes(this, props.cluster, this.serviceNames, props.volumes);
+    const shop = { ...props, routes, volumes: this[VOLUMES] };
     for (const service of enabled) this.#createTask(service, shop, services[service.name] ?? {});
     const { monitoring, clusterMetrics, monitoringOptions } = props;
     if (monitoring === true || clusterMetrics === true || monitoringOptions !== undefined)
@@ -187,6 +187,13 @@ export class SockShop extends Construct {
     new MesosTask(this, pascalCase(name), ownProps(props));
   }
 }
+
+export interface SockShop {
+  /** The volumes of the shop's databases, by the names of their services, for a `VolumeBackup`. Empty if they have none. */
+  readonly volumes: Record<string, IVolume>;
+}
+
+addProperties(SockShop, { volumes: (owner) => ({ ...owner[VOLUMES] }) });
 
 /** The options that have a value. The others must not replace those of the service. */
 function given(options: SockShopServiceOptions): SockShopServiceOptions {

@@ -3,9 +3,22 @@ import { ValidationError } from "../../../errors";
 import type { MachineSize } from "../../../machine/instance-type";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateWholeNumber } from "../../../private/whole-number";
+import type { MesosHost } from "../../ssh/mesos-host";
 import { validateGroupName } from "../../workloads/placement/groups";
 import { taskResourcesOf, validateAgentResources, validateInstanceType } from "../common/agent-size";
 import { takenGroupNames } from "./group-scope";
+
+/** The agents that `MesosCluster.addAgentGroup` has added. */
+export interface AgentGroup {
+  /** The value for `agentGroup` of a task. */
+  readonly groupName: string;
+  /** Its machines. */
+  readonly agents: MesosHost[];
+  /** Private addresses of its machines. */
+  readonly agentAddresses: string[];
+  /** CPUs and memory that each of them offers to tasks. */
+  readonly agentResources: MachineSize;
+}
 
 /** Properties for `MesosCluster.addAgentGroup`. */
 export interface AgentGroupProps {

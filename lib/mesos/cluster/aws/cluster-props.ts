@@ -8,15 +8,22 @@ import type { SshAccess } from "../../ssh/ssh-access";
 import type { OutboundRule } from "../../access/firewall/outbound-rule";
 
 /** Properties for `MesosCluster`. */
-export interface MesosClusterProps extends LauncherOptions, NodeOptions {
+export interface MesosClusterOptions extends LauncherOptions, NodeOptions {
   /**
    * Name of the cluster: at most 32 lower-case letters, digits and hyphens, beginning with a letter.
    *
    * The names of all resources begin with it, and it is the value of their tag `cdktf-mesos:cluster`.
    */
   readonly clusterName: string;
-  /** The network the machines are in. */
-  readonly network: INetwork;
+  /**
+   * The network the machines are in. A live cluster cannot move to another one.
+   *
+   * To change the settings of the default later, declare it beside the cluster, and add `Network` to the cluster's id: for a cluster
+   * `Mesos`, that is `new Network(stack, "MesosNetwork", { networkName: clusterName })`.
+   *
+   * @default - a new `Network` with the name of the cluster, and public subnets in 2 zones
+   */
+  readonly network?: INetwork;
   /** Name of the EC2 key pair whose public key the machines accept. A change applies to new machines only. */
   readonly keyName: string;
   /** SSH access from the machine that runs Terraform to the nodes. */
@@ -126,4 +133,14 @@ export interface MesosClusterProps extends LauncherOptions, NodeOptions {
    * @default - false from `DefaultsVersion.V6` on, and true before
    */
   readonly allowSameName?: boolean;
+}
+
+/** Properties for `MesosCluster` that include a network. */
+export interface MesosClusterProps extends MesosClusterOptions {
+  /**
+   * Required here, because programs of earlier releases read it. Other languages cannot make an inherited property required.
+   *
+   * @jsii ignore
+   */
+  readonly network: INetwork;
 }

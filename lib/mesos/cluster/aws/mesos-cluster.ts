@@ -10,6 +10,7 @@ import { ownDependencies } from "../../../private/own-dependencies";
 import { TerraformData } from "../../../private/terraform-data";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import {
+  type AgentGroup,
   type AgentGroupProps,
   planAgentGroup,
   planScalingGroup,
@@ -20,7 +21,8 @@ import { AGENT_PORTS } from "../../workloads/placement/host-ports";
 import { mesosResources } from "../../workloads/placement/agent-offers";
 import type { AgentKind } from "../../workloads/placement/agent-pool";
 import { type ClusterPlan, planCluster } from "./cluster-plan";
-import type { MesosClusterProps } from "./cluster-props";
+import type { MesosClusterOptions, MesosClusterProps } from "./cluster-props";
+import { withNetwork } from "./default-network";
 import {
   Firewall,
   validateDescription,
@@ -34,6 +36,7 @@ import { Outbound } from "../../access/firewall/outbound";
 import { usableRegistryAuth } from "../common/registry-auth";
 import { ImportedCluster, type MesosClusterAttributes } from "../imported/imported-cluster";
 import { Launcher } from "../../workloads/deployment/launcher";
+import { keepDefaultNetwork } from "../live-cluster-rules/kept-default-network";
 import { keepClusterRegion } from "../live-cluster-rules/kept-region";
 import { MasterCount } from "../live-cluster-rules/master-count";
 import { outdatedMachines } from "../live-cluster-rules/outdated-machines";
@@ -121,24 +124,26 @@ export class MesosCluster extends Construct implements IMesosCluster {
   readonly #groups: AgentKind[] = [];
   readonly #visitors: ((agent: MesosHost, number: number, key: string) => void)[] = [];
 
-  constructor(scope: Construct, id: string, props: MesosClusterProps) {
+  constructor(scope: Construct, id: string, props: MesosClusterOptions) {
     super(scope, id);
     warnOfUnknownProperties(this, "MesosClusterProps", props);
     refuseErroredState(this);
-    const plan = planCluster(this, props);
+    const options = withNetwork(this, props);
+    const plan = planCluster(this, options);
     const { ssh, agentType, agentCount: count, agentResources: resources } = plan;
 
     const privateKey = checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh));
-    this.#firewall = createFirewall(this, props, plan);
+    this.#firewall = createFirewall(this, options, plan);
     const { groupIds } = this.#firewall;
     keepWeaveRange(this, plan.weave.ipRange);
-    const checks = createChecks(this, props, plan, this.#firewall);
-    this[NODES] = new Nodes(this, { plan, options: props, securityGroupIds: groupIds, dependsOn: checks });
+    const [reachable, record] = createChecks(this, options, plan, this.#firewall);
+    const checks = [reachable, record];
+    this[NODES] = new Nodes(this, { plan, options, securityGroupIds: groupIds, dependsOn: checks });
     if (count > 0) this[NODES].addAgents("Agents", { instanceType: agentType, count, resources });
     const { masters, agents, agentAddresses } = this[NODES];
 
-    this.clusterName = props.clusterName;
-    this.network = props.network;
+    this.clusterName = options.clusterName;
+    this.network = options.network;
     this.masterUrl = zooKeeperUrl(addressesOf(plan), ZOOKEEPER_PORT);
     this.masters = masters.hosts;
     this.masterAddresses = addressesOf(plan);
@@ -149,15 +154,16 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.agentResources = resources;
     this.agentSecurityGroupId = groupIds.agents;
     this.sshUser = ssh.user;
-    this._givenArtifacts = props.artifacts ?? {};
+    this._givenArtifacts = options.artifacts ?? {};
 
-    this.#join = this.#createJoin(props, plan, privateKey, checks);
+    this.#join = this.#createJoin(options, plan, privateKey, checks);
     this.ready = [this.#join.ready];
-    this.#volumes = this.#createVolumes(props, plan, privateKey);
-    this[ROUTERS] = this.#createRouters(props, plan);
-    this._launcher = this.#createLauncher(props, plan);
-    keepClusterRegion(this, props.network);
-    waitFor(privateKey, [this, props.network], this.#volumes.report);
+    this.#volumes = this.#createVolumes(options, plan, privateKey);
+    this[ROUTERS] = this.#createRouters(options, plan);
+    this._launcher = this.#createLauncher(options, plan);
+    keepDefaultNetwork(this, record, props.network);
+    keepClusterRegion(this, options.network);
+    waitFor(privateKey, [this, options.network], this.#volumes.report);
   }
 
   /**
@@ -168,7 +174,7 @@ export class MesosCluster extends Construct implements IMesosCluster {
    * @param groupName at most 20 letters and digits that begin with a letter, like `Big`; also the id of a construct
    * @throws ValidationError when a property is not valid, or the cluster has tasks already
    */
-  public addAgentGroup(groupName: string, props: AgentGroupProps): void {
+  public addAgentGroup(groupName: string, props: AgentGroupProps): AgentGroup {
     warnOfUnknownProperties(this, "AgentGroupProps", props, `${groupName}.`);
     const { agentType, count, resources, ...others } = planAgentGroup(this, groupName, props);
     refuseLateGroup(this, groupName, this._launcher.taskNames);
@@ -187,6 +193,12 @@ export class MesosCluster extends Construct implements IMesosCluster {
     this.#groups.push({ group: groupName, count, resources });
     this.#join.addAgents(groupName, hosts);
     this[ROUTERS].install(added);
+    return {
+      groupName,
+      agents: [...hosts],
+      agentAddresses: this.agentAddresses.slice(first),
+      agentResources: resources,
+    };
   }
 
   /**
@@ -446,7 +458,7 @@ function createChecks(
   props: MesosClusterProps,
   plan: ClusterPlan,
   { rules }: Firewall,
-): TerraformData[] {
+): [reachable: TerraformData, record: TerraformData] {
   const { clusterName, network, registryAuth, defaultsVersion = DefaultsVersion.V1 } = props;
   const { allowSameName = defaultsVersion < DefaultsVersion.V6 } = props;
   const reachable = new TerraformData(cluster, "Reachable", {

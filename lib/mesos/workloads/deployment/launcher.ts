@@ -9,6 +9,7 @@ import {
 } from "cdktf";
 import { Construct } from "constructs";
 import { ValidationError } from "../../../errors";
+import { provideNullProvider } from "../../../private/null-provider";
 import { scriptDirectory } from "../../../machine/script-directory";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { Applications } from "./applications";
@@ -205,6 +206,7 @@ export class Launcher extends Construct implements ClusterLauncher {
       masters,
       ...machines,
     });
+    provideNullProvider(this);
     Aspects.of(this).add({ visit: (node) => node === this && this.checkProtection(scope) });
   }
 

@@ -1,0 +1,37 @@
+import type { IConstruct } from "constructs";
+import { keepAttribute } from "../../../private/kept-value";
+import type { TerraformData } from "../../../private/terraform-data";
+import { terraformLiteral } from "../../../private/terraform-literal";
+
+/** Construct id of the network of a cluster that was given none. It is beside the cluster, so that a program can declare it later. */
+export function defaultNetworkId(cluster: IConstruct): string {
+  return `${cluster.node.id}Network`;
+}
+
+/**
+ * Stops a plan that takes a live cluster into its default network or out of it, which would replace all machines. A destroy passes.
+ *
+ * @param record a resource that the cluster has had since its first deploy; this freezes its whole input
+ * @param given the property `network`
+ */
+export function keepDefaultNetwork(cluster: IConstruct, record: TerraformData, given?: IConstruct): void {
+  const id = defaultNetworkId(cluster);
+  const isDefault = given === undefined || given === cluster.node.scope?.node.tryFindChild(id);
+  keepAttribute(record, "input", "");
+  if (isDefault) record.addOverride("input.default_network", true);
+  // A program of an earlier release may have chosen the same id, and then has no record of that.
+  if (isDefault && given !== undefined) return;
+  const fix = isDefault
+    ? "it was deployed with 'network', so put that property back"
+    : `it was deployed in its default network, so remove 'network', or declare the Network beside the cluster with the id "${id}"`;
+  const check = {
+    condition: `\${${isDefault ? "" : "!"}can(self.input.default_network)}`,
+    errorMessage: terraformLiteral(
+      `${cluster.node.path}: a live cluster cannot move to another network; ${fix}.`,
+    ),
+  };
+  record.lifecycle = {
+    ...record.lifecycle,
+    postcondition: [...(record.lifecycle?.postcondition ?? []), check],
+  };
+}
