@@ -1,0 +1,126 @@
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { type AddressInfo, connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Server } from "ssh2";
+import { outputOf } from "../../../../tools/simulation/project/command-run";
+
+const ROOT = join(__dirname, "../../../..");
+
+describe("accept-host-key, with the real ssh and no deployed cluster", () => {
+  let home: string;
+  let host: { port: string; logins: string[] };
+  let bastion: typeof host;
+  const servers: Server[] = [];
+  const records = (name = "") => join(home, ".cdktf-mesos/known_hosts.d", name);
+  const line = (key: string) => `web ${fs.readFileSync(join(home, `${key}.pub`), "utf8").trim()}\n`;
+  const recorded = () => fs.readFileSync(records("web"), "utf8");
+  const fingerprint = (key: string) =>
+    String(execFileSync("ssh-keygen", ["-lf", join(home, key)])).split(" ")[1] as string;
+
+  function run(args: string[], more = {}) {
+    const env = { PATH: process.env.PATH, HOME: home, ...more };
+    return outputOf(spawn("env", args, { cwd: home, env, stdio: ["ignore", "pipe", "pipe"] }));
+  }
+  const accept = (...args: string[]) =>
+    run([process.execPath, join(ROOT, "tools/bin/cdktf-mesos.js"), "accept-host-key", ...args]);
+  const acceptWeb = (...args: string[]) => accept("web", "--address", `127.0.0.1:${host.port}`, ...args);
+
+  /** A server on which every command succeeds, and which forwards connections to the host. */
+  async function serve(...keys: string[]): Promise<typeof host> {
+    const logins: string[] = [];
+    const server = new Server({ hostKeys: keys.map((key) => fs.readFileSync(join(home, key))) }, (client) => {
+      client.on("error", () => undefined);
+      client.on("authentication", (login) => {
+        if (login.method === "none") return login.reject(["publickey"]);
+        logins.push(login.username);
+        login.accept();
+      });
+      client.on("session", (session) =>
+        session().on("exec", (start) => {
+          const channel = start();
+          channel.exit(0);
+          channel.end("cdktf-mesos: begin\n");
+        }),
+      );
+      client.on("tcpip", (open) => {
+        const [channel, socket] = [open(), connect(Number(host.port), "127.0.0.1")];
+        channel.pipe(socket.on("error", () => undefined)).pipe(channel);
+        client.on("close", () => socket.destroy());
+      });
+    });
+    servers.push(server);
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    return { port: String((server.address() as AddressInfo).port), logins };
+  }
+
+  beforeAll(async () => {
+    home = fs.mkdtempSync(join(tmpdir(), "host-key-"));
+    for (const [name, type] of Object.entries({
+      old: "ed25519",
+      new: "ed25519",
+      other: "ecdsa",
+      jump: "ecdsa",
+      user: "ecdsa",
+    }))
+      execFileSync("ssh-keygen", ["-q", "-t", type, "-N", "", "-C", "", "-f", join(home, name)]);
+    fs.mkdirSync(records(), { recursive: true });
+    [host, bastion] = [await serve("new", "other"), await serve("jump")];
+  });
+  beforeEach(() => fs.writeFileSync(records("web"), line("old")));
+  afterAll(() => {
+    for (const server of servers) server.close();
+    fs.rmSync(home, { recursive: true });
+  });
+
+  it("shows both fingerprints and how to check them, and neither logs in nor accepts unasked", async () => {
+    const { code, output } = await acceptWeb();
+
+    expect(output).toContain(`old: ${fingerprint("old")} (ED25519)\n  new: ${fingerprint("new")} (ED25519)`);
+    expect(output).toContain("ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub");
+    expect([code, recorded(), host.logins]).toEqual([2, line("old"), []]);
+  });
+
+  it("refuses a machine with another fingerprint", async () => {
+    const { code, output } = await acceptWeb("--fingerprint", fingerprint("old"));
+
+    expect(output).toContain(`web must have ${fingerprint("old")}, got ${fingerprint("new")}`);
+    expect([code, recorded()]).toEqual([2, line("old")]);
+  });
+
+  it("records only the key with the fingerprint, of any type, and can be repeated", async () => {
+    expect(await acceptWeb("--fingerprint", fingerprint("other"))).toMatchObject({ code: 0 });
+    expect(await acceptWeb()).toMatchObject({
+      code: 0,
+      output: expect.stringContaining("has the recorded host key"),
+    });
+    expect(recorded()).toBe(line("other"));
+  });
+
+  it("works as a failed deploy advises, for a bastion and the machine behind it", async () => {
+    const jump = `127.0.0.1:${bastion.port}`;
+    fs.writeFileSync(records(jump), line("old").replace("web", jump));
+    const check = () =>
+      run(["bash", join(ROOT, "lib/mesos/ssh/local-scripts/bin/check-host-keys")], {
+        ...{ SSH_HOSTS: "127.0.0.1/web", SSH_PORT: host.port, SSH_USER: "me", SSH_TIMEOUT_SEC: "0" },
+        ...{ SSH_BASTION: "127.0.0.1", SSH_BASTION_PORT: bastion.port, SSH_KEY_FILE: join(home, "user") },
+      });
+
+    for (const [name, key] of Object.entries({ [jump]: "jump", web: "new" })) {
+      expect((await check()).output).toContain(`npx cdktf-mesos accept-host-key ${name}`);
+      bastion.logins.length = 0;
+      expect(await accept(name, "--fingerprint", fingerprint(key))).toMatchObject({ code: 0 });
+    }
+
+    expect(bastion.logins).toContain("me");
+    expect(await check()).toMatchObject({ code: 0 });
+  });
+
+  it("refuses a name that leads out of the folder of records", async () => {
+    const { code, output } = await accept("../web", "--address", `127.0.0.1:${host.port}`);
+
+    expect([code, output]).toEqual([2, expect.stringContaining('got "../web"')]);
+  });
+});
