@@ -133,6 +133,7 @@ describe("the public API", () => {
       "ProcessOptions",
       "PortProtocol",
       "PublishedPort",
+      "TaskAutoscaling",
       "TaskFile",
       "TaskFileOptions",
       "MesosTask",

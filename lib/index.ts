@@ -33,6 +33,7 @@ export {
   ProtectionOptions,
 } from "./mesos/workloads/task-properties/protection-options";
 export { ProcessOptions } from "./mesos/workloads/task-properties/process-options";
+export { TaskAutoscaling } from "./mesos/workloads/task-properties/task-autoscaling";
 export { PortProtocol, PublishedPort } from "./mesos/workloads/task-properties/published-port";
 export { TaskFile, TaskFileOptions } from "./mesos/workloads/task-properties/task-file";
 export { MesosTask } from "./mesos/workloads/mesos-task";

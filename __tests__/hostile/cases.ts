@@ -1284,6 +1284,27 @@ export const NUMBERS: Places<number> = {
   },
   "ContainerOptions.memoryMiB": { like: [77], put: (stack, memoryMiB) => task(stack, { memoryMiB }) },
   "MesosTaskProps.ports": { like: [81], put: (stack, port) => task(stack, { ports: [port] }) },
+  ...Object.fromEntries(
+    [
+      "minReplicas",
+      "maxReplicas",
+      "targetCpuPercent",
+      "targetRequestsPerSec",
+      "scaleUpAfterSec",
+      "scaleDownAfterSec",
+    ].map((name) => [
+      `TaskAutoscaling.${name}`,
+      {
+        like: [name.endsWith("Replicas") ? 7 : 77],
+        put: (stack: Parameters<typeof task>[0], value: number) =>
+          task(stack, {
+            routes: [{ port: 80 }],
+            autoscaling: { maxReplicas: 8, targetCpuPercent: 50, [name]: value },
+          }),
+        named: `autoscaling.${name}`,
+      },
+    ]),
+  ),
   "MesosTaskProps.replicas": { like: [7], put: (stack, replicas) => task(stack, { replicas }) },
   "MesosTaskProps.startTimeoutSec": {
     like: [77],

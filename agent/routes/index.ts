@@ -2,7 +2,8 @@ import { get, type RequestOptions } from "http";
 import { followFeed } from "../feed/follow";
 import type { Machine } from "../machine";
 import type { HaproxyState } from "./haproxy";
-import { STATE_PATH } from "./paths";
+import { routerPaths, STATE_PATH } from "./paths";
+import { requestCounts } from "./request-counts";
 import { RoutesFollower } from "./routes-follower";
 
 const ANSWER_MS = 2000;
@@ -11,7 +12,20 @@ const ANSWER_MS = 2000;
 export function followRoutes(machine: Machine): void {
   // A kept connection would stay with a process that a reload has replaced.
   const ask = () => askHaproxy({ host: "127.0.0.1", agent: false });
-  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)]);
+  const socket = `${routerPaths(machine.root).private}/statistics.sock`;
+  const statistics = [
+    "--silent",
+    "--max-time",
+    "3",
+    "--noproxy",
+    "*",
+    "--unix-socket",
+    socket,
+    "http://router/;csv",
+  ];
+  const count = async (services: readonly string[]) =>
+    requestCounts((await machine.processes.run("curl", statistics)).stdout, services);
+  followFeed(machine, "routes", [(_, wake) => new RoutesFollower(machine, wake, ask)], undefined, count);
 }
 
 /** Undefined if nothing answers, or another program does. */

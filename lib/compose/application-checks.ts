@@ -61,6 +61,7 @@ const OF_TASKS = [
   "healthCheck",
   "agentGroup",
   "replicas",
+  "autoscaling",
   "fixedAddress",
   "spread",
   "updateStrategy",

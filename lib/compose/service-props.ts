@@ -7,7 +7,7 @@ import type { IVolume } from "../mesos/workloads/volumes/volume";
 import { ComposeMount, type ComposeServiceOptions } from "./planning/compose-service-options";
 import type { PlannedFile } from "./planning/contents";
 import type { PlannedService } from "./planning/plan";
-import { replicasOf } from "./planning/resources";
+import { mostReplicasOf, replicasOf } from "./planning/resources";
 import { defined, type Properties } from "./planning/service";
 import { taskRoutes } from "./proxies/task-routes";
 import type { SecretFiles } from "./secret-files";
@@ -94,7 +94,7 @@ function taskVolumes({ service, mounts }: PlannedService, volume: IVolume): Task
 /** Replicas may run side by side, because the launcher gives each its own folder. */
 function imageVolume({ service, imageVolumes }: PlannedService, volume: IVolume): TaskVolume[] {
   if (imageVolumes === undefined) return [];
-  const allowConcurrentWriters = (service.options.replicas ?? replicasOf(service)) > 1;
+  const allowConcurrentWriters = mostReplicasOf(service) > 1;
   return [{ volume, path: IMAGE_VOLUMES_PATH, subPath: imageVolumes.folder, allowConcurrentWriters }];
 }
 

@@ -14,6 +14,7 @@ import type { IMesosCluster } from "../mesos/workloads/i-mesos-cluster";
 import { MesosCluster } from "../mesos/cluster/aws/mesos-cluster";
 import { MesosTask } from "../mesos/workloads/mesos-task";
 import type { MesosTaskProps } from "../mesos/workloads/task-properties/mesos-task-props";
+import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
 import { defaultFixedAddress } from "../mesos/workloads/task-properties/task-rules";
 import { REDEFINE } from "../private/added-members";
 import { validateRegistry } from "../private/docker-registry";
@@ -38,7 +39,7 @@ import { checkSecrets } from "./secret-checks";
 import { validateAlerts } from "./validate-alerts";
 import { validateCharts } from "./validate-charts";
 import { validatePageRoute } from "./validate-route";
-import { fitSize, validateTasks } from "./validate-tasks";
+import { fitSize, fittingCommand, validateTasks } from "./validate-tasks";
 import { type WatchedTask, watchedTasks } from "./watched-tasks";
 import { Launcher } from "../mesos/workloads/deployment/launcher";
 
@@ -94,9 +95,10 @@ export class Monitoring extends Construct {
     const tasks = this.#props.tasks ?? specs.map(({ taskName }) => ({ taskName }));
     if (this.#props.tasks === undefined) warnOfOtherStacks(this, launcher);
     const watched = watchedTasks(withAddresses(this.#props.cluster, [...tasks, ...own]), specs);
-    if (isDeepStrictEqual(watched, before)) return;
+    if (isDeepStrictEqual(watched, before)) return this.#followScales(watched);
     try {
       this.#redefine(this.#prometheus(watched));
+      this.#followScales(watched);
     } catch (error) {
       if (!(error instanceof ValidationError)) throw error;
       Annotations.of(this).addWarning(
@@ -104,6 +106,19 @@ export class Monitoring extends Construct {
           "name the tasks to watch in 'tasks'",
       );
     }
+  }
+
+  /** Has the rules follow the command `scale`. It is an amendment, because another definition would restart a live Prometheus. */
+  #followScales(watched: readonly WatchedTask[]): void {
+    if (watched.some(({ isScaled }) => isScaled)) return;
+    const following = prometheusTask(
+      this.#props,
+      watched.map((task) => ({ ...task, isScaled: true })),
+    );
+    const value = fittingCommand(this.#prometheus(watched), following);
+    for (const { taskName } of this.#running.values())
+      if (taskName === PAGE_TASK || taskName === STANDBY_TASK)
+        Launcher.of(this.#props.cluster).amendments.set(taskName, { command: { value } });
   }
 
   #redefine(prometheus: OwnTask): void {
@@ -163,7 +178,7 @@ function withAddresses(cluster: IMesosCluster, tasks: readonly MonitoredTask[]):
 function warnOfOtherStacks(scope: Construct, launcher: Launcher): void {
   for (const other of launcher.inOtherStacks) {
     const tasks = other.specs.map(
-      ({ taskName, replicas }) => `{ taskName: "${taskName}", copies: ${replicas} }`,
+      (spec) => `{ taskName: "${spec.taskName}", copies: ${leastReplicas(spec)} }`,
     );
     if (tasks.length === 0) continue;
     Annotations.of(scope).addWarning(

@@ -37,11 +37,20 @@ export function validateTasks(scope: IConstruct, tasks: readonly MonitoredTask[]
  */
 export function fitSize(scope: IConstruct, task: OwnTask, count: number): OwnTask {
   if (bytesOf(task) <= MOST_BYTES) return task;
-  const { CONFIG = "", ...environment } = task.environment ?? {};
-  const script = deterministicGzip(`CONFIG=${shellWord(CONFIG)}\n${task.shellCommand}`).toString("base64");
-  const packed = { ...task, environment, shellCommand: `eval "$(echo ${script} | base64 -d | gunzip)"` };
+  const packed = compressed(task);
   validateSize(scope, packed, count);
   return packed;
+}
+
+/** The command of a Prometheus with a few more rules, in the form that fits the variables of one that `fitSize` has returned. */
+export function fittingCommand(fitted: OwnTask, larger: OwnTask): string | undefined {
+  return (fitted.environment?.CONFIG === undefined ? compressed(larger) : larger).shellCommand;
+}
+
+function compressed(task: OwnTask): OwnTask {
+  const { CONFIG = "", ...environment } = task.environment ?? {};
+  const script = deterministicGzip(`CONFIG=${shellWord(CONFIG)}\n${task.shellCommand}`).toString("base64");
+  return { ...task, environment, shellCommand: `eval "$(echo ${script} | base64 -d | gunzip)"` };
 }
 
 /** Refuses a task that Mesos could not start. */

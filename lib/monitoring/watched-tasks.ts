@@ -1,3 +1,4 @@
+import { leastReplicas } from "../mesos/workloads/task-properties/task-autoscaling";
 import type { TaskSpec } from "../mesos/workloads/task-properties/task-rules";
 import type { MonitoredTask } from "./monitored-task";
 
@@ -6,6 +7,8 @@ export interface WatchedTask extends MonitoredTask {
   readonly copies: number;
   /** Whether its replicas stay ended once they exit with 0. */
   readonly mayComplete?: boolean;
+  /** Whether the masters may have another number than `copies`. If one task has this, the rules follow them for all. */
+  readonly isScaled?: boolean;
   /** Watched tasks to which it has a link, except those that need it in turn. */
   readonly needs: readonly string[];
   /** Watched tasks that need it, directly or through others. */
@@ -19,7 +22,7 @@ export interface WatchedTask extends MonitoredTask {
  */
 export function watchedTasks(
   tasks: readonly MonitoredTask[],
-  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "links" | "mayComplete">[],
+  specs: readonly Pick<TaskSpec, "taskName" | "replicas" | "autoscaling" | "links" | "mayComplete">[],
 ): WatchedTask[] {
   const names = tasks.map(({ taskName }) => taskName);
   const specOf = new Map(specs.map((spec) => [spec.taskName, spec]));
@@ -34,7 +37,8 @@ export function watchedTasks(
   const reaches = (from: string, to: string) => reached.get(from)?.has(to) === true;
   return tasks.map(({ taskName, copies, metricsPort, fixedAddress }) => ({
     ...{ taskName, metricsPort, fixedAddress },
-    copies: copies ?? specOf.get(taskName)?.replicas ?? 1,
+    copies: copies ?? leastReplicas(specOf.get(taskName) ?? {}),
+    ...(specOf.get(taskName)?.autoscaling && { isScaled: true }),
     mayComplete: specOf.get(taskName)?.mayComplete,
     // Tasks that need each other would each explain the other's failure, and none would be reported.
     needs: linked(taskName).filter((other) => !reaches(other, taskName)),

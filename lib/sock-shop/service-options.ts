@@ -1,6 +1,7 @@
 import type { Construct } from "constructs";
 import { ValidationError } from "../errors";
 import type { ClusterAccess } from "../mesos/workloads/task-properties/protection-options";
+import type { TaskAutoscaling } from "../mesos/workloads/task-properties/task-autoscaling";
 import type { TaskLink } from "../mesos/workloads/task-properties/task-link";
 import type { TaskSecret } from "../mesos/workloads/task-properties/task-secret";
 import { SOCK_SHOP_SERVICES } from "./services";
@@ -37,6 +38,13 @@ export interface SockShopServiceOptions {
    * @default - the service's own value, listed in docs/services.md
    */
   readonly memoryMiB?: number;
+  /**
+   * Limits and targets by which its replicas follow the load. Services that keep data, and the edge router, cannot have it. If the shop has
+   * several `copies`, each replica needs an agent of its own.
+   *
+   * @default - the shop's `copies`
+   */
+  readonly autoscaling?: TaskAutoscaling;
   /**
    * Environment variables of the service. They override those of the shop and the service's own.
    *
@@ -77,6 +85,15 @@ export function validateServices(scope: Construct, services: Record<string, Sock
     throw new ValidationError(
       scope,
       `'services' must name services of Sock Shop, got ${JSON.stringify(unknown)}; there are ${known.join(", ")}`,
+    );
+  }
+  const fixed = SOCK_SHOP_SERVICES.find(
+    (one) => (one.keepsData || one.onEveryAgent) && services[one.name]?.autoscaling,
+  );
+  if (fixed !== undefined) {
+    throw new ValidationError(
+      scope,
+      `'services.${fixed.name}.autoscaling' must be left out, as that service ${fixed.keepsData ? "keeps data in its only replica" : "runs on every agent"}`,
     );
   }
   const off = (name: string) => services[name]?.enabled === false;

@@ -174,6 +174,7 @@ export class SockShop extends Construct {
       ...service.released,
       ...given(options),
       ...replicasOf(service, shop),
+      ...(options.autoscaling && { replicas: undefined }),
       cluster: shop.cluster,
       // the services are the same on every cluster
       defaultsVersion: DefaultsVersion.V1,

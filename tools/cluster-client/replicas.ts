@@ -4,6 +4,7 @@ import type { DeployedCluster } from "./deployed-cluster";
 import { LAUNCHER_DIRECTORY, launcherScript } from "./launcher-directory";
 import { serviceName } from "./service-names";
 import { onMaster } from "./ssh/run";
+import type { Scale } from "./scales";
 
 /** Status of one replica of a service, as a master reports it. */
 export interface ReplicaStatus {
@@ -37,6 +38,8 @@ export interface ReplicaStatus {
   readonly restarts_with?: readonly string[];
   /** Whether it has routes. Absent if it has none. */
   readonly routed?: boolean;
+  /** Absent unless its service was scaled by hand, or scales by load. One that is scaled to 0 is listed with one stopped replica. */
+  readonly scale?: Scale;
   /** The stack that it has left, if no other has taken it over. */
   readonly left_by?: string;
   /** Absent if it is not protected. */
@@ -65,8 +68,9 @@ export interface ReplicaStatus {
 /** Status of a task in Mesos. */
 export type TaskStatus = ReplicaStatus["mesos"][number];
 
-/** Whether a replica is as declared: it has exactly one task, which is healthy, or it has completed. */
+/** Whether a replica is as declared: it has exactly one task, which is healthy, or it has completed or is scaled to 0. */
 export function isHealthy(replica: ReplicaStatus): boolean {
+  if (replica.scale?.replicas === 0) return replica.mesos.length === 0;
   return hasCompleted(replica) || (replica.mesos.length === 1 && replica.mesos.every(isTaskHealthy));
 }
 

@@ -26,6 +26,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
     ["exec", "cluster", "Run a command in a running container"],
     ["run", "cluster", "Run a command in a new container, or a job"],
     ["restart", "cluster", "Restart services, one replica at a time"],
+    ["scale", "cluster", "Change the number of replicas of services"],
     ["stop", "cluster", "Stop services"],
     ["start", "cluster", "Start stopped services"],
     ["connect", "cluster", "Forward a local port to a service"],

@@ -11,14 +11,15 @@ let master: Master;
 beforeEach(() => void (master = new Master()));
 
 describe("install-service", () => {
-  it("installs a new service with one request and no wait, and leaves nothing of the upload", async () => {
+  it("installs a new service without a wait, and leaves nothing of the upload", async () => {
     const asked = jest.spyOn(master.mesos, "state");
 
     expect(await master.deploy(FIRST, V1, uploaded("web-2"))).toEqual(SILENT);
 
     expect(master.read("web-1.wanted")).toBe(`${OLD} ${sha256(V1)} ${FIRST}\n`);
     expect(master.reloaded).toEqual(["web"]);
-    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([1, 0]);
+    // The second is a view, which a running launcher has at hand.
+    expect([asked.mock.calls.length, master.clock.elapsed()]).toEqual([2, 0]);
     expect(master.files.list(UPLOADS)).toEqual([]);
   });
 

@@ -1,3 +1,4 @@
+import { checkScale, scaleServices } from "../../scaling/commands";
 import type { Commands } from "../command";
 import { amendServices } from "./amend-services";
 import { pauseService, restartReplica, resumeService } from "./by-hand";
@@ -11,6 +12,7 @@ import { stopTask } from "./stop-task";
 
 export const SERVICE_COMMANDS: Commands = {
   "amend-services": amendServices,
+  "check-scale": checkScale,
   "drop-former-links": dropFormerLinks,
   "install-service": installService,
   "next-generation": nextGeneration,
@@ -20,6 +22,7 @@ export const SERVICE_COMMANDS: Commands = {
   "restart-copy": restartReplica,
   "resume-service": resumeService,
   "roll-back": rollBack,
+  "scale-services": scaleServices,
   "stop-service": stopService,
   "stop-task": stopTask,
 };

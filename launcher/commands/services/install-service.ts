@@ -1,11 +1,13 @@
-import { readService, type Service } from "../../model/declared";
+import { inUse, readService, type Service } from "../../model/declared";
 import { parseJson, LABELS, type TaskInfo, volumeResources } from "../../model/definition";
 import { asksForLatest, runsAs } from "../../model/docker-rules";
 import { parseTaskId } from "../../model/ids";
+import { writeScale } from "../../model/scale";
 import { dropFormerSharers } from "../../model/sharers";
 import { chosenPin, installPin, pulledImage } from "../../pins/installation";
 import { hashWithImage, withImage } from "../../pins/other-image";
 import { installRoutes, prepareRoutes } from "../../routes/service-routes";
+import { installPolicy, versionsInUse } from "../../scaling/installation";
 import { giveUpJob } from "../change-of-kind";
 import { changing, type Command, type Context, Failure, requireName } from "../command";
 import { type DeployOptions, deployOptions, withoutOptions } from "../deploy-options";
@@ -30,8 +32,9 @@ const FIRST_CHECK_SEC = 2;
 export const installService: Command = {
   usage: "NAME DEFINITIONS GENERATION [--owner=OWNER] [--unamended]",
   accepts: (args) => withoutOptions(args).length === 3 && /^\d{14}$/.test(args[2] ?? ""),
-  // The launcher's process cannot read the user's home, or remove the link that the last job has in Mesos' own folder.
-  isHosted: (host, [name = "", path]) => path === "-" && kindOf(host, name) === "service",
+  // The launcher's process cannot read the user's home, or change the links for jobs and scales in Mesos' own folder.
+  isHosted: (host, [name = "", path, ...options]) =>
+    path === "-" && kindOf(host, name) === "service" && !deployOptions(options).autoscaling,
   async run(context, [given, path = "", generation, ...options]) {
     const name = requireName(given);
     const isGone = path !== "-" && !context.files.exists(path);
@@ -71,12 +74,16 @@ async function install(
     ),
   );
   if (isUpdate(service, wishes)) {
-    keepPrevious(context, service, await context.launcher.view(0, name), first);
+    const current = options.autoscaling ? service : inUse(service);
+    keepPrevious(context, current, await context.launcher.view(0, name), first);
     const [served] = readPrevious(context, name);
     if (served !== undefined) await noteVersion(context, served, served.task_id.value.slice(-14));
   }
   installPin(context, name, pin);
+  // In this order, no spare replica starts in between.
+  if (options.autoscaling) await installPolicy(context, service, options.autoscaling, wishes.length);
   logStopped(context, await installWanted(context, service, wishes, generation));
+  if (!options.autoscaling) writeScale(context, name, undefined);
   await installRoutes(context, name, routes);
   await startTasks(
     context,
@@ -97,9 +104,12 @@ async function wishesOf(
   const newest = new Map(service.installed.map((one) => [one.replica, one]));
   const wishes: Wish[] = [];
   let runs: Runs | undefined;
-  for (const line of upload.definition.replace(/\n$/, "").split("\n")) {
+  const lines = upload.definition.replace(/\n$/, "").split("\n");
+  const used = lines.length > 1 ? await versionsInUse(context, service) : undefined;
+  for (const line of lines) {
     const { replica, uploaded } = parseLine(name, line, generation);
-    const declaredHash = sha256(line);
+    // A replica that `scale` has added has the hash of the first. It keeps that, so that it does not restart.
+    const declaredHash = sha256(used?.has(`${replica} ${wishes[0]?.hash}`) ? (lines[0] ?? "") : line);
     const hash = image === undefined ? declaredHash : hashWithImage(declaredHash, image);
     const found = installedTask(replica, hash);
     if (found !== undefined) {

@@ -4,6 +4,7 @@ import type { MountOptions } from "../../mesos/workloads/task-properties/mount-o
 import type { ProcessOptions } from "../../mesos/workloads/task-properties/process-options";
 import type { ClusterAccess, Protection } from "../../mesos/workloads/task-properties/protection-options";
 import type { PublishedPort } from "../../mesos/workloads/task-properties/published-port";
+import type { TaskAutoscaling } from "../../mesos/workloads/task-properties/task-autoscaling";
 import type { TaskLink } from "../../mesos/workloads/task-properties/task-link";
 import type { TaskRoute } from "../../mesos/workloads/task-properties/task-route";
 import type { TaskSecret } from "../../mesos/workloads/task-properties/task-secret";
@@ -196,6 +197,12 @@ export interface ComposeServiceOptions extends ProcessOptions, MountOptions, Lim
    * @default - as in the file, or 1
    */
   readonly replicas?: number;
+  /**
+   * Limits and targets by which the number of replicas follows the load, instead of the number in the file.
+   *
+   * @default - the number is fixed
+   */
+  readonly autoscaling?: TaskAutoscaling;
   /**
    * Whether its names resolve to one address that never changes, and not to those of its replicas.
    *

@@ -160,7 +160,8 @@ function obstacleOf(
   if (source === "none") return "its cluster is in another stack; give the application a volume";
   if (updateStrategy === UpdateStrategy.START_FIRST)
     return "its old and its new version would both write there; set updateStrategy to STOP_FIRST";
-  if (spread && replicas > 1) return "its replicas are on several agents; remove spread";
+  if (spread && (options.autoscaling?.maxReplicas ?? replicas) > 1)
+    return "its replicas are on several agents; remove spread";
   // The task itself refuses a place that does not fit.
   if (options.keepImageVolumes || mounts.some(isOfVolume)) return undefined;
   const place = source === "cluster" ? undefined : source._place;

@@ -167,7 +167,7 @@ function servicesOf(
         [],
         `its task would be ${taskName}, like that of ${taken.get(taskName)}; rename one`,
       );
-    else if ((service.options.replicas ?? replicasOf(service)) === 0)
+    else if (!service.options.autoscaling && (service.options.replicas ?? replicasOf(service)) === 0)
       service.report("decided", [], "it has no replicas, so it is left out");
     else return taken.set(taskName, name) && [service];
     return [];

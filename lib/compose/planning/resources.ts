@@ -74,6 +74,11 @@ export function replicasOf({ keys }: ComposeService): number {
   return keys.deploy?.replicas ?? keys.scale ?? 1;
 }
 
+/** The greatest number of replicas, with the user's options over the file. */
+export function mostReplicasOf(service: ComposeService): number {
+  return service.options.autoscaling?.maxReplicas ?? service.options.replicas ?? replicasOf(service);
+}
+
 /** The replicas of a task, and how they are updated. */
 export function scalingOf(service: ComposeService): Properties {
   const { mode, update_config, endpoint_mode } = service.keys.deploy ?? {};
@@ -91,7 +96,7 @@ export function scalingOf(service: ComposeService): Properties {
     );
   const order = update_config?.order;
   return {
-    replicas: replicasOf(service),
+    replicas: service.options.autoscaling ? undefined : replicasOf(service),
     fixedAddress: endpoint_mode === "dnsrr" ? false : undefined,
     updateStrategy:
       order && (order === "start-first" ? UpdateStrategy.START_FIRST : UpdateStrategy.STOP_FIRST),

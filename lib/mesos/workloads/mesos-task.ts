@@ -12,6 +12,7 @@ import {
 } from "./deployment/installation";
 import { launcherTriggers } from "./deployment/launcher-access";
 import type { TaskInfo } from "./task-definitions/definition-format";
+import { loadPolicyOf } from "./task-definitions/load-policy";
 import { withMounts } from "./task-definitions/mount-info";
 import { definitionHash, definitionTokens } from "./task-definitions/task-definition";
 import { TASK_DOMAIN } from "./task-definitions/task-domain";
@@ -66,6 +67,7 @@ export class MesosTask extends Construct {
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
+        ...(spec.autoscaling && { autoscaling: loadPolicyOf(spec.autoscaling) }),
         ...(routes !== undefined && routeTriggers(routes, definitionTokens(upload))),
       },
       lifecycle: KEEP_GENERATION,
@@ -141,7 +143,13 @@ function installation(
 ): ReturnType<typeof installOnLaunchers> {
   const { cluster, taskName, startTimeoutSec, archive } = spec;
   const secrets = secretsText({ ...spec.secrets, ...routeSecrets(spec) });
-  const uploads = { secrets, routes, archive, json: definitions };
+  const uploads = {
+    secrets,
+    routes,
+    archive,
+    json: definitions,
+    policy: spec.autoscaling && loadPolicyOf(spec.autoscaling),
+  };
   return installOnLaunchers(scope, Launcher.of(cluster), taskName, uploads, [
     "start-service",
     `${taskName} \${self.triggers.generation} ${startTimeoutSec}`,

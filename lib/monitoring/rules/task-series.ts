@@ -10,6 +10,17 @@ const REAL = "route!~'/?(health|metrics)'";
 /** Replicas of each task that DNS lists: those that run and have not been killed for failing health checks. */
 const LISTED = relabel("prometheus_sd_discovered_targets{name='scrape'}", "config", "task");
 
+const SCALED = relabel("mesos_service_scaled_replicas", "name", "task");
+
+/** The number of a task that was scaled replaces that of the program. While no master leads, the last one holds. */
+const SCALED_SERIES: readonly Recording[] = [
+  {
+    record: "task:copies:scaled",
+    expr: `max by (task) (${SCALED}) or (task:copies:scaled unless on () mesos_master_elected == 1)`,
+  },
+  { record: "task:copies:declared", expr: "(task:copies:scaled and task:copies:coded) or task:copies:coded" },
+];
+
 /** Series with what the program declares about its tasks. */
 export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
   const fact = (record: string, labels: Record<string, string>, expr = "vector(1)") => ({
@@ -21,15 +32,17 @@ export function declaredSeries(tasks: readonly WatchedTask[]): Recording[] {
   // A task that has completed explains no failure of those with a link to it.
   const need = (other: string) =>
     ending.has(other) ? `vector(1) unless on () task:copies:declared{task='${other}'} == 0` : undefined;
-  return tasks.flatMap(({ taskName: task, copies, needs, affects, mayComplete }) => [
+  const followsScales = tasks.some(({ isScaled }) => isScaled);
+  const facts = tasks.flatMap(({ taskName: task, copies, needs, affects, mayComplete }) => [
     fact(
-      "task:copies:declared",
+      followsScales ? "task:copies:coded" : "task:copies:declared",
       { task },
       mayComplete ? `${copies} - (${completed(task)})` : `vector(${copies})`,
     ),
     ...needs.map((other) => fact("task:needs", { task: other, who: task }, need(other))),
     ...(affects.length === 0 ? [] : [fact("task:affects", { task, affects: affects.join(", ") })]),
   ]);
+  return followsScales ? [...facts, ...SCALED_SERIES] : facts;
 }
 
 /** The number of a task's replicas that have completed: according to the leading master, or else to any that has answered lately. */

@@ -1,6 +1,7 @@
 /** The services and jobs that the masters have. The state has only hashes, and knows nothing of rollbacks and of other stacks. */
 import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import type { Policy } from "../../../lib/mesos/workloads/task-definitions/policy-format";
+import type { Scale } from "../../cluster-client/scales";
 import { parsed } from "./definitions";
 import type { Routes } from "./settings";
 
@@ -24,6 +25,8 @@ export interface Declaration {
   }[];
   /** Only a service has this and the rest. */
   readonly replicas?: number;
+  /** Present if it was scaled by hand, or scales by load. `replicas` is the current number then. */
+  readonly scale?: Scale;
   /** Hash of the first replica's definition, as it was uploaded. */
   readonly hash?: string;
   /** Whether replicas may still run another version. */
@@ -48,6 +51,8 @@ export type Answers = ReadonlyMap<string | undefined, Declarations | undefined>;
 export function agreed(texts: readonly (string | undefined)[]): Declarations | undefined {
   const lists = texts.map((text) => parsed<Declaration[]>(text)).filter((list) => Array.isArray(list));
   if (lists.length === 0 || 2 * lists.length < texts.length) return undefined;
-  const all = lists.flat().sort((one, other) => one.generation - other.generation);
+  const all = lists
+    .flat()
+    .sort((one, other) => one.generation - other.generation || (one.scale?.at ?? 0) - (other.scale?.at ?? 0));
   return new Map(all.map((one) => [one.name, one]));
 }

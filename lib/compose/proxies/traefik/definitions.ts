@@ -1,5 +1,5 @@
 /** Finds the middlewares and services that a router of Traefik names. */
-import { replicasOf } from "../../planning/resources";
+import { mostReplicasOf } from "../../planning/resources";
 import type { ComposeService } from "../../planning/service";
 import type { Surroundings } from "../proxy-rule";
 import { isWritten, listOf, OWN_LOGIN, OWN_ROUTES, Refusal, type Setting, Settings } from "../settings";
@@ -119,7 +119,7 @@ export class Definitions {
         balancer.get("passhostheader") as Setting,
         "the cluster's router passes the host on; remove it, or set Host with customrequestheaders",
       );
-    if (balancer.has("sticky") && (service.options.replicas ?? replicasOf(service)) > 1)
+    if (balancer.has("sticky") && mostReplicasOf(service) > 1)
       throw new Refusal(
         balancer.find(/^sticky/) as Setting,
         "the cluster's router has no sticky sessions; remove it, or run one replica",

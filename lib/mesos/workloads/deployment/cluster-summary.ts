@@ -3,6 +3,7 @@ import type { Construct } from "constructs";
 import { MASTER_PORTS } from "../../node/ports";
 import type { AgentPool } from "../placement/agent-pool";
 import { type Forwarding, forwardings } from "../task-properties/published-port";
+import { leastReplicas } from "../task-properties/task-autoscaling";
 import type { TaskSpec } from "../task-properties/task-rules";
 import { titleOf } from "../task-properties/task-route";
 
@@ -74,7 +75,7 @@ export function clusterSummary(
     })),
     tasks: tasks.map((task) => ({
       name: task.taskName,
-      copies: task.replicas,
+      copies: leastReplicas(task),
       group: task.agentGroup,
       hostPorts: task.hostPorts,
       ports: [...task.ports, ...task.hostPorts],

@@ -66,6 +66,8 @@ export interface Uploads {
   readonly archive?: FilesArchive;
   /** The definitions. */
   readonly json: string;
+  /** Its `autoscaling`, which goes in an option and not in a file. */
+  readonly policy?: string;
 }
 
 /** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
@@ -82,7 +84,7 @@ export function installOnLaunchers(
   scope: Construct,
   launcher: Launcher,
   name: string,
-  { secrets, routes, archive, json }: Uploads,
+  { secrets, routes, archive, json, policy }: Uploads,
   [script, args]: readonly [script: string, args: string],
 ): (FileProvisioner | LocalExecProvisioner)[] {
   const byScript = !Token.isUnresolved(json) && json.length <= LARGEST_VARIABLE;
@@ -98,7 +100,7 @@ export function installOnLaunchers(
   const own = {
     DEFINITIONS: byScript ? json : "",
     ONLY_DEFINITIONS: isAll ? "yes" : "",
-    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}`,
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}${policy ? ` --autoscaling=${policy}` : ""}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };
   return [...uploads, { ...run, environment: { ...run.environment, ...own } }];

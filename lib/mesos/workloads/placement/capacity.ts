@@ -73,7 +73,10 @@ function sumsTooLarge(kinds: readonly AgentKind[], demands: readonly Demand[]): 
     return [
       `the tasks must fit on the agents, got ${needed / 1000} ${unit} of tasks` +
         `${update > 0 ? ` (${update / 1000} of them to update the largest)` : ""} for ${there / 1000} ${unit} of ` +
-        `${agentsOf(kinds)}; use fewer or smaller tasks, or more or larger agents`,
+        `${agentsOf(kinds)}; use fewer or smaller tasks, or more or larger agents` +
+        (demands.some(({ autoscaling }) => autoscaling)
+          ? ". A task with 'autoscaling' counts with its 'maxReplicas'"
+          : ""),
     ];
   });
 }

@@ -12,6 +12,8 @@ export interface Demand {
   readonly path: string;
   /** Number of replicas that run. Programs of earlier releases know it by this name. */
   readonly copies: number;
+  /** Present if it scales by load. `copies` is the maximum then. */
+  readonly autoscaling?: object;
   /** Whether an update starts a new replica before it ends an old one. */
   readonly startsFirst: boolean;
   /** The agent with its volumes, if it has any. */

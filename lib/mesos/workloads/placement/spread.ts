@@ -1,3 +1,4 @@
+import { replicasProperty } from "../task-properties/task-autoscaling";
 import { type AgentPool, agentsOf } from "./agent-pool";
 import { type Demand } from "./demand";
 import { suitable } from "./groups";
@@ -35,7 +36,7 @@ export function spreadTooFar(agents: AgentPool, demand: Demand): string[] {
   const count = kinds.reduce((sum, kind) => sum + (kind.count ?? Infinity), 0);
   if (!demand.spread || demand.copies <= count) return [];
   return [
-    `${demand.path}: 'replicas' must be at most ${count}, as the cluster has ${agentsOf(kinds)} and 'spread' gives each replica ` +
+    `${demand.path}: '${replicasProperty(demand)}' must be at most ${count}, as the cluster has ${agentsOf(kinds)} and 'spread' gives each replica ` +
       `its own, got ${demand.copies}; use fewer replicas, or more agents`,
   ];
 }

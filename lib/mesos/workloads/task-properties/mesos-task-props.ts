@@ -1,6 +1,7 @@
 import type { ContainerOptions } from "./container-options";
 import type { HealthCheck } from "./health-check";
 import type { PublishedPort } from "./published-port";
+import type { TaskAutoscaling } from "./task-autoscaling";
 import type { TaskRoute } from "./task-route";
 import type { UpdateStrategy } from "./update-strategy";
 
@@ -75,6 +76,14 @@ export interface MesosTaskProps extends ContainerOptions {
    * @default 1
    */
   readonly replicas?: number;
+  /**
+   * Limits and targets by which the number of replicas follows the load. Use it instead of `replicas`.
+   *
+   * A deploy keeps the current number, within the limits. A change of this restarts no replica.
+   *
+   * @default - the number is fixed
+   */
+  readonly autoscaling?: TaskAutoscaling;
   /**
    * Whether the task's name and `aliases` resolve to one address that never changes, and that forwards TCP and UDP to a healthy replica.
    * `tasks.<hostName>` lists the replicas. Set it to false if clients or the replicas themselves must find all replicas by the task's name.

@@ -19,6 +19,7 @@ import { validateClusterAccess, validateNetworks, validateProtection } from "./p
 import { Protection } from "./protection-options";
 import { validatePublishedPorts } from "./published-port-checks";
 import { validateRoutes } from "./route-checks";
+import { validateAutoscaling } from "./task-autoscaling";
 import { validateLinkedPorts } from "./task-link";
 import { validateSecrets } from "./task-secret";
 import { validateVolumes } from "./task-volume";
@@ -128,7 +129,13 @@ export const TASK_RULES = {
     default: (given) => versionedDefaults(given).killGraceSec,
   },
   defaultsVersion: { kind: "number", check: (scope, _, version) => validateDefaultsVersion(scope, version) },
-  replicas: { kind: "number", check: wholeNumber(1, 1000), default: () => 1 },
+  autoscaling: { kind: "object", check: validateAutoscaling },
+  // Definitions, routes, volumes and the check of capacity all count the maximum.
+  replicas: {
+    kind: "number",
+    check: wholeNumber(1, 1000),
+    default: ({ autoscaling }) => autoscaling?.maxReplicas ?? 1,
+  },
   fixedAddress: { kind: "flag", check: validateFlag, default: defaultFixedAddress },
   spread: { kind: "flag", default: () => false },
   agentGroup: { kind: "text", check: validateGroupName },

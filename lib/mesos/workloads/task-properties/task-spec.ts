@@ -10,6 +10,7 @@ import { validateCpus } from "./number-checks";
 import { validateNetworkUse } from "./protection-checks";
 import { withPublishedPorts } from "./published-port-checks";
 import { withRoutes } from "./route-checks";
+import { validateAutoscalingUse } from "./task-autoscaling";
 import { type CompleteTask, TASK_RULES, type TaskRule, versionedDefaults } from "./task-rules";
 import { validateVolumeUse } from "./task-volume";
 import { validateVolumeAgent } from "../placement/volume-agents";
@@ -30,6 +31,7 @@ export function taskSpec(scope: Construct, props: MesosTaskProps): CompleteTask 
   validateOneOrigin(scope, props);
   const task = withDefaults({ ...props, image: props.cluster._launcher.imageName(scope, props.image) });
   for (const [name, { check }] of RULES) if (task[name] !== undefined) check?.(scope, name, task[name]);
+  validateAutoscalingUse(scope, props);
   validateNameUse(scope, task);
   validateNetworkUse(scope, task);
   validateCpus(scope, task.cpus, props.cluster._launcher.agents.members === undefined);

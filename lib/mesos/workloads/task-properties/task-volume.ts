@@ -6,6 +6,7 @@ import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 import { UpdateStrategy } from "./update-strategy";
+import { replicasProperty } from "./task-autoscaling";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {
@@ -48,6 +49,7 @@ export interface TaskVolume {
 interface Replicated {
   readonly volumes: readonly TaskVolume[];
   readonly replicas: number;
+  readonly autoscaling?: object;
   readonly updateStrategy: UpdateStrategy;
   readonly spread: boolean;
   readonly hostPorts: readonly number[];
@@ -131,7 +133,7 @@ export function validateVolumeUse(scope: Construct, task: Replicated): void {
   const [rule, got] =
     replicas === 1
       ? ["'updateStrategy' must be STOP_FIRST", "START_FIRST"]
-      : ["'replicas' must be 1", replicas];
+      : [`'${replicasProperty(task)}' must be 1`, replicas];
   const refuse = (others: string, fix: string) =>
     new ValidationError(scope, `${rule} with 'volumes'${others}, got ${got}; ${fix}`);
   const writer = volumes.find((one) => !one.readOnly && !one.allowConcurrentWriters);

@@ -1,0 +1,32 @@
+import type { LoadPolicy } from "../../lib/mesos/workloads/task-definitions/definition-format";
+import { plural } from "../terminal/plural";
+
+/** The number of replicas of a service that was scaled by hand or scales by load, as in `launcher/model/scale.ts`. */
+export interface Scale {
+  readonly replicas: number;
+  /** The number that the last deploy has installed. With a policy, that is the maximum. */
+  readonly declared: number;
+  /** The time of the last change, in seconds since 1970. */
+  readonly at: number;
+  readonly policy?: LoadPolicy;
+}
+
+/** Like `scales by load between 1 and 4 replicas (target: 70 % CPU)`. */
+export function policyWords({ minReplicas, cpuPercent, requestsPerSec }: LoadPolicy, most: number): string {
+  const targets = [
+    cpuPercent && `${cpuPercent} % CPU`,
+    requestsPerSec && `${plural(requestsPerSec, "request")} a second`,
+  ];
+  return `scales by load between ${minReplicas} and ${plural(most, "replica")} (target: ${targets.filter(Boolean).join(" and ")})`;
+}
+
+/** A line of `status` for each service whose number of replicas is not simply that of the code. */
+export function scaleRemarks(all: readonly { readonly service: string; readonly scale?: Scale }[]): string[] {
+  return [...new Map(all.map(({ service, scale }) => [service, scale]))].flatMap(([service, scale]) => {
+    if (scale === undefined) return [];
+    const { replicas, declared, policy } = scale;
+    if (policy !== undefined) return `${service} ${policyWords(policy, declared)}, and has ${replicas} now`;
+    if (replicas === declared) return [];
+    return `${service} was scaled to ${plural(replicas, "replica")} by hand; the next deploy returns to ${declared}, unless you change the code`;
+  });
+}

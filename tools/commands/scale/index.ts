@@ -1,0 +1,74 @@
+import { Command, Option } from "commander";
+import { cluster } from "../../cluster-client/chosen-cluster";
+import { launcherScript } from "../../cluster-client/launcher-directory";
+import { declaredReplicas } from "../../cluster-client/replicas";
+import { becomesHealthy, onLaunchers, printDependents } from "../../cluster-client/service-control";
+import { clusterHelp } from "../../command-line/help";
+import { COMMAND } from "../../terminal/command-name";
+import { plural } from "../../terminal/plural";
+import { print, progress, warn } from "../../terminal/print";
+import { type CheckedService, checkScale } from "./check";
+import { parseRequest, withFullNames } from "./requests";
+
+const EXAMPLES = `
+Examples:
+  npx ${COMMAND} scale web=3
+  npx ${COMMAND} scale web=1 worker=0`;
+
+interface Options {
+  readonly detach?: boolean;
+  readonly dryRun?: boolean;
+}
+
+export const command: Command = new Command("scale")
+  .description(
+    "Change the number of replicas of services, and wait until they are healthy. The other replicas keep running. " +
+      "The next deploy returns to the number in your code, and its plan shows that. " +
+      "If volumes, host ports or the room on the agents forbid a number, nothing changes.",
+  )
+  .argument("<service=replicas...>", "from 0 to 1000")
+  .option("-d, --detach", "do not wait")
+  .option("--dry-run", "only check whether it is possible")
+  // Compose has it. This command never starts other services.
+  .addOption(new Option("--no-deps").hideHelp())
+  .addHelpText("after", EXAMPLES)
+  .addHelpText(
+    "after",
+    clusterHelp(
+      "all have their number of replicas",
+      "a replica did not become healthy; the masters keep trying",
+    ),
+  )
+  .action((words: string[], options: Options) => scale(words, options));
+
+async function scale(typed: readonly string[], { detach, dryRun }: Options): Promise<void> {
+  const requests = typed.map(parseRequest);
+  const deployed = await cluster();
+  const known = declaredReplicas(deployed);
+  const numbers = withFullNames(requests, known);
+  const words = [...numbers].map((pair) => pair.join("="));
+  const { time, services } = await checkScale(deployed, words);
+  const changes = services.map((one) => ({ ...one, next: numbers.get(one.name) ?? 0 }));
+  for (const { name, replicas, next } of changes) {
+    if (dryRun) print(`${name} can go from ${replicas} to ${plural(next, "replica")}`);
+    else if (replicas !== next) progress(`${name}: from ${replicas} to ${plural(next, "replica")}`);
+  }
+  if (dryRun) return;
+  const missed = await onLaunchers(deployed, launcherScript("scale-services", `${time}`, ...words));
+  if (missed.length > 0) warn(`not reached: ${missed.join(", ")}; the other masters will pass the change on`);
+  for (const { next, ...service } of changes) {
+    const { name } = service;
+    if (!detach && !becomesHealthy(deployed, name)) continue;
+    print(`${name} ${detach ? "gets" : "has"} ${plural(next, "replica")}${outlook(service, next)}`);
+    if (next > service.replicas)
+      printDependents(
+        deployed,
+        known.filter((one) => one.service === name),
+      );
+  }
+}
+
+function outlook({ scalesByLoad, declared }: CheckedService, replicas: number): string {
+  if (scalesByLoad) return ", and goes on scaling by load";
+  return replicas === declared ? "" : `; the next deploy returns to ${declared}, unless you change the code`;
+}
