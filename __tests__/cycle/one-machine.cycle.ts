@@ -152,6 +152,20 @@ describeTerraform("one machine on AWS that is master and agent", () => {
     expect(await run(`${TERRAFORM} plan`)).toContain("No changes");
   });
 
+  it("gives all its machines new passwords, and then has nothing to deploy", async () => {
+    const hash = "sudo sha256sum /etc/cdktf-mesos/secrets/curl";
+    const ask = `for node in master-1 master-3 agent-1; do npx cdktf-mesos ssh $node -- ${hash} </dev/null; done`;
+    const passwords = async () => [...new Set((await run(ask)).match(/\w{64}/g))];
+    const before = await passwords();
+
+    await run("npx cdktf-mesos change-passwords --auto-approve");
+
+    const after = await passwords();
+    expect(after).toHaveLength(1);
+    expect(after).not.toEqual(before);
+    expect(await run("npx cdktf-mesos diff --skip-synth")).toMatch(/no changes/i);
+  });
+
   it("destroys everything", async () => {
     const { code, output } = await kept.end();
 

@@ -48,7 +48,7 @@ async function play(options: ChangeOptions, { failing = "", planned = "new", oth
     if (name === failing) throw new Error("failed");
     return result as T;
   };
-  const step = (name: string) => async () => note<void>(name);
+  const step = (name: string) => async () => note<undefined>(name);
   const record = {
     address: "terraform_data.record",
     change: { actions: ["no-op"], after: { triggers_replace: planned } },
