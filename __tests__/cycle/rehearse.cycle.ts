@@ -63,7 +63,7 @@ describeTerraform("rehearse", () => {
 
     beforeAll(async () => {
       writeSmallProject(source);
-      kept = start("small", "--keep", "--project", source);
+      kept = start("small", "--keep", "--verbose", "--project", source);
       await expectSoon(() => kept.lines.some((line) => line.startsWith("To destroy everything")));
       [keptRun = ""] = rehearsals(source);
       const killed = start("small", "--keep", "--project", source);
@@ -80,27 +80,21 @@ describeTerraform("rehearse", () => {
       const lines = stderr.trimEnd().split("\n");
 
       expect(status).toBe(0);
-      expect(lines.map((line) => line.replace(/^ +[\d.]+ s  /, ""))).toEqual([
-        "A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.",
-        "copying the project, and starting a simulated AWS account",
-        "",
-        "cdktf-mesos deploy small",
-        "synthesizing the stacks",
-        "small: Terraform begins",
-        expect.stringMatching(/^Plan: 4 to add/),
-        "said by the machine",
-        expect.stringMatching(/^web is TASK_RUNNING, \d+\.\d s after it was started$/),
-        expect.stringMatching(/^Apply complete! Resources: 4 added/),
-        "",
-        expect.stringMatching(/^service  state         after {2,}unit    runs on  launched by$/),
-        expect.stringMatching(/^web      TASK_RUNNING  \d+\.\d s  active           small-machine$/),
-        "",
-        "cdktf-mesos destroy small",
-        expect.stringMatching(/^Plan: 0 to add, 0 to change, 4 to destroy/),
-        expect.stringMatching(/^Destroy complete! Resources: 4 destroyed/),
-        "every state is empty",
-        NOTHING_LEFT,
-      ]);
+      expect(lines.map((line) => line.replace(/^ +[\d.]+ s  /, ""))).toEqual(
+        expect.arrayContaining([
+          "A rehearsal: the real Terraform and real SSH, machines on loopback, no cloud and no cost.",
+          "cdktf-mesos deploy small",
+          "synthesizing the stacks",
+          "Service: said by the machine",
+          expect.stringMatching(/^other resources: 4 of 4 done after /),
+          expect.stringMatching(/^small: done in /),
+          expect.stringMatching(/^service  state         after {2,}unit    runs on  launched by$/),
+          expect.stringMatching(/^web      TASK_RUNNING  \d+\.\d s  active           small-machine$/),
+          "cdktf-mesos destroy small",
+        ]),
+      );
+      expect(lines.slice(-2)).toEqual(["every state is empty", NOTHING_LEFT]);
+      expect(stderr).not.toMatch(/Creating\.\.\.|Apply complete/);
       const seconds = expect.any(Number);
       expect(report).toEqual({
         success: true,
@@ -143,6 +137,10 @@ describeTerraform("rehearse", () => {
       expect(processesOf(dead)).toEqual([]);
     });
 
+    it("prints Terraform's own lines with --verbose", () => {
+      expect(kept.lines).toContain("aws_vpc.Vpc (Vpc): Creating...");
+    });
+
     it("keeps all of the other one up, as it was told to, prints how to reach it, and destroys it on Ctrl-C", async () => {
       const { child, lines } = kept;
       const told = (word: string) => lines.find((line) => line.startsWith(`  ${word} `))?.trim() ?? "";
@@ -182,7 +180,7 @@ describeTerraform("rehearse", () => {
     expect(report).toMatchObject({ success: false, services: [], leftovers: [] });
     expect(report.steps.map(({ step, asTold }) => [step, asTold])).toEqual([["deploy", false]]);
     expect(lines.find((line) => line.includes("failed with exit code"))).toBe(
-      "cdktf-mesos deploy failed with exit code 1; its last output:",
+      "cdktf-mesos deploy failed with exit code 1",
     );
     expect(lines.join("\n")).toContain("this app has a reason to fail");
     expect(lines.at(-1)).toBe(NOTHING_LEFT);

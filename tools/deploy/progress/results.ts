@@ -6,6 +6,7 @@ import { print, progress } from "../../terminal/print";
 import { printable } from "../../terminal/printable";
 import { jsonIn, runTerraform } from "../../terraform/run-terraform";
 import type { Session } from "../session";
+import { RAW_LINES_VARIABLE } from "./raw-lines";
 import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } from "./urls";
 
 /** Outputs that the library and cdktf add for programs. */
@@ -35,7 +36,8 @@ export class Results {
         (hasStack(folder) ? { name, template: readStack(folder) } : [])
       );
     });
-    this.clusters = servingClusters(chosen, all);
+    // the URLs of simulated machines do not answer on this computer, so the simulation prints its own
+    this.clusters = process.env[RAW_LINES_VARIABLE] ? [] : servingClusters(chosen, all);
     this.own = new Map(chosen.map(({ name, template }) => [name, ownOutputNames(template)]));
     for (const { name } of all) {
       if (this.own.get(name)?.length || this.clusters.some(({ stack }) => stack === name)) this.begin(name);
