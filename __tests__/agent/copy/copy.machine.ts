@@ -203,6 +203,12 @@ describe("a copy", () => {
     expect([sh("cat back/data/a"), warnings]).toEqual(["new\n", [expect.stringContaining("inconsistent")]]);
   });
 
+  it("lets the task read a private file that replaces one of root", async () => {
+    sh("chmod 600 site/a");
+    await push("site/a", container("/a"));
+    expect(inside("stat -c %u:%a a")).toBe("1234:600\n");
+  });
+
   it("cleans the volume if the task ends meanwhile", async () => {
     const committing = () => sh(`kill ${task.pid}; while [ -e /proc/${task.pid}/root ]; do sleep 0.01; done`);
     await refuses(() => push("site/.", container("/data"), { committing }), "the task has ended");

@@ -81,7 +81,7 @@ async function receive({ wire, warn, site, request }: Session, source: Source): 
       );
     databases?.allow(path);
     requireRoom(entry, path, folder);
-    if (!site.isKept(path)) unkept ??= root;
+    if (!site.isKept(path)) unkept ??= site.isKept(root) ? path : root;
   });
   const confirm = () => {
     site.confirm();

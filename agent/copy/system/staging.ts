@@ -144,10 +144,11 @@ export class Staging {
     return { folder, stats, waiting: joined(folder, OWN, "new", ...names) };
   }
 
-  /** A replaced file keeps its owner. The id -1 changes nothing. */
+  /** A replaced file keeps its owner, unless it becomes private, which could lock the task out. The id -1 changes nothing. */
   private accessOf(entry: Entry, folder: fs.Stats, old?: fs.Stats): Access {
     if (this.flags.archive) return entry;
-    const { uid, gid } = old ?? this.site.ownerIn?.(folder) ?? { uid: -1, gid: -1 };
+    const kept = old !== undefined && (old.mode & ~entry.mode & 0o004) === 0 ? old : undefined;
+    const { uid, gid } = kept ?? this.site.ownerIn?.(folder) ?? { uid: -1, gid: -1 };
     return { uid, gid, mode: (entry.mode & 0o1777) | (entry.type === "folder" ? folder.mode & 0o2000 : 0) };
   }
 
