@@ -62,6 +62,13 @@ export function describeUploads(
       expect(await inSite("cat settings")).toBe("two");
     });
 
+    it("copies a file into the volume, and back out of the container", async () => {
+      const { output } = await shell(`echo copied >note; cdktf-mesos cp -q note site:/site &&
+        cdktf-mesos cp -q site:/site/note - | tar -xO`);
+
+      expect(output).toBe("copied");
+    });
+
     it("restores the data of a backup, with the code of the last deploy", async () => {
       expect((await shell("cdktf-mesos restore site --from $PWD/backups")).output).toContain(
         "site is restored",
