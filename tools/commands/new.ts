@@ -32,6 +32,10 @@ options that you leave out. Elsewhere, main.ts gets placeholders.
 The package cdktf-mesos is copied into vendor/, so every clone of the project can install it with npm ci. All other
 packages come from npm. The first project takes longer, because the library is compiled; ~/.cache/cdktf-mesos keeps the result.
 
+Exit codes:
+  0  the project was created
+  1  it failed or was interrupted, and the folder is as it was
+
 Examples:
   $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --host admin@203.0.113.7
   $ npx ${TOOLS_COMMAND} new ../blog-cluster --compose ../blog/compose.yaml --region us-east-1 --key-pair my-key
