@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { deployedProject, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
@@ -5,7 +6,7 @@ import { skipSynthOption } from "../command-line/synth-option";
 import { applyKeepingMachines } from "../deploy/machines/machine-stack";
 import { replicasOf } from "../cluster-client/replicas";
 import { becomesHealthy, printDependents } from "../cluster-client/service-control";
-import type { SynthOptions } from "../stacks/current-stacks";
+import { synthesizeOnce, type SynthOptions } from "../stacks/current-stacks";
 import { StackRunner } from "../terraform/stack-runner";
 import { allowingLoss, type DeployedVolume, volumeNamed } from "../cluster-client/volumes/deployed-volumes";
 import { repositoryFor, Restic } from "../cluster-client/volumes/restic";
@@ -59,6 +60,7 @@ export async function restore(
 ): Promise<void> {
   const cluster = await project.cluster();
   const volume = volumeNamed(cluster, name);
+  provideUploads(project, volume, options);
   const services = usersOf(cluster, [volume]);
   const change = backup?.startsWith("snap-")
     ? await prepareDisk(project, volume, backup, options)
@@ -75,6 +77,20 @@ export async function restore(
   if (!services.every((service) => becomesHealthy(cluster, service))) return;
   print(`${name} is restored`);
   for (const service of services) printDependents(cluster, replicasOf(cluster, service));
+}
+
+/** The restored volume gets the files of the last deploy, which may have run on another computer. The data does not depend on them. */
+function provideUploads(
+  { folder }: DeployedProject,
+  { uploads = [] }: DeployedVolume,
+  options: SynthOptions,
+): void {
+  if (uploads.every((directory) => existsSync(directory))) return;
+  try {
+    synthesizeOnce(folder, options, "the stacks lack the files of the last deploy");
+  } catch (error) {
+    progress((error as Error).message);
+  }
 }
 
 /** Changes the data of a volume. It stops the tasks as late as it can. */

@@ -104,7 +104,6 @@ function stepsOf(shop: AlertedShop, project: SimulatedProject<Lab>): Steps {
       shop.unnoticed(async () => {
         const before = cluster.agents.map(({ id }) => id);
         changeContext(project, { agentType: "m5.large" });
-        await shop.cdktf("synth");
         await shop.command("renew");
         const kept = cluster.agents.filter(({ id }) => before.includes(id));
         if (kept.length > 0) throw new Error(`all agents must be new, got ${kept.length} old ones`);

@@ -24,11 +24,13 @@ async function play(options: RunOptions): Promise<Run> {
     ...options,
     stacks: STACKS,
     keep: false,
-    whileUp: async (lab, seconds, interrupt) => {
+    whileUp: async (lab, seconds, interrupt, { project, settings }) => {
       const title = `${plural(masters, "master")}, ${plural(agents, "agent")} and all of Sock Shop, from nothing`;
       outcomes.push({ title, seconds, failure: undefined });
 
       const cluster = new LabCluster(lab);
+      cluster.project = project;
+      cluster.deployEnv = settings;
       await cluster.remember();
       await playDrills(chosen(DRILLS, options), cluster, { step: recorder(outcomes, print), interrupt });
       return allPassed(outcomes);

@@ -19,11 +19,21 @@ const KNOWN: readonly (readonly [RegExp, Explanation])[] = [
     () => ({ text: "another deploy has changed the state since the plan was made, so nothing was applied" }),
   ],
   [/^Failed to persist state to backend/, unsavedState],
+  [/ provisioner error$/, changedHostKey],
 ];
 
 /** The cause of a common error in our terms; undefined for any other error. */
 export function knownCause(error: Diagnostic, failed: FailedCommand): Cause | undefined {
   return KNOWN.find(([pattern]) => pattern.test(error.summary))?.[1](error, failed);
+}
+
+/** Terraform refuses a key by itself if our own check has seen the machine a moment ago. */
+function changedHostKey({ detail }: Diagnostic): Cause | undefined {
+  if (!detail.join(" ").includes("knownhosts: key mismatch")) return undefined;
+  return {
+    text: "a machine has a different host key than the recorded one; nothing was sent to it",
+    next: ["npx cdktf-mesos accept-host-key"],
+  };
 }
 
 function missingVariable({ detail }: Diagnostic, { template }: FailedCommand): Cause | undefined {

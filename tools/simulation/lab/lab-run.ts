@@ -33,7 +33,12 @@ export interface LabRunOptions extends DisplayOptions {
    * @param interrupt a signal to stop; do nothing more after it
    * @returns whether it succeeded
    */
-  readonly whileUp?: (lab: Lab, seconds: number, interrupt: Interrupt) => Promise<boolean>;
+  readonly whileUp?: (
+    lab: Lab,
+    seconds: number,
+    interrupt: Interrupt,
+    run: Pick<LabRun, "project" | "settings">,
+  ) => Promise<boolean>;
 }
 
 /** How long a node may take to boot. */
@@ -44,10 +49,11 @@ const LOOK_AGAIN_MS = 200;
 /** One run of the lab, from the first deployment to the destruction. */
 export class LabRun {
   private readonly started = Date.now();
-  private readonly settings: Readonly<Record<string, string>>;
+  /** Environment variables with which it deploys. */
+  public readonly settings: Readonly<Record<string, string>>;
 
   constructor(
-    private readonly project: SimulatedProject<Lab>,
+    public readonly project: SimulatedProject<Lab>,
     private readonly options: LabRunOptions,
     private readonly interrupt: Interrupt,
   ) {
@@ -79,7 +85,7 @@ export class LabRun {
   private async whileUp(): Promise<boolean> {
     const { whileUp } = this.options;
     if (whileUp === undefined || this.interrupt.happened) return true;
-    return whileUp(this.project.account, (Date.now() - this.started) / 1000, this.interrupt);
+    return whileUp(this.project.account, (Date.now() - this.started) / 1000, this.interrupt, this);
   }
 
   private async change(verb: "deploy" | "destroy"): Promise<boolean> {
