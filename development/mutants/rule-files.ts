@@ -29,6 +29,7 @@ export const RULE_FILES: readonly RuleFile[] = [
   { file: "services/precedence.ts", test: "services/restart-order.test.ts" },
   { file: "services/followers.ts", test: "services/restart-order.test.ts" },
   { file: "completions/rules.ts", test: "completions/rules.test.ts" },
+  { file: "scaling/rule.ts", test: "scaling/rule.test.ts" },
   // jobs
   { file: "jobs/plan.ts", test: "jobs/plan.test.ts" },
   { file: "jobs/runs.ts", test: "jobs/plan.test.ts" },

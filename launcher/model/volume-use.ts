@@ -1,7 +1,15 @@
 /** How a task uses its volumes: alone, or beside the tasks that its stack declares with the same ones. */
 import type { Host } from "../system/ports";
-import { labelOf, type TaskInfo, volumeResources, sharedResource } from "./definition";
+import {
+  IMAGE_VOLUMES_PATH,
+  labelOf,
+  type Mount,
+  type TaskInfo,
+  volumeResources,
+  sharedResource,
+} from "./definition";
 import type { Amounts } from "./mesos-json";
+import { readScale } from "./scale";
 import { sharersOf } from "./sharers";
 
 /** The least amount that Mesos counts, so a thousand tasks can share a volume. */
@@ -16,25 +24,33 @@ export interface ListedMount {
   readonly subPath?: string;
 }
 
-/** The sharers are no part of the definition, so a running task keeps that when they change. */
+/**
+ * The sharers are no part of the definition, so a running task keeps that when they change.
+ *
+ * @param replicas the number to which the service is scaled, if it is
+ */
 export function readVolumeUse(
   host: Pick<Host, "files" | "paths">,
   service: string,
   definition: TaskInfo,
+  replicas = readScale(host, service)?.replicas,
 ): VolumeUse {
   return new Map(
     volumeResources(definition.resources).map((resource) => {
       const others = sharersOf(host, service, resource);
-      return [resource, isConcurrent(definition, resource) ? [...others, service] : others];
+      return [resource, isConcurrent(definition, resource, replicas) ? [...others, service] : others];
     }),
   );
 }
 
-function isConcurrent(definition: TaskInfo, resource: string): boolean {
+function isConcurrent(definition: TaskInfo, resource: string, replicas = 1): boolean {
   if (labelOf(definition, "job") !== undefined) return false;
   if (labelOf(definition, "concurrent")?.split(" ").includes(resource)) return true;
   const own = definition.container.volumes?.filter((one) => isOfVolume(one.host_path, resource));
-  return own !== undefined && own.length > 0 && own.every(({ mode }) => mode === "RO");
+  // Each replica has its own folder for the volumes of its image. A definition for several replicas has the label for that.
+  const isSafe = ({ mode, container_path: path }: Mount): boolean =>
+    mode === "RO" || (replicas > 1 && path === IMAGE_VOLUMES_PATH);
+  return own !== undefined && own.length > 0 && own.every(isSafe);
 }
 
 /** The mounts of a definition, as `status` lists them; undefined without any. */

@@ -24,7 +24,9 @@ export const checkScale: Command = {
       const [name, replicas] = word.split("=");
       const service = deployed(context, requireName(name));
       const definition = readDefinition(context, service.wanted[0]?.id ?? "");
-      const use = definition ? readVolumeUse(context, service.name, definition) : new Map<string, string[]>();
+      const use = definition
+        ? readVolumeUse(context, service.name, definition, Number(replicas))
+        : new Map<string, string[]>();
       return { service, replicas: Number(replicas), use };
     });
     const services = requests.map(({ service }) => ({

@@ -26,7 +26,7 @@ export class Scales implements Part {
   private scaled?: readonly Service[];
   private readonly proposals = new Map<string, Choice>();
   /** The time of each service's choice at the last step. */
-  private noted?: ReadonlyMap<string, number | undefined>;
+  private lastTimes?: ReadonlyMap<string, number | undefined>;
   /** When the other masters have last answered, by `Clock.elapsed`, and under which leader. */
   private asked?: { readonly at: number; readonly leader?: string };
   private isAsking = false;
@@ -119,10 +119,11 @@ export class Scales implements Part {
   }
 
   private noteChanges(): void {
-    const { noted, launcher } = this;
-    this.noted = new Map(this.services.map(({ name, scale }) => [name, scale?.at]));
+    const { lastTimes, launcher } = this;
+    this.lastTimes = new Map(this.services.map(({ name, scale }) => [name, scale?.at]));
     for (const { name, scale } of this.services) {
-      if (noted === undefined || scale?.reason === undefined || noted.get(name) === scale.at) continue;
+      if (lastTimes === undefined || scale?.reason === undefined || lastTimes.get(name) === scale.at)
+        continue;
       const time = Math.min(scale.at, Math.floor(launcher.host.clock.now()));
       launcher.host.log(`${name}: scaled ${scale.reason}`);
       launcher.note({ time, kind: "scaled", service: name, task: name, reason: scale.reason });

@@ -35,7 +35,7 @@ function ruleAgainst({ service, replicas, use }: Request, { agents }: View): str
     if (!sharers.includes(name))
       return (
         `only one replica of ${name} may write to the volume ${volume}, got ${replicas}; ` +
-        "make its mounts read-only, or set 'allowConcurrentWriters' if the program is made for that, and deploy"
+        "make its mounts read-only or, if the program is made for that, deploy it with 'allowConcurrentWriters' and more 'replicas'"
       );
     if (agents.some(({ resources }) => resource in resources && !(sharedResource(resource) in resources)))
       return `the volume ${volume} is from an earlier release, and is not shared yet; deploy ${name} with 'replicas: 2' once`;

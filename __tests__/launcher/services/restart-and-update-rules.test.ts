@@ -373,3 +373,51 @@ it("an update passes a replica that has completed, once its old version has ende
   expect(stages(["old", "serves"])).toEqual(["begun", "missing"]);
   expect(stages()).toEqual(["done", "missing"]);
 });
+
+describe("a service that is scaled", () => {
+  const scaled = (replicas: number, more: Setting = {}): Setting => ({
+    replicas: 2,
+    ...more,
+    files: { "web.scale": JSON.stringify({ replicas, declared: 2, at: 1 }), ...more.files },
+  });
+  const FIRST: Run = ["mine", "serves"];
+  const second = (version: Version, generation = version): Run => [version, "serves", id(generation, 2)];
+  const DAMAGED = { "web.amendment": "" };
+
+  it.each<[string, Run[], Setting, string[]]>([
+    ["ends the tasks of spare replicas", [FIRST, second("mine")], scaled(1), ["F1"]],
+    ["ends each of them once", [second("old")], scaled(1), ["F0"]],
+    ["ends its version under a later id", [second("mine", "new")], scaled(1), ["F0"]],
+    ["ends another version of the same deploy", [second("old", "mine")], scaled(1), ["F0"]],
+    ["spares the tasks of a deploy that it has missed", [second("new")], scaled(1), []],
+    ["ends all at 0", [FIRST, second("mine")], scaled(0), ["F0", "F1"]],
+    ["still ends a twin", [FIRST, FIRST], scaled(1), ["F1"]],
+    ["leaves that to the leader", [second("mine")], scaled(1, FOLLOWS), []],
+    ["asks the other masters first", [second("old")], scaled(1, { mayLackScales: true }), []],
+    ["ends nothing with a damaged file", [second("mine")], scaled(1, { files: DAMAGED }), []],
+    [
+      "stays stopped with a damaged file",
+      [FIRST],
+      scaled(1, { files: { ...DAMAGED, ...STOPPED.files } }),
+      ["F0"],
+    ],
+  ])("%s", (_, runs, setting, ended) => {
+    expect(plan(runs, setting).ended).toEqual(ended);
+  });
+
+  it("starts no spare replica, and gives up its earlier definition", () => {
+    expect(plan([FIRST], scaled(1, { earlier: "old" }))).toEqual({
+      decisions: { [MINE]: "go" },
+      ended: [],
+      retired: [OLD, id("old", 2)],
+    });
+    expect(wholePlan([second("mine")], scaled(1)).endings[0]?.why).toBe("the service has fewer replicas now");
+  });
+
+  it("starts nothing before it has asked the other masters", () => {
+    expect(Object.values(plan([FIRST], scaled(2, { mayLackScales: true })).decisions)).toEqual([
+      "go",
+      "wait another master may have scaled it",
+    ]);
+  });
+});

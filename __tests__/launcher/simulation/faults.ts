@@ -261,3 +261,10 @@ export function deploy(scene: Scene): Promise<void> {
     return operator.deploy(declared, isInterrupted);
   });
 }
+
+/** Scales a service by hand. */
+export function scale(scene: Scene): Promise<void> {
+  const { random } = scene.world;
+  const { name } = random.pick(scene.workload.services);
+  return alone(scene, name, () => scene.operator.scale(name, random.pick([0, 1, 2, 3, 4])));
+}

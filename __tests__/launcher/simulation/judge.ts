@@ -37,6 +37,11 @@ export class Judge implements Witness {
       this.fewest.set(spec.name, Math.min(spec.replicas, this.fewest.get(spec.name) ?? Infinity));
   }
 
+  /** A service is scaled by hand, until its next deploy. */
+  public allowFewer(name: string, replicas: number): void {
+    this.fewest.set(name, Math.min(replicas, this.fewest.get(name) ?? 0));
+  }
+
   public undeclare(name: string): void {
     this.services.delete(name);
   }

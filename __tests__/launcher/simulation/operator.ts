@@ -43,7 +43,27 @@ export class Operator {
     this.world.note("operator", `deploys ${spec.replicas} of ${spec.name}:${spec.version} as ${generation}`);
     this.judge.declare(spec);
     this.removed.delete(spec.name);
-    return this.upload("install-service", spec.name, serviceUpload(spec), generation);
+    const options = spec.autoscaling === undefined ? [] : [`--autoscaling=${spec.autoscaling}`];
+    return this.upload("install-service", spec.name, serviceUpload(spec), generation, ...options);
+  }
+
+  /** Does what the command `scale` does, apart from its wait. */
+  public async scale(name: string, replicas: number): Promise<void> {
+    const word = `${name}=${replicas}`;
+    const outcomes = await this.onAll((master) => master.run("check-scale", [word]));
+    const checks = outcomes.flatMap(({ code, stdout }) =>
+      code === 0 ? (JSON.parse(stdout) as { time: number; obstacles: string[] }) : [],
+    );
+    if (
+      outcomes.some(({ code }) => code === 1) ||
+      checks.length === 0 ||
+      checks.some(({ obstacles }) => obstacles.length > 0)
+    )
+      return;
+    const time = Math.max(...checks.map((check) => check.time));
+    this.lastDeploy = Math.max(this.lastDeploy, time);
+    this.judge.allowFewer(name, replicas);
+    await this.onAll((master) => master.run("scale-services", [`${time}`, word]));
   }
 
   /** Tells the masters which services and jobs share a volume. */
@@ -108,11 +128,11 @@ export class Operator {
     return String(generationAt(this.lastDeploy));
   }
 
-  private upload(command: string, name: string, text: string, generation: string): Promise<Outcome[]> {
+  private upload(command: string, name: string, text: string, ...args: string[]): Promise<Outcome[]> {
     const path = `/home/admin/${name}.json`;
     return this.onAll((master) => {
       master.disk.put(path, text);
-      return master.run(command, [name, path, generation]);
+      return master.run(command, [name, path, ...args]);
     });
   }
 

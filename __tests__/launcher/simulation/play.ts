@@ -7,6 +7,7 @@ import {
   HARMLESS,
   removeUnheard,
   rename,
+  scale,
   type Scene,
 } from "./faults";
 import { Judge } from "./judge";
@@ -25,6 +26,8 @@ const STEADY_SEC = 8;
 const SHARING_SEEDS = 4;
 /** One in so many of the others plays services that may complete. */
 const COMPLETING_SEEDS = 5;
+/** One in so many of all seeds also scales services by hand. */
+const SCALING_SEEDS = 3;
 
 export interface Result {
   readonly seed: number;
@@ -68,7 +71,7 @@ async function story(world: World, seed: number): Promise<void> {
   const isCalm = random.chance(0.15);
   if (isCalm || random.chance(0.7)) await recovery(scene, judge, 0);
   judge.expectsCalm = isCalm;
-  await storm(scene, isCalm);
+  await storm(scene, isCalm, seed % SCALING_SEEDS === 0 ? [scale, scale, scale] : []);
   world.note("operator", "the faults have ended");
   const cancel = world.after(RECOVERY_SEC, () =>
     world.fail(`no recovery: ${judge.lacks(cluster) ?? "the last deploy does not succeed"}`),
@@ -96,14 +99,14 @@ async function stayCompleted(scene: Scene, judge: Judge): Promise<void> {
 }
 
 /** Each seed has only some kinds of faults, so that rare ones meet each other too. */
-async function storm(scene: Scene, isCalm: boolean): Promise<void> {
+async function storm(scene: Scene, isCalm: boolean, scales: Fault[] = []): Promise<void> {
   const { world, operator, masters } = scene;
   const { random } = world;
   const kinds = random.shuffled(Object.values(isCalm ? HARMLESS : { ...HARMLESS, ...HARMFUL }));
   const faults: Fault[] = kinds.slice(0, random.pick([2, 4, 6, kinds.length]));
   const renames = scene.workload.services.some(({ volume }) => volume === SHARED) ? [rename, rename] : [];
   const ends = mayComplete(scene) ? [finishTask, finishTask] : [];
-  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames, ...ends])];
+  const work = [askRun, ...(isCalm ? [] : [deploy, deploy, removeUnheard, ...renames, ...ends, ...scales])];
   const going: unknown[] = [];
   operator.clumsiness = isCalm ? 0 : random.pick([0, 0.05, 0.2]);
   for (let left = random.between(5, 16); left > 0; left--) {

@@ -8,20 +8,22 @@ import { World } from "./world/world";
 
 /** A cluster for a single sequence of faults. */
 export class Story {
-  public readonly world = new World(1);
-  public readonly judge = new Judge(this.world);
+  public readonly world: World;
+  public readonly judge: Judge;
   public readonly cluster: Cluster;
   public readonly masters: LauncherMachine[];
   public readonly operator: Operator;
 
-  private constructor(masters: number) {
+  private constructor(masters: number, seed: number) {
+    this.world = new World(seed);
+    this.judge = new Judge(this.world);
     this.cluster = new Cluster(this.world, masters, this.judge);
     this.masters = this.cluster.machines.map((machine) => new LauncherMachine(this.cluster, machine));
     this.operator = new Operator(this.cluster, this.masters, this.judge);
   }
 
-  public static async play(steps: (story: Story) => Promise<void>, masters = 1): Promise<void> {
-    const story = new Story(masters);
+  public static async play(steps: (story: Story) => Promise<void>, masters = 1, seed = 1): Promise<void> {
+    const story = new Story(masters, seed);
     for (const resources of AGENTS) story.cluster.addAgent(resources);
     await story.world.run(story.world.sleep(20).then(() => steps(story)));
     expect(story.world.violation).toBeUndefined();

@@ -19,6 +19,8 @@ export interface ServiceSpec {
   readonly version: string;
   readonly update: "START_FIRST" | "STOP_FIRST";
   readonly isChecked: boolean;
+  /** The value of the option `--autoscaling`. `replicas` is the maximum then. */
+  readonly autoscaling?: string;
   readonly isSpread?: boolean;
   readonly mayComplete?: boolean;
   readonly volume?: string;

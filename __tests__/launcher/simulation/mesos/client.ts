@@ -54,6 +54,7 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
     agentState: (endpoint) => askAgent(endpoint, agentState),
     agentTasks: (endpoint) => askAgent(endpoint, agentTasks),
     read(endpoint, path) {
+      if (path === "/monitor/statistics") return askAgent(endpoint, (agent) => statistics(cluster, agent));
       if (!path.endsWith(COMPLETIONS_ASSET)) return askAgent(endpoint, () => undefined);
       const machine = cluster.machineAt(endpoint);
       return request(process, machine, () => cluster.completions.get(machine)?.());
@@ -66,6 +67,20 @@ export function mesosClient(cluster: Cluster, process: Process): Mesos {
       (await askLeader((master) => master.changeAgent(type, agent))) ?? false,
     subscribe: (endpoint, call, to) => subscribe(cluster, process, endpoint, call as Call, to),
   };
+}
+
+function statistics({ agents, load, world: { time } }: Cluster, agent: Agent): string {
+  const serving = ({ executors }: Agent) =>
+    [...executors.values()].flatMap(({ task }) => (task.serves ? task : []));
+  const share = load / agents.flatMap(serving).length;
+  const usages = serving(agent).map((task) => {
+    task.used = { seconds: task.used.seconds + share * (time - task.used.at), at: time };
+    return {
+      framework_id: task.framework,
+      statistics: { timestamp: time, cpus_user_time_secs: task.used.seconds },
+    };
+  });
+  return JSON.stringify(usages);
 }
 
 function subscribe(

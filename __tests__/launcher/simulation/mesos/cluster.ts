@@ -10,6 +10,8 @@ const SESSION_SEC = 10;
 
 /** The machines of Mesos, with what ZooKeeper and the masters' replicated log do for them. */
 export class Cluster {
+  /** The CPUs that the serving tasks use together, in equal parts. */
+  public load = 0;
   public readonly machines: readonly Machine[];
   public readonly agents: Agent[] = [];
   /** All that outlasts a leader. */

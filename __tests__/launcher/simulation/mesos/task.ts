@@ -19,6 +19,8 @@ export class Task {
   public readonly version: string;
   public readonly volumes: readonly string[];
   public readonly isRun: boolean;
+  /** The seconds of processor time that it had used when its agent was last asked, and that time. */
+  public used = { seconds: 0, at: 0 };
   public hasBegun = false;
   public hasProcesses = false;
   /** Whether it has exited with 0 by itself. */

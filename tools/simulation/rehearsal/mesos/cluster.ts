@@ -14,6 +14,7 @@ import { Executor } from "./executor";
 import { faultOf } from "./faults";
 import { OwnImages } from "./own-images";
 import { endingFrameworkJson } from "./volumes";
+import { processUsage } from "../../mesos/task/process-usage";
 
 /** Options for a cluster that may differ from run to run. */
 export interface ClusterOptions extends Pick<NetworkOptions, "filterFolders"> {
@@ -144,6 +145,16 @@ export class Cluster extends RunningCluster {
       const [on, framework = ""] = key.split("/");
       const isEnding = on === name && !known.has(framework) && task.container?.volumes !== undefined;
       return isEnding ? [endingFrameworkJson(framework, task)] : [];
+    });
+  }
+
+  /** The processor time and the memory that each task on a machine has used, as in `/monitor/statistics`. */
+  public statisticsOn({ name }: Machine): JsonObject[] {
+    return [...this.executors].flatMap(([key, { task, pid }]) => {
+      const [on, framework = ""] = key.split("/");
+      if (on !== name || pid === undefined) return [];
+      const statistics = { timestamp: Date.now() / 1000, ...processUsage(pid) };
+      return [{ framework_id: framework, executor_id: task.task_id.value, statistics }];
     });
   }
 

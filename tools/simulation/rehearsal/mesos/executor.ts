@@ -46,6 +46,8 @@ const CRASH = {
 export class Executor {
   /** Settles when nothing of the task is left. */
   public readonly finished: Promise<void>;
+  /** The process that has started its command, once there is one. */
+  public pid?: number;
   private run?: TaskRun;
   private readonly stopped = new AbortController();
 
@@ -89,6 +91,7 @@ export class Executor {
     const command = started instanceof OwnTask ? started.command : started;
     // given up while its image was pulled
     if (signal.aborted) return command.end(0);
+    this.pid = command.child.pid;
     this.run = this.runOf(started);
     const followed = this.run.follow();
     if (fault === "out-of-memory") await this.runOutOfMemory(this.run);

@@ -120,6 +120,7 @@ export class ApiServer {
     const agent = this.cluster.state.agents.find((other) => other.address === address);
     const machine = this.cluster.agentAt(address);
     if (agent === undefined || machine === undefined) return NOT_FOUND;
+    if (request.url === "/monitor/statistics") return jsonAnswer(this.cluster.statisticsOn(machine));
     if (request.url === REPORT_PATH)
       return orIfGone<Answer>(
         () => ({ status: 200, body: fs.readFileSync(`${machine.root}${PROTECTION}/refused`) }),

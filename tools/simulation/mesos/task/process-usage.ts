@@ -1,10 +1,10 @@
-import { descendantsOf, processFile } from "../../../../aws/account/process-family";
+import { descendantsOf, processFile } from "../../aws/account/process-family";
 
-/** Ticks of the kernel's clock in a second, and bytes of a page, on the machines of the lab. */
+/** Ticks of the kernel's clock in a second, and bytes of a page, on simulated machines. */
 const [TICKS, PAGE] = [100, 4096];
 
 /**
- * Use of a process and its descendants, in the fields of Mesos. A real agent reads the task's control group, which the machines of a lab
+ * Use of a process and its descendants, in the fields of Mesos. A real agent reads the task's control group, which simulated machines
  * may not have.
  */
 export function processUsage(pid: number): Record<string, number> {

@@ -1,0 +1,90 @@
+import { status } from "../../../launcher/commands/reports/status";
+import { LABELS, type TaskInfo } from "../../../launcher/model/definition";
+import { writeScale } from "../../../launcher/model/scale";
+import { routesFile } from "../../../launcher/routes/service-routes";
+import { checkScale, scaleServices } from "../../../launcher/scaling/commands";
+import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { TestHost } from "../support/test-host";
+
+const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } }) as const;
+const PORT = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 80, end: 80 }] } } as const;
+const VOLUME = scalar("volume-data@a", 1);
+const TIME = "1800000000";
+
+/** Two agents with three CPUs. The first has a volume, and runs one replica each of `web` and `api`, which take a CPU. */
+function cluster(needs: TaskInfo["resources"] = [], labels = {}): TestHost {
+  const host = new TestHost();
+  const ids = ["web", "api"].map((name) => `${name}-1-20260101000000`);
+  for (const id of ids) host.install(definitionOf(id, labels, { resources: [scalar("cpus", 1), ...needs] }));
+  const resources = { cpus: 3, ports: "[80-80]" };
+  const first = {
+    resources: { ...resources, [VOLUME.name]: 1, [`shared-${VOLUME.name}`]: 1 },
+    used_resources: { cpus: 2, ports: "[80-80]", [VOLUME.name]: 1 },
+  };
+  host.state = masterState(
+    ids.map((id) => frameworkJson(id, taskJson(id))),
+    { slaves: [agentJson(1, first), agentJson(2, { resources })] },
+  );
+  return host;
+}
+
+async function obstacles(host: TestHost, words: string): Promise<string> {
+  const { stdout } = await host.run("check-scale", checkScale, words.split(" "));
+  return (JSON.parse(stdout) as { obstacles: string[] }).obstacles.join("\n");
+}
+
+const SHARED = { [LABELS.concurrent]: VOLUME.name };
+
+test.each<[string, Parameters<typeof cluster>, RegExp]>([
+  ["web=5", [], /^$/],
+  ["web=6", [], /^web cannot have 6 replicas, as the agents have room for 5: each needs 1 CPUs/],
+  ["web=6 api=0", [], /^$/],
+  ["web=4 api=3", [], /^api cannot have 3 replicas, as the agents have room for 2/],
+  ["web=2", [[PORT]], /^$/],
+  ["web=3", [[PORT]], /room for 2: .* an agent of its own because of 'hostPorts'/],
+  ["web=0", [[VOLUME]], /^$/],
+  ["web=2", [[VOLUME]], /^only one replica of web may write to the volume data, got 2/],
+  ["web=2", [[VOLUME], SHARED], /^$/],
+  ["web=3", [[VOLUME], SHARED], /the agent with its volumes has room for 2/],
+])("%s is checked against room, ports and volumes (%#)", async (words, setting, expected) => {
+  expect(await obstacles(cluster(...setting), words)).toMatch(expected);
+});
+
+test("no replica is added during an update, or beyond the limits of autoscaling", async () => {
+  const host = cluster();
+  host.files.put(`${host.paths.tasks}/web.previous`, "{}\n");
+  writeScale(host, "api", {
+    replicas: 1,
+    declared: 1,
+    at: 0,
+    policy: { minReplicas: 1, upSec: 10, downSec: 10 },
+  });
+
+  expect(await obstacles(host, "web=2 api=2")).toMatch(
+    /^web is being updated.*\napi scales by load from 1 to 1/,
+  );
+});
+
+test("status and the routers follow the number, and a service with none stays listed", async () => {
+  const host = cluster();
+  host.files.put(routesFile(host, "web"), 'web {"copies":1,"routes":[]}\n');
+  await host.run("scale-services", scaleServices, [TIME, "web=2", "api=0"]);
+
+  expect(host.files.read(routesFile(host, "web"))).toBe('web {"copies":2,"routes":[]}\n');
+  expect(JSON.parse((await host.run("status", status, [])).stdout)).toMatchObject([
+    { service: "api", unit: "inactive", scale: { replicas: 0, declared: 1 } },
+    { task: "web-1-20260101000000", unit: "active" },
+    { task: "web-2-20260101000000", scale: { reason: "from 1 to 2 replicas: by hand" } },
+  ]);
+});
+
+test("a change can be repeated, and an earlier one is refused", async () => {
+  const host = cluster();
+  const codeOf = async (...args: string[]) => (await host.run("scale-services", scaleServices, args)).code;
+
+  expect([
+    await codeOf(TIME, "web=2"),
+    await codeOf(TIME, "web=2"),
+    await codeOf("1799999999", "web=3"),
+  ]).toEqual([0, 0, 1]);
+});
