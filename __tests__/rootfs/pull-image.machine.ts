@@ -1,4 +1,5 @@
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
 
 import { NodeSandbox } from "./node-sandbox";
 import { RegistryServer } from "./registry-server";
@@ -117,6 +118,24 @@ describe("the curl of an agent", () => {
     return { ...EXPECTED, settings: { ...EXPECTED.settings, Env } };
   }
 
+  /** The answers that `deploy --pull` gets for some tags. */
+  async function askedForPull(...tags: string[]) {
+    const text = readFileSync(join(__dirname, "../../tools/deploy/pull/bin/ask-registries"), "utf8");
+    const script = sandbox.write(
+      "ask",
+      text.replace(/\/(?:opt|etc)\/cdktf-mesos/g, (path) => sandbox.path(path)),
+      0o755,
+    );
+    const urls = tags.map((tag) => `http://${registry.host}/v2/org/app/manifests/${tag}`);
+    const lines = (await sandbox.run(script, urls)).stdout.split("\n");
+    return urls.map((url) =>
+      lines
+        .find((line) => line.startsWith(`${url} `))
+        ?.slice(url.length)
+        .trim(),
+    );
+  }
+
   describe("with the tag latest", () => {
     const PARTS = "var/lib/mesos/store/parts";
     let digest: string;
@@ -172,8 +191,12 @@ describe("the curl of an agent", () => {
     const alone = [attestation, { digest: unnamed }];
     registry.store({ schemaVersion: 2, manifests: alone }, `${OCI}.index.v1+json`, "no-platform");
 
-    for (const tag of ["docker", "oci", "index", "list", "no-platform"])
-      expect(await pulled(tag)).toEqual(EXPECTED);
+    const tags = ["docker", "oci", "index", "list", "no-platform"];
+    for (const tag of tags) expect(await pulled(tag)).toEqual(withDigest(digest));
+    expect(await askedForPull(...tags, "none")).toEqual([
+      ...tags.map(() => digest),
+      expect.stringContaining("has no such image or tag"),
+    ]);
     expect(await pulled(digest)).toEqual(withDigest(digest));
     registry.password = "changed";
     expect((await pull("manifests", "oci")).stderr).toBe(
@@ -200,7 +223,7 @@ describe("the curl of an agent", () => {
       stderr: `${registry.host} refuses the login in 'registryAuth': authentication required`,
     });
     login("secret");
-    expect(await pulled("app")).toEqual(EXPECTED);
+    expect(await pulled("app")).toEqual(withDigest((await askedForPull("app")).join()));
   });
 
   it("says why an image cannot be pulled, on one line", async () => {

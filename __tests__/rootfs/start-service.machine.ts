@@ -59,6 +59,18 @@ describe("start-service", () => {
     expect(asked().slice(3)).toEqual([["ubuntu@10.0.0.5", readableLine(WAIT)]]);
   });
 
+  it("passes the newest pin of any master to all, with the digest of a pull", async () => {
+    env.MESOS_PINS = "my-web=a.pulled.1 web=a.pulled.2";
+    const answers =
+      "*.4*current-pin*) echo pin 20260101000000 a.ran.3 ;; *.5*current-pin*) echo pin 20260201000000 a.pulled.4 ;;";
+    sandbox.command("ssh", `${BEGINS}; case "\${*: -2}" in ${answers} esac`);
+    await run();
+
+    expect(
+      asked().filter(([, command]) => command?.includes(" --pull=a.pulled.2 --pin=a.pulled.4)")),
+    ).toHaveLength(3);
+  });
+
   it("installs and waits in one session with a single master", async () => {
     env.SSH_HOSTS = "10.0.0.4/i-4";
     installEnds({ "10.0.0.4": 0 });

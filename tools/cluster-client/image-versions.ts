@@ -72,27 +72,6 @@ function repositoryOf({ image }: { readonly image: string }): string {
 }
 
 /**
- * The image with a name, or that of a service or a job with that name; without a name, the only one.
- *
- * @throws Error that lists the images
- */
-export function chooseImage(images: readonly FolderImage[], name?: string): FolderImage {
-  const found =
-    name === undefined
-      ? images.find(() => images.length === 1)
-      : (images.find((image) => image.name === name) ??
-        images.find(({ users }) => users.some((user) => user.name === name)));
-  if (found !== undefined) return found;
-  if (images.length === 0)
-    throw new Error(`${NO_IMAGES}; to return to another image, change its tag in your program and deploy`);
-  const got = name === undefined ? "nothing" : JSON.stringify(name);
-  throw new Error(`IMAGE must be one of ${images.map((image) => image.name).join(", ")}, got ${got}`);
-}
-
-/** Message for a cluster without any. */
-export const NO_IMAGES = "no service or job has an image from TaskImage.fromFolder";
-
-/**
  * The version whose tag begins with a text; without one, the version before the one that the services run.
  *
  * @throws Error that lists the versions
@@ -102,7 +81,10 @@ export function chooseVersion({ name, versions, users }: FolderImage, tag?: stri
   const [found, ...others] =
     tag === undefined
       ? versions.slice(versions.findIndex(({ image }) => image === running) + 1).slice(0, 1)
-      : versions.filter((version) => version.tag.startsWith(tag));
+      : versions.filter(
+          (version) =>
+            version.tag.startsWith(tag) || version.image.includes(`@sha256:${tag.replace("sha256:", "")}`),
+        );
   if (found !== undefined && others.length === 0) return found;
   const kept = `the cluster keeps ${versions.map((version) => version.tag).join(", ")}`;
   throw new Error(

@@ -4,10 +4,10 @@ import { collect, numberParser } from "./parsers";
 const parallelism = numberParser("a whole number from 1", /^\d{1,5}$/, 1);
 
 /** A command that runs Terraform on stacks, with the options that `deploy`, `diff` and `destroy` share. */
-export function stackCommand(name: string): Command {
+export function stackCommand(name: string, [argument, meaning] = ["[stack...]", "names of stacks"]): Command {
   return (
     new Command(name)
-      .argument("[stack...]", "names of stacks, in which * matches any text (default: all)")
+      .argument(argument, `${meaning}, in which * matches any text (default: all)`)
       .option("--var <name=value>", "set a Terraform variable; may be given several times", collect)
       .option("--var-file <file>", "read variables from a file; may be given several times", collect)
       .option("--verbose", "also show Terraform's own output")
@@ -34,6 +34,20 @@ export function stackCommand(name: string): Command {
       })
   );
 }
+
+/** The same for `deploy` and `diff`, which also take services. */
+export function planCommand(name: string): Command {
+  return stackCommand(name, [
+    "[stack-or-service...]",
+    "names of services, jobs or stacks; a stack's may be a pattern",
+  ])
+    .option("--pull", "give each tag the digest that it has in its registry now")
+    .option("--repair", "install all services and jobs again, and start those that do not run")
+    .addHelpText("after", SERVICE_HELP);
+}
+
+const SERVICE_HELP = `
+If you name a service, the changes of other services stay pending. If a stack has the same name, write STACK/SERVICE.`;
 
 /** The part of the help that these commands share. */
 export const STACK_HELP = `

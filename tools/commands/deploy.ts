@@ -1,7 +1,8 @@
 import { createRequire } from "node:module";
 import type { Command } from "commander";
-import { APPLY_HELP, STACK_HELP, stackCommand } from "../command-line/deploy-options";
+import { APPLY_HELP, STACK_HELP, planCommand } from "../command-line/deploy-options";
 import type { ApplyOptions } from "../deploy/apply";
+import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth, requireTerminal } from "../deploy/start";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 
@@ -12,14 +13,17 @@ ${APPLY_HELP}
 
 Examples:
   $ npx ${TOOLS_COMMAND} deploy
+  $ npx ${TOOLS_COMMAND} deploy web
+  $ npx ${TOOLS_COMMAND} deploy --pull
+  $ npx ${TOOLS_COMMAND} deploy --repair
   $ npx ${TOOLS_COMMAND} deploy sock-shop --auto-approve`;
 
-export const command: Command = stackCommand("deploy")
+export const command: Command = planCommand("deploy")
   .description("Show what would change, ask, and deploy the stacks in the order of their dependencies.")
   .option("--auto-approve", "do not ask; needed without a terminal")
   .addHelpText("after", HELP)
-  .action(async (stacks: string[], options: ApplyOptions) => {
+  .action(async (names: string[], options: ApplyOptions & PlanOptions) => {
     requireTerminal(options);
     const load = () => require("../deploy/deploy") as typeof import("../deploy/deploy");
-    await (await afterSynth(options, load)).deploy(stacks, options);
+    await (await afterSynth(options, load)).deploy(names, options);
   });

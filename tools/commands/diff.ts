@@ -1,7 +1,8 @@
 import { createRequire } from "node:module";
 import type { Command } from "commander";
-import { STACK_HELP, stackCommand } from "../command-line/deploy-options";
+import { STACK_HELP, planCommand } from "../command-line/deploy-options";
 import type { SessionOptions } from "../deploy/session";
+import type { PlanOptions } from "../deploy/plan-stack";
 import { afterSynth } from "../deploy/start";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 
@@ -30,6 +31,8 @@ names the stacks that have left the program, but are still deployed. Each of sta
   outputsChange  true or false
   warnings       texts, for example if the masters lose their majority
   notes          texts about what the plan cannot show, for example if the masters do not answer
+  pulls          only with --pull: { name, cluster, from, to } for each digest that changes; from is null if it is unknown
+  pending        only if you name services: the other services and jobs, whose changes are left out
 An item is { name, cluster, action, detail, addresses }. Its detail is for people, and may change between releases.
 
 Costs are AWS's on-demand list prices for machines, disks, public addresses, load balancers and NAT gateways. A group
@@ -42,13 +45,14 @@ Exit codes:
 
 Examples:
   $ npx ${TOOLS_COMMAND} diff
+  $ npx ${TOOLS_COMMAND} diff --pull web
   $ npx ${TOOLS_COMMAND} diff --json | jq '.stacks[].data'`;
 
-export const command: Command = stackCommand("diff")
+export const command: Command = planCommand("diff")
   .description("Show what a deploy would change: machines, services, data and cost.")
   .option("--json", "print it as JSON")
   .addHelpText("after", HELP)
-  .action(async (stacks: string[], options: SessionOptions) => {
+  .action(async (names: string[], options: SessionOptions & PlanOptions) => {
     const load = () => require("../deploy/diff") as typeof import("../deploy/diff");
-    await (await afterSynth(options, load)).diff(stacks, options);
+    await (await afterSynth(options, load)).diff(names, options);
   });

@@ -1,25 +1,39 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { askImages, type FolderImage, NO_IMAGES } from "../cluster-client/image-versions";
+import { askImages, type FolderImage } from "../cluster-client/image-versions";
+import { askPins } from "../cluster-client/pins";
+import { tagImages } from "../cluster-client/tag-versions";
+import { CLUSTER_HELP } from "../command-line/help";
 import { COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { textTable } from "../terminal/text-table";
 
+const HELP = `${CLUSTER_HELP}
+
+Examples:
+  $ npx ${COMMAND} images
+  $ npx ${COMMAND} images --json | jq '.[] | select(.isTag)'`;
+
 export const command: Command = new Command("images")
-  .description("List the versions of your images from folders, and the services and jobs that use them.")
+  .description(
+    "List the versions of your images from folders and the digests of tags, with the services and jobs that use them.",
+  )
   .option("--json", "print JSON, for programs")
+  .addHelpText("after", HELP)
   .action(async (options: { json?: boolean }) => images(await cluster(), options));
 
-/** Prints the versions of the images from folders, and what runs them. */
+/** Prints the versions of the images, and what runs them. */
 async function images(cluster: DeployedCluster, { json = false }: { json?: boolean }): Promise<void> {
-  const all = await askImages(cluster);
+  const [folders, pins] = await Promise.all([askImages(cluster), askPins(cluster)]);
+  const all = [...folders, ...tagImages(pins)];
   print(json ? JSON.stringify(all, null, 2) : imageLines(all).join("\n"));
 }
 
 /** Table for people, with the newest version of each image first. */
 export function imageLines(all: readonly FolderImage[]): string[] {
-  if (all.length === 0) return [NO_IMAGES];
+  if (all.length === 0)
+    return ["no service or job has an image from TaskImage.fromFolder, or a tag with a known digest"];
   const rows = all.flatMap(({ name, versions, users }) =>
     versions.map(({ image, tag, generation }) => [
       name,

@@ -1,24 +1,39 @@
 import { Command } from "commander";
 import { cluster } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster } from "../cluster-client/deployed-cluster";
-import { askImages, chooseImage, chooseVersion } from "../cluster-client/image-versions";
+import { askImages, chooseVersion } from "../cluster-client/image-versions";
 import { launcherScript } from "../cluster-client/launcher-directory";
+import { askPins } from "../cluster-client/pins";
 import { replicasOf, isStopped } from "../cluster-client/replicas";
 import { becomesHealthy, onLaunchers } from "../cluster-client/service-control";
 import { onEach } from "../cluster-client/ssh/run";
+import { chooseImages } from "../cluster-client/tag-versions";
+import { clusterHelp } from "../command-line/help";
+import { COMMAND } from "../terminal/command-name";
 import { print, warn } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
 
+const HELP = `${clusterHelp("all services run that version", "a service did not become healthy, and has returned to its last version")}
+
+Examples:
+  $ npx ${COMMAND} rollback
+  $ npx ${COMMAND} rollback postgres:17
+  $ npx ${COMMAND} rollback web --to 7af955`;
+
 export const command: Command = new Command("rollback")
   .description(
-    "Return to an earlier version of an image from a folder, without a build. Its services are updated replica by replica. " +
-      "Their settings and their data stay as they are. It exits with 1 if a service does not become healthy.",
+    "Return to an earlier version of an image from a folder, or to the digest that a tag had before deploy --pull. " +
+      "Services are updated replica by replica. Their settings and their data stay as they are.",
   )
-  .argument("[image]", "or a service or a job that uses it (default: the only one)")
+  .argument(
+    "[image-or-service]",
+    "an image, or a service or a job that uses it (default: the only image with versions)",
+  )
   .option(
     "--to <version>",
     "as 'images' lists it, or its beginning (default: the one before the one that runs)",
   )
+  .addHelpText("after", HELP)
   .action(async (name: string | undefined, options: { to?: string }) =>
     rollback(await cluster(), name, options),
   );
@@ -32,10 +47,11 @@ async function rollback(
   name: string | undefined,
   { to }: { to?: string },
 ): Promise<void> {
-  const folder = chooseImage(await askImages(cluster), name);
-  const { image, tag } = chooseVersion(folder, to);
-  const jobsLast = [...folder.users].sort((one, other) => Number(one.isJob) - Number(other.isJob));
-  for (const user of jobsLast) {
+  const [folders, pins = []] = await Promise.all([askImages(cluster), askPins(cluster)]);
+  const images = chooseImages(folders, pins, name);
+  const steps = images.flatMap((one) => one.users.map((user) => ({ user, ...chooseVersion(one, to) })));
+  steps.sort((one, other) => Number(one.user.isJob) - Number(other.user.isJob));
+  for (const { user, image, tag } of steps) {
     await setImage(cluster, user.name, image);
     if (user.isJob || replicasOf(cluster, user.name).every(isStopped)) {
       print(`${user.name} has version ${tag} when it next runs`);
@@ -47,7 +63,8 @@ async function rollback(
       return;
     }
   }
-  if (image !== folder.versions[0]?.image)
+  if (images.some((one) => "isTag" in one)) print("This holds until the next deploy --pull.");
+  else if (steps[0]?.image !== images[0]?.versions[0]?.image)
     print("This holds until you deploy a change of the folder or of these tasks, or replace a master.");
 }
 

@@ -32,7 +32,8 @@ export function dependentsOf(all: readonly ListedStack[], stacks: readonly Liste
   );
 }
 
-function matches(name: string, pattern: string): boolean {
+/** Whether a name fits a pattern, in which `*` matches any text. */
+export function matches(name: string, pattern: string): boolean {
   const parts = pattern.split(/\*+/).map((part) => part.replace(/[^\w-]/g, "\\$&"));
   return new RegExp(`^${parts.join(".*")}$`).test(name);
 }

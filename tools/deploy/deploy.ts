@@ -1,21 +1,28 @@
+import { withPins } from "../cluster-client/pins";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { progress } from "../terminal/print";
+import { shellWord } from "../terminal/shell-word";
 import { checksBeforeRemovals } from "../terraform/agent-check";
 import { applyPlan, type ApplyOptions, confirm, showPlan } from "./apply";
+import { readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
+import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { Results } from "./progress/results";
 import { inSession } from "./session";
 import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
-import { UnfinishedMoves } from "./unfinished-moves";
+import type { DeployPlan } from "./summary";
 
 /**
  * Deploys stacks, one after another. The plan of a stack may depend on the outputs of those before it, so each is confirmed by itself.
  *
- * @param names of the stacks; none means all
+ * @param names of stacks, services or jobs; none means all
  */
-export async function deploy(names: readonly string[], options: ApplyOptions): Promise<void> {
-  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} deploy again`;
-  await inSession(names, options, afterStop, async (session) => {
+export async function deploy(names: readonly string[], options: ApplyOptions & PlanOptions): Promise<void> {
+  const flags = (["pull", "repair"] as const).flatMap((flag) => (options[flag] ? `--${flag}` : []));
+  const choice = readChoice(names);
+  const words = ["deploy", ...(choice.services.size > 0 ? names.map(shellWord) : []), ...flags].join(" ");
+  const afterStop = `stopped; Terraform has written its state. To continue, run npx ${TOOLS_COMMAND} ${words} again`;
+  await inSession(names, { ...options, stacks: choice.stacks }, afterStop, async (session) => {
     const { signal } = session.stop;
     const runners = session.chosen.map(session.runnerOf);
     if (options.migrateState) await moveStates(runners, true, signal);
@@ -25,27 +32,28 @@ export async function deploy(names: readonly string[], options: ApplyOptions): P
     // the first stack fails early enough by itself
     for (const runner of runners.slice(1)) await runner.requireSavedPlans(signal);
     const results = new Results(session, runners);
-    const early = planEarly(known, signal);
-    const moves = new UnfinishedMoves(session);
-    const deployPlan = async (runner: StackRunner, planned: PlannedStack): Promise<void> => {
+    const planner = new StackPlanner(session, choice, options);
+    const early = planEarly(planner, known, signal);
+    const { moves } = planner;
+    const deployPlan = async (runner: StackRunner, planned: DeployPlan): Promise<void> => {
       await showPlan(planned, options);
       if (planned.plan === undefined) return;
       await early.drop();
       await confirm(`Deploy ${runner.name}?`, options, signal);
-      await applyPlan(session, runner, planned, options, results.hear);
+      await withPins(planned.pins ?? [], () => applyPlan(session, runner, planned, options, results.hear));
       results.changed(runner.name);
       moves.changed();
     };
     try {
       for (const runner of runners) {
-        let planned = await (early.take(runner) ?? runner.plan(false, signal));
-        const checks = checksBeforeRemovals(planned.plan ?? {});
+        let planned = await (early.take(runner) ?? planner.first(runner));
+        const checks = planner.isPart(runner) ? [] : checksBeforeRemovals(planned.plan ?? {});
         if (checks.length > 0) {
           progress(`${runner.name}: a first plan checks the agents, so that no service is removed in vain`);
           await deployPlan(runner, await runner.plan(false, signal, checks));
-          planned = await runner.plan(false, signal);
+          planned = await planner.first(runner);
         }
-        await deployPlan(runner, await moves.completed(runner, planned));
+        await deployPlan(runner, await planner.completed(runner, planned));
       }
     } finally {
       await early.drop();
@@ -66,11 +74,11 @@ interface EarlyPlans {
 const EARLY = 4;
 
 /** Begins to plan stacks at the same time, because most deploys change only the last. */
-function planEarly(runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
+function planEarly(planner: StackPlanner, runners: readonly StackRunner[], signal: AbortSignal): EarlyPlans {
   const dropped = new AbortController();
   signal.addEventListener("abort", () => dropped.abort());
   const plans = new Map(
-    runners.slice(0, EARLY).map((runner) => [runner, runner.plan(false, dropped.signal)]),
+    runners.slice(0, EARLY).map((runner) => [runner, planner.first(runner, dropped.signal)]),
   );
   const ended = Promise.allSettled(plans.values());
   return {

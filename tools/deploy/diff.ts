@@ -2,11 +2,12 @@ import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
 import { TerraformFailure } from "../terraform/run-terraform";
 import { showPlan } from "./apply";
+import { readChoice } from "./chosen-services";
 import { moveStates } from "./move-states";
+import { type PlanOptions, StackPlanner } from "./plan-stack";
 import { inSession, type SessionOptions } from "./session";
 import type { PlannedStack } from "../terraform/stack-runner";
 import { askAgents, askMasters, summarize } from "./summary";
-import { UnfinishedMoves } from "./unfinished-moves";
 
 /** Exit code if a deploy would change something, as with `terraform plan -detailed-exitcode`. */
 const WOULD_CHANGE = 2;
@@ -16,47 +17,53 @@ const UNMOVED = `can be planned once its state is copied to the new backend; to 
 /**
  * Shows what a deploy would change. It writes no state.
  *
- * @param names of the stacks; none means all
+ * @param names of stacks, services or jobs; none means all
  */
 export async function diff(
   names: readonly string[],
-  options: SessionOptions & { readonly json?: boolean },
+  options: SessionOptions & PlanOptions & { readonly json?: boolean },
 ): Promise<void> {
-  await inSession(names, options, "stopped; nothing was changed", async (session) => {
-    const { chosen, removed, runnerOf, stop } = session;
-    const unmoved = options.migrateState ? await moveStates(chosen.map(runnerOf), false, stop.signal) : [];
-    const changing = new Set<string>();
-    const stacks: object[] = [];
-    const moves = new UnfinishedMoves(session);
-    for (const stack of chosen) {
-      const after = stack.dependencies.filter((name) => changing.has(name));
-      const movesState = unmoved.includes(stack.name);
-      const planned = movesState
-        ? undefined
-        : await runnerOf(stack)
-            .plan(false, stop.signal)
-            .then((first) => moves.completed(runnerOf(stack), first))
-            .catch((error: unknown) => unlessWaiting(error, after));
-      if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
-      stacks.push({
-        name: stack.name,
-        isPlanned: planned !== undefined,
-        after,
-        ...(movesState && { movesState }),
-        ...(planned &&
-          options.json &&
-          summarize(planned, await askMasters(planned), await askAgents(planned))),
-      });
-      if (options.json) continue;
-      if (movesState) print(`${stack.name}: ${UNMOVED}`);
-      else await show(stack.name, planned, after, options);
-    }
-    moves.warn();
-    const removedStacks = removed.map(({ name }) => name);
-    if (options.json)
-      print(JSON.stringify({ wouldChange: changing.size > 0, stacks, removedStacks }, undefined, 2));
-    if (changing.size > 0) process.exitCode = WOULD_CHANGE;
-  });
+  const choice = readChoice(names);
+  await inSession(
+    names,
+    { ...options, stacks: choice.stacks },
+    "stopped; nothing was changed",
+    async (session) => {
+      const { chosen, removed, runnerOf, stop } = session;
+      const unmoved = options.migrateState ? await moveStates(chosen.map(runnerOf), false, stop.signal) : [];
+      const changing = new Set<string>();
+      const stacks: object[] = [];
+      const planner = new StackPlanner(session, choice, options);
+      for (const stack of chosen) {
+        const after = stack.dependencies.filter((name) => changing.has(name));
+        const movesState = unmoved.includes(stack.name);
+        const planned = movesState
+          ? undefined
+          : await planner
+              .first(runnerOf(stack))
+              .then((first) => planner.completed(runnerOf(stack), first))
+              .catch((error: unknown) => unlessWaiting(error, after));
+        if (planned === undefined || planned.plan !== undefined) changing.add(stack.name);
+        stacks.push({
+          name: stack.name,
+          isPlanned: planned !== undefined,
+          after,
+          ...(movesState && { movesState }),
+          ...(planned &&
+            options.json &&
+            summarize(planned, await askMasters(planned), await askAgents(planned))),
+        });
+        if (options.json) continue;
+        if (movesState) print(`${stack.name}: ${UNMOVED}`);
+        else await show(stack.name, planned, after, options);
+      }
+      planner.moves.warn();
+      const removedStacks = removed.map(({ name }) => name);
+      if (options.json)
+        print(JSON.stringify({ wouldChange: changing.size > 0, stacks, removedStacks }, undefined, 2));
+      if (changing.size > 0) process.exitCode = WOULD_CHANGE;
+    },
+  );
 }
 
 /** Throws the error of a plan, unless the stack reads a state or an output that a deploy of other stacks has yet to write. */

@@ -3,15 +3,14 @@
  * masters, even for a stack without changes.
  */
 import { leftRemark } from "../cluster-client/left-tasks";
-import { type ClusterOutput, ownOutputs, type StackOutputs } from "../cluster-client/outputs/cluster-outputs";
-import { outputsInLocalState } from "../stacks/local-state";
+import type { ClusterOutput } from "../cluster-client/outputs/cluster-outputs";
 import { hasStack, readStack, stackFolder } from "../stacks/stack-files";
 import { allResourcesOf, type Template } from "../stacks/template";
 import { progress } from "../terminal/print";
 import { shellWord } from "../terminal/shell-word";
-import { jsonIn, runTerraform } from "../terraform/run-terraform";
+import { deployedClusters } from "./deployed-clusters";
 import type { Session } from "./session";
-import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
+import type { PlannedStack } from "../terraform/stack-runner";
 import { uploadsAmendments } from "./summary/amendments";
 import { type Change, changesOf, scriptCall } from "./summary/changes";
 import type { Answers, Declarations } from "./summary/declarations";
@@ -42,10 +41,10 @@ export class UnfinishedMoves {
     );
   }
 
-  /** Plans a stack again if it must take back tasks that its state already lists. */
-  public async completed(runner: StackRunner, planned: PlannedStack): Promise<PlannedStack> {
+  /** The resources to replace, if a stack must take back tasks that its state already lists. */
+  public async toReplace(planned: PlannedStack): Promise<string[]> {
     const answers = await this.ask(planned);
-    if (answers.size === 0) return planned;
+    if (answers.size === 0) return [];
     const changes = changesOf(planned.plan ?? {}, planned.template);
     for (const change of changes)
       if (change.action === "destroy") this.stopped.add(`${change.cluster}/${stoppedBy(change)}`);
@@ -53,8 +52,7 @@ export class UnfinishedMoves {
       const options = ` --stack ${shellWord(planned.name)} --cluster ${shellWord(cluster)}`;
       this.warnings.set(`${cluster}/${name}`, leftRemark(name, stack, options));
     }
-    const replaced = toTakeBack(planned.name, this.program, answers, changes);
-    return replaced.length === 0 ? planned : runner.plan(false, this.session.stop.signal, [], replaced);
+    return toTakeBack(planned.name, this.program, answers, changes);
   }
 
   /** Forgets the answers of the masters, after an apply. */
@@ -71,12 +69,7 @@ export class UnfinishedMoves {
     // With `forget`, no resource contacts the masters at its end.
     const used = (this.program.get(name) ?? []).filter((one) => scriptCall(one, "on-masters") !== undefined);
     if (used.length === 0) return new Map();
-    const before = Object.entries(plan?.output_changes ?? {}).flatMap(([key, { before: value }]) =>
-      value ? [[key, { value }] as const] : [],
-    );
-    const clusters = ownOutputs(
-      plan === undefined ? await this.outputsIn(folder) : Object.fromEntries(before),
-    );
+    const clusters = await deployedClusters({ folder, plan }, this.session.stop.signal);
     const answers = clusters
       .filter((output) => used.some(({ cluster }) => cluster === output.name))
       .map(async (output) => [output.name, await this.askOnce(output, folder)] as const);
@@ -88,14 +81,6 @@ export class UnfinishedMoves {
     const answer = this.asked.get(key) ?? askCluster(output, folder);
     this.asked.set(key, answer);
     return answer;
-  }
-
-  private async outputsIn(folder: string): Promise<StackOutputs> {
-    const local = outputsInLocalState(folder) as StackOutputs | undefined;
-    if (local !== undefined) return local;
-    const { signal } = this.session.stop;
-    const { code, output } = await runTerraform(["output", "-no-color", "-json"], { folder, signal });
-    return code === 0 ? jsonIn<StackOutputs>(output) : {};
   }
 }
 

@@ -1,4 +1,5 @@
-import { chooseImage, chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
+import { chooseVersion, readImages } from "../../../tools/cluster-client/image-versions";
+import { chooseImages } from "../../../tools/cluster-client/tag-versions";
 import { imageLines } from "../../../tools/commands/images";
 
 const [A, B, C] = ["a", "b", "c"].map((digit) => `cdktf-mesos.local/site:${digit.repeat(16)}`) as [
@@ -11,7 +12,9 @@ const DEPLOYED = `${EARLIER}service ${C} 20260103000000 web ${C}\njob ${C} 20260
 const RETURNED = `${EARLIER}service ${B} 20260104000000 web ${C}\njob ${B} 20260103000000 nightly ${C}\n`;
 
 const target = (text: string, name?: string, tag?: string) =>
-  chooseVersion(chooseImage(readImages(text), name), tag).image;
+  chooseImages(readImages(text), [], name)
+    .map((one) => chooseVersion(one, tag).image)
+    .join();
 
 it("goes back one version at a time, and forward by a tag, also if a master has missed a rollback", () => {
   expect([

@@ -3,9 +3,13 @@ import { print } from "../../terminal/print";
 import { applyShown } from "../apply";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { StackRunner } from "../../terraform/stack-runner";
+import { askPins, withPins } from "../../cluster-client/pins";
 import { carryFolders } from "../../cluster-client/volumes/carry-folders";
 import { MachineStack } from "./machine-stack";
 import { isMaster, type NamedMachine } from "../../cluster-client/machines/outdated";
+
+const LOST_PINS =
+  "the old master does not answer, so tags lose their digests; if you have pulled any, run deploy --pull afterwards";
 
 /**
  * Replaces machines with the data of their folder volumes, and gives new masters the services.
@@ -21,15 +25,20 @@ export async function replaceMachines(
   const services = otherStacks(project).filter((other) => other.hasServices);
   const cluster = await project.cluster();
   if (mastersRunTasks(cluster) && machines.some(isMaster)) print(outageOfMaster(cluster));
-  await carryFolders({
-    cluster: project.cluster,
-    machines: machines.map(({ name }) => name),
-    acceptLoss,
-    replace: (folders, before) => stack.replace(machines, folders, before),
+  // No other master could pass them on.
+  const isOnlyMaster = cluster.masters.length === 1 && machines.some(isMaster);
+  const pins = isOnlyMaster ? await askPins(cluster).catch(() => void print(LOST_PINS)) : [];
+  await withPins(pins ?? [], async () => {
+    await carryFolders({
+      cluster: project.cluster,
+      machines: machines.map(({ name }) => name),
+      acceptLoss,
+      replace: (folders, before) => stack.replace(machines, folders, before),
+    });
+    if (!machines.some(isMaster)) return;
+    await stack.deployTasks();
+    for (const other of services) await other.withPlan({}, (planned) => applyShown(other, planned));
   });
-  if (!machines.some(isMaster)) return;
-  await stack.deployTasks();
-  for (const other of services) await other.withPlan({}, (planned) => applyShown(other, planned));
 }
 
 /** Whether the masters of a cluster are agents too. */

@@ -1,5 +1,6 @@
 /** Compares the definition of a service or a job with the one that is deployed. */
 import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import { isTag, shortDigest } from "../../cluster-client/pins";
 import { amended } from "./amendments";
 import { type Change, isTainted, triggersOf } from "./changes";
 import type { Declaration } from "./declarations";
@@ -25,7 +26,7 @@ interface Version extends Pick<Declaration, "definition" | "hash" | "replicas"> 
   readonly isInState: boolean;
 }
 
-/** The tag of an image from a folder is a hash. Only such an image can be rolled back. */
+/** The tag of an image from a folder is a hash. A deploy undoes a rollback only of such an image. */
 const FOLDER_IMAGE = /:[0-9a-f]{16}$/;
 
 /** The resource that keeps replicas apart is the last one. */
@@ -33,6 +34,28 @@ const SPREAD = /,\{"name":"spread","type":"RANGES","ranges":\{"range":\[[^\]]*\]
 
 /** Compares with what the masters have. */
 export function withMasters(task: Task, declaration: Declaration, tasks: Tasks): Comparison {
+  return withPull(task, withDeclared(task, withoutDigest(declaration), tasks), tasks);
+}
+
+/** Adds the new digest of a task's tag, if it gets one. */
+export function withPull({ name, resource }: Task, comparison: Comparison, { pulls }: Tasks): Comparison {
+  const pull = pulls?.find((one) => one.name === name && one.cluster === resource.cluster);
+  if (pull === undefined) return comparison;
+  const reason = `digest from ${shortDigest(pull.from ?? "unknown")} to ${shortDigest(pull.to)}`;
+  return { ...comparison, differs: "yes", reasons: [reason, ...comparison.reasons] };
+}
+
+/** A deploy keeps the digest that a pull or a rollback has given to a tag, so it is no difference. */
+function withoutDigest(declaration: Declaration): Declaration {
+  const { definition = {} } = declaration;
+  const [name = "", hash] = labelOf(definition, "declared")?.split(" ") ?? [];
+  if (!isTag(name)) return declaration;
+  const labels = definition.labels?.labels.filter(({ key }) => key !== "cdktf-mesos:declared");
+  const info = { labels: { labels }, container: { mesos: { image: { docker: { name } } } } };
+  return { ...declaration, hash: declaration.hash && hash, definition: amended(definition, { info }) };
+}
+
+function withDeclared(task: Task, declaration: Declaration, tasks: Tasks): Comparison {
   const [declared] = labelOf(declaration.definition, "declared")?.split(" ") ?? [];
   // After a rollback, the hash is that of no program.
   const hash = declared === undefined ? declaration.hash : undefined;

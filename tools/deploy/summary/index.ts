@@ -1,3 +1,4 @@
+import type { Pin } from "../../cluster-client/pins";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import type { PlannedStack } from "../../terraform/stack-runner";
 import { accessItems } from "./access";
@@ -21,6 +22,13 @@ export type { Summary } from "./summary";
 export { summaryLines } from "./text";
 export { askAgents } from "./uploads";
 
+/** A plan, with the parts of its summary that Terraform does not know. */
+export interface DeployPlan
+  extends PlannedStack, Partial<Pick<Summary, "pulls" | "pending" | "access" | "notes">> {
+  /** The digests that its services and jobs get. */
+  readonly pins?: readonly Pin[];
+}
+
 /**
  * Finds out what a plan means for a cluster.
  *
@@ -28,7 +36,7 @@ export { askAgents } from "./uploads";
  * @param asked from `askAgents`
  */
 export function summarize(
-  { plan = {}, template, folder }: PlannedStack,
+  { plan = {}, template, folder, pulls, pending, access, notes: known = [] }: DeployPlan,
   answers: Answers = new Map(),
   asked: readonly AskedUpload[] = [],
 ): Summary {
@@ -38,7 +46,7 @@ export function summarize(
   const clusters = clusterSummaries(template).map(([, cluster]) => cluster);
   const machines = machinesOf(changes);
   const volumes = volumesOf(changes, machines);
-  const tasks = tasksOf(changes, clusters, answers);
+  const tasks = { ...tasksOf(changes, clusters, answers), pulls };
   const services = serviceChanges(tasks, { changes, volumes, clusters });
   const { uploads, conflicts, warnings, notes } = uploadSummary(changes, asked);
   const items = {
@@ -48,7 +56,7 @@ export function summarize(
     services: services.map(({ item }) => item),
     jobs: jobItems(tasks),
     routes: routeItems(tasks, clusters),
-    access: accessItems(changes, tasks),
+    access: access ?? accessItems(changes, tasks),
     images: imageItems(changes),
     uploads,
     data: [...storedData(changes, volumes), ...containerData(services, machines)],
@@ -66,7 +74,9 @@ export function summarize(
     warnings: [...[...majorityWarnings(machines), ...warnings], ...movedMountWarnings(tasks)],
     notes: [...answers]
       .flatMap(([cluster, answer]) => (answer === undefined ? unanswered(cluster) : []))
-      .concat(notes),
+      .concat(notes, known),
+    ...(pulls && { pulls }),
+    ...(pending && { pending }),
   };
 }
 

@@ -2,7 +2,7 @@ import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/def
 import type { ClusterSummary } from "../../stacks/cluster-summary";
 import { plural } from "../../terminal/plural";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
-import { type Comparison, withMasters, withState } from "./comparison";
+import { type Comparison, withMasters, withPull, withState } from "./comparison";
 import { arrival } from "./moves";
 import { imageOf, labelOf } from "./settings";
 import type { ServiceAction, ServiceItem } from "./summary";
@@ -128,7 +128,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
     };
   const comparison = declaration
     ? withMasters(service, declaration, tasks)
-    : withState(service, tasks, images);
+    : withPull(service, withState(service, tasks, images), tasks);
   const effect = update(service, comparison, arrival(declaration, teardown));
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);

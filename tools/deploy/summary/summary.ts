@@ -21,6 +21,17 @@ export interface Summary {
   readonly warnings: readonly string[];
   /** Limits of this summary. */
   readonly notes: readonly string[];
+  /** Only with `--pull`. */
+  readonly pulls?: readonly Pull[];
+  /** Only if services are named: the others, whose changes the plan leaves out, or else the number of such resources. */
+  readonly pending?: readonly string[];
+}
+
+/** A service or a job whose tag gets another digest. */
+export interface Pull extends Pick<Item, "name" | "cluster"> {
+  /** Null if no agent has reported it. */
+  readonly from: string | null;
+  readonly to: string;
 }
 
 /** Something that a plan changes. */

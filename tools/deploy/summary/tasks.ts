@@ -5,6 +5,7 @@ import { type Change, inputOf, scriptCall, type Texts, triggersOf, uploadOf } fr
 import { type Definition, readDefinition, replicasByHash } from "./definitions";
 import type { Answers, Declarations } from "./declarations";
 import { declaredElsewhere, formerResources, isDestroy, otherOwners } from "./moves";
+import type { Pull } from "./summary";
 
 /** A service or a job that the code declares. */
 export interface Task {
@@ -46,6 +47,7 @@ export interface Tasks {
   readonly declaredOn: (cluster: string | undefined) => Declarations | undefined;
   /** The sensitive values in definitions and routes, before and after the deploy. */
   readonly sensitive: readonly string[];
+  readonly pulls?: readonly Pull[];
 }
 
 /** Finds the services and jobs of a plan. */

@@ -1,3 +1,4 @@
+import { COMMAND } from "../../terminal/command-name";
 import { textTable } from "../../terminal/text-table";
 import { nameList } from "./name-list";
 import type { Cost, Item, OtherResource, ResourceAction, Summary } from "./summary";
@@ -49,6 +50,7 @@ export function summaryLines(stack: string, summary: Summary): string[] {
       "Conflict",
       summary.conflicts.map((line) => line.replace(/^conflict: /, "")),
     ),
+    ...titled("Pending", pendingLines(stack, summary.pending)),
     ...titled("Note", summary.notes),
     ...titled("WARNING", warnings),
   ];
@@ -57,6 +59,11 @@ export function summaryLines(stack: string, summary: Summary): string[] {
     ...[...lines, ...remarks].map((line) => `  ${line}`),
   ];
   return all.map((line) => line.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "?"));
+}
+
+function pendingLines(stack: string, pending: readonly string[] = []): string[] {
+  if (pending.length === 0) return [];
+  return [`the changes of ${nameList(pending)} are left out; to see them: npx ${COMMAND} diff ${stack}`];
 }
 
 function titled(title: string, lines: readonly string[]): string[] {

@@ -1,0 +1,126 @@
+/**
+ * The part of a stack that a deploy of some services applies.
+ *
+ * Terraform's `-target` alone would take too much: the services that these start after, the links of all, and the end of each service that
+ * has left the code. So the plan is made from a copy of the stack without those.
+ */
+import { createHash } from "node:crypto";
+import { allResourcesOf, type Block, blocksOf, listOf, type Template } from "../../stacks/template";
+import { uploadsAmendments } from "../summary/amendments";
+import { type Change, isTainted } from "../summary/changes";
+import { labelOf } from "../summary/settings";
+import { changedTriggers, type Job, stoppedBy, type Tasks } from "../summary/tasks";
+import { blockOf, dependenciesOf, withDependents, withNeeds } from "./dependencies";
+
+/** Resources through which clients reach a service, although it does not wait for them. */
+const FRONT = /^aws_(?:lb|route53_record|acm_|(?:vpc_)?security_group)/;
+
+const resourcesOfTask = ({ resource, version, run }: Job): string[] =>
+  [resource, version, run].flatMap((one) => one?.address ?? []);
+
+/**
+ * Some services or jobs, and those without which they cannot start as declared: the jobs that they wait for, the services in their
+ * `restartWith`, and those that they start after if these are not deployed yet.
+ */
+export function withAwaited(tasks: Tasks, named: readonly Job[]): Job[] {
+  const all: Job[] = [...tasks.services, ...tasks.jobs];
+  const byAddress = new Map(all.map((task) => [(task.run ?? task.resource).address, task]));
+  const included = new Set(named);
+  // The loop also visits what it adds.
+  for (const { resource, definition } of included)
+    for (const other of listOf(resource.block?.depends_on).flatMap(
+      (one) => byAddress.get(String(one)) ?? [],
+    )) {
+      const isFollowed = labelOf(definition.info, `follows:${other.name}`) !== undefined;
+      const isNew = [other.resource, tasks.teardownOf(other.name, resource.cluster)].some(
+        (one) => one?.action === "create",
+      );
+      if (other.run !== undefined || isFollowed || isNew) included.add(other);
+    }
+  return [...included];
+}
+
+/** A changed copy of a stack, and the resources to plan in it. */
+export interface StackPart {
+  readonly template: Template;
+  readonly targets: readonly string[];
+  /** Those of them that the services need. */
+  readonly needed: ReadonlySet<string>;
+}
+
+/**
+ * @param changes the plan of the whole stack
+ * @param included from `withAwaited`
+ * @param hasPending whether that plan changes other services or jobs
+ */
+export function stackPart(
+  whole: Template,
+  changes: readonly Change[],
+  tasks: Tasks,
+  included: readonly Job[],
+  hasPending: boolean,
+): StackPart {
+  const own = new Set(included.flatMap(resourcesOfTask));
+  const others = new Set(
+    [...tasks.services, ...tasks.jobs].flatMap(resourcesOfTask).filter((one) => !own.has(one)),
+  );
+  const template = structuredClone(whole);
+  const blocks = new Map(
+    allResourcesOf(template).map(({ address, args }) => [address, args as Record<string, unknown>]),
+  );
+  for (const block of [...own].flatMap((address) => blocks.get(address) ?? []))
+    block.depends_on &&= listOf(block.depends_on).filter((one) => !others.has(String(one)));
+  for (const change of changes) {
+    const [block, stopped] = [blocks.get(blockOf(change.address)), stoppedBy(change)];
+    if (block === undefined || change.action === undefined) continue;
+    const names = included.flatMap(({ name, resource }) => (resource.cluster === change.cluster ? name : []));
+    if (hasPending && uploadsAmendments(change)) limitAmendments(block, change, names);
+    if (stopped === undefined) continue;
+    const keys = block.for_each as Record<string, string>;
+    if (change.action === "destroy") keys[stopped] = stopped;
+    else if (change.action === "create" && !names.includes(stopped)) delete keys[stopped];
+  }
+
+  const dependencies = dependenciesOf(template);
+  const [needed, ofOthers] = [withNeeds(dependencies, own), withNeeds(dependencies, others)];
+  const following = withDependents(dependencies, own);
+  const comesAlong = ({ address, action, type, cluster, block }: Change): boolean => {
+    if (ofOthers.has(blockOf(address))) return false;
+    // This step records the links of all tasks as deployed.
+    if (hasPending && "policies" in ((block?.triggers ?? {}) as Block)) return false;
+    if (type === "null_resource" && following.has(address)) return true;
+    return (action === "create" || action === "update") && (cluster !== undefined || FRONT.test(type));
+  };
+  const left = changes.filter(
+    (one) => one.action !== undefined && !needed.has(blockOf(one.address)) && !comesAlong(one),
+  );
+  const held = withDependents(
+    dependencies,
+    left.map(({ address }) => blockOf(address)),
+  );
+  // With the unchanged resources, because Terraform only writes an output if all that it reads is a target.
+  return { template, needed, targets: [...blocks.keys()].filter((address) => !held.has(address)) };
+}
+
+/**
+ * Leaves the links and the protection of other tasks as the masters have them. Tasks that share a volume with these, or restart them, must
+ * agree with them. Another trigger makes the next deploy upload the rest.
+ */
+function limitAmendments(block: Record<string, unknown>, change: Change, names: readonly string[]): void {
+  const concerns = (line: string) => {
+    const words = [line.split(" ", 1)[0], ...(line.match(/"restarts":"[^"]*"|"sharers":\{[^}]*\}/g) ?? [])];
+    return words
+      .join(" ")
+      .split(/[ "]/)
+      .some((word) => names.includes(word));
+  };
+  for (const file of blocksOf(block.provisioner).flatMap((one) => blocksOf(one.file))) {
+    if (!String(file.destination).endsWith("/etc/amendments")) continue;
+    const content = `${String(file.content).split("\n").filter(concerns).join("\n")}\n`;
+    Object.assign(file, { content });
+    if (changedTriggers(change).includes("amendments") || isTainted(change))
+      Object.assign(block.triggers as Block, {
+        amendments: `part-${createHash("sha256").update(content).digest("hex")}`,
+      });
+  }
+}

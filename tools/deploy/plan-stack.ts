@@ -1,0 +1,88 @@
+/** The plan of one stack for `deploy` and `diff`, with all that the state alone does not show. */
+import { clusterSummaries } from "../stacks/cluster-summary";
+import type { Block, Template } from "../stacks/template";
+import type { PlannedStack, StackRunner } from "../terraform/stack-runner";
+import type { Choice } from "./chosen-services";
+import { planPart } from "./part";
+import { withAwaited } from "./part/stack-part";
+import { findPulls } from "./pull";
+import type { Session } from "./session";
+import type { DeployPlan } from "./summary";
+import { uploadsAmendments } from "./summary/amendments";
+import { changesOf } from "./summary/changes";
+import { tasksOf } from "./summary/tasks";
+import { resourcesOf, UnfinishedMoves } from "./unfinished-moves";
+
+/** Options of `deploy` and `diff` that add to a plan. */
+export interface PlanOptions {
+  /** Whether tags get the digests that they have in their registries now. */
+  readonly pull?: boolean;
+  /** Whether everything is installed again, as with a new value of `repair`. */
+  readonly repair?: boolean;
+}
+
+/** Plans the stacks of one command. */
+export class StackPlanner {
+  public readonly moves: UnfinishedMoves;
+
+  constructor(
+    private readonly session: Session,
+    private readonly choice: Choice,
+    private readonly options: PlanOptions,
+  ) {
+    this.moves = new UnfinishedMoves(session);
+  }
+
+  /** Whether the command line names only some services of a stack. */
+  public isPart({ name }: StackRunner): boolean {
+    return this.choice.services.has(name);
+  }
+
+  /** The plan of the whole stack, for which no machine is asked. */
+  public first(runner: StackRunner, signal = this.session.stop.signal): Promise<PlannedStack> {
+    return runner.plan(false, signal, [], this.isPart(runner) ? [] : this.repaired(runner));
+  }
+
+  /** The plan to apply. It is the first one, unless the masters or the registries add to it, or only some services are named. */
+  public async completed(runner: StackRunner, planned: PlannedStack): Promise<DeployPlan> {
+    const { session } = this;
+    const { plan, template } = planned;
+    const changes = plan === undefined ? resourcesOf(template) : changesOf(plan, template);
+    const tasks = tasksOf(
+      changes,
+      clusterSummaries(template).map(([, cluster]) => cluster),
+      new Map(),
+    );
+    const names = this.choice.services.get(runner.name);
+    const named = [...tasks.services, ...tasks.jobs].filter(({ name }) => names?.includes(name) ?? true);
+    const included = withAwaited(tasks, named);
+    const awaited = included.slice(named.length).filter(({ run }) => run !== undefined);
+    const pulled = this.options.pull ? await findPulls(session, planned, named, awaited) : [];
+    const added = [...(await this.moves.toReplace(planned)), ...pulled.flatMap((one) => one.replaced)];
+    const replaced = [...new Set([...this.repaired(runner), ...added])];
+    let last: DeployPlan = planned;
+    if (names !== undefined)
+      last = await planPart(runner, { planned, changes, tasks, included }, replaced, session.stop.signal);
+    else if (added.length > 0) last = await runner.plan(false, session.stop.signal, [], replaced);
+    return {
+      ...last,
+      pulls: this.options.pull ? pulled.flatMap((one) => one.pulls) : undefined,
+      pins: pulled.flatMap((one) => one.pins),
+      notes: [last, ...pulled].flatMap((one) => one.notes ?? []),
+    };
+  }
+
+  private repaired({ template }: StackRunner): string[] {
+    return this.options.repair ? repairedResources(template) : [];
+  }
+}
+
+/** The resources that a new value of `repair` would replace. To replace them by name leaves nothing for the next deploy to undo. */
+export function repairedResources(template: Template): string[] {
+  return resourcesOf(template)
+    .filter((one) => {
+      const isOurs = /\/bin\/[\w-]+/.test(JSON.stringify(one.block?.provisioner ?? []));
+      return uploadsAmendments(one) || (isOurs && "repair" in ((one.block?.triggers ?? {}) as Block));
+    })
+    .map(({ address }) => address);
+}

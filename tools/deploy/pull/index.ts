@@ -1,0 +1,66 @@
+/** `--pull`: finds the services and jobs whose tags have other digests in their registries. It changes nothing. */
+import { clusterOf, type DeployedCluster } from "../../cluster-client/deployed-cluster";
+import type { ClusterOutput } from "../../cluster-client/outputs/cluster-outputs";
+import { askPins } from "../../cluster-client/pins";
+import { withKeyAgents } from "../../cluster-client/ssh/key-agent";
+import { plural } from "../../terminal/plural";
+import { progress } from "../../terminal/print";
+import { SIMULATED_VARIABLE } from "../../terraform/aws-environment";
+import type { PlannedStack } from "../../terraform/stack-runner";
+import { deployedClusters } from "../deployed-clusters";
+import type { Session } from "../session";
+import type { Job } from "../summary/tasks";
+import { newDigests, type Pulled, taggedTasks } from "./new-digests";
+import { askRegistries } from "./registries";
+
+/**
+ * Finds the pulls of a stack, for each cluster on which it is deployed.
+ *
+ * @param named the services and jobs to pull
+ * @param awaited jobs that are pulled with them if they have the same tag, such as a migration
+ * @throws Error if the masters or a registry cannot be asked
+ */
+export async function findPulls(
+  session: Session,
+  planned: PlannedStack,
+  named: readonly Job[],
+  awaited: readonly Job[],
+): Promise<Pulled[]> {
+  const { signal } = session.stop;
+  const all: Pulled[] = [];
+  for (const output of named.length === 0 ? [] : await deployedClusters(planned, signal)) {
+    const isHere = ({ resource }: Job) => resource.cluster === output.name;
+    if (!named.some(isHere)) continue;
+    const cluster = await withKeyAgents(await withAgents(session, output, planned));
+    const pins = await askPins(cluster);
+    if (pins === undefined)
+      throw new Error(
+        `the masters of ${output.name} have the launcher of an earlier release; deploy once without --pull first`,
+      );
+    const own = taggedTasks(named.filter(isHere), pins);
+    const tags = new Set(own.map(({ tag }) => tag));
+    if (tags.size > 0) progress(`${planned.name}: asking the registries for ${plural(tags.size, "tag")}`);
+    const tagged = [...own, ...taggedTasks(awaited.filter(isHere), pins).filter(({ tag }) => tags.has(tag))];
+    const found = await askRegistries(cluster, [...tags], signal);
+    all.push(newDigests(tagged, found, Boolean(process.env[SIMULATED_VARIABLE])));
+  }
+  return all;
+}
+
+/** Only the stack that creates a cluster names its agents. */
+async function withAgents(
+  { all, runnerOf, stop }: Session,
+  output: ClusterOutput,
+  { name, folder }: PlannedStack,
+): Promise<DeployedCluster> {
+  for (const stack of output.agents.length > 0 ? [] : all.filter((one) => one.name !== name)) {
+    const runner = runnerOf(stack);
+    await runner.prepare(stop.signal);
+    const whole = (await deployedClusters({ folder: runner.folder }, stop.signal)).find(
+      (one) =>
+        one.name === output.name && one.agents.length > 0 && one.masters[0]?.host === output.masters[0]?.host,
+    );
+    if (whole !== undefined) return clusterOf(whole, runner.folder);
+  }
+  return clusterOf(output, folder);
+}
