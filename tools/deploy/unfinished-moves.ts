@@ -1,6 +1,6 @@
 /**
- * Finds the services and jobs whose move between stacks was undone or abandoned halfway. No Terraform state shows that, so it asks the
- * masters, even for a stack without changes.
+ * Finds the services and jobs whose move between stacks was undone or abandoned halfway, and the services that were scaled by hand.
+ * No Terraform state shows that, so it asks the masters, even for a stack without changes.
  */
 import { leftRemark } from "../cluster-client/left-tasks";
 import type { ClusterOutput } from "../cluster-client/outputs/cluster-outputs";
@@ -16,6 +16,7 @@ import { type Change, changesOf, scriptCall } from "./summary/changes";
 import type { Answers, Declarations } from "./summary/declarations";
 import { askCluster } from "./summary/masters";
 import { leftBy } from "./summary/moves";
+import { scaledByHand } from "./summary/scales";
 import { isInstalled, stoppedBy } from "./summary/tasks";
 
 /** The resources of each stack of a program. */
@@ -31,28 +32,29 @@ export class UnfinishedMoves {
   private readonly asked = new Map<string, Promise<Declarations | undefined>>();
 
   constructor(private readonly session: Pick<Session, "project" | "all" | "stop">) {
-    // Nothing moves in a program with one stack.
-    const folders = session.all.length > 1 ? session.all : [];
     this.program = new Map(
-      folders.flatMap(({ name }) => {
+      session.all.flatMap(({ name }) => {
         const folder = stackFolder(session.project, name);
         return hasStack(folder) ? [[name, resourcesOf(readStack(folder))] as const] : [];
       }),
     );
   }
 
-  /** The resources to replace, if a stack must take back tasks that its state already lists. */
+  /** The resources to replace, so that a stack takes back its tasks, and gives them the declared number of replicas. */
   public async toReplace(planned: PlannedStack): Promise<string[]> {
     const answers = await this.ask(planned);
     if (answers.size === 0) return [];
     const changes = changesOf(planned.plan ?? {}, planned.template);
+    const scaled = scaledByHand(this.program.get(planned.name) ?? [], answers, changes);
+    // Nothing moves in a program with one stack.
+    if (this.program.size === 1) return scaled;
     for (const change of changes)
       if (change.action === "destroy") this.stopped.add(`${change.cluster}/${stoppedBy(change)}`);
     for (const { cluster = "", name, stack } of abandoned(this.program, answers)) {
       const options = ` --stack ${shellWord(planned.name)} --cluster ${shellWord(cluster)}`;
       this.warnings.set(`${cluster}/${name}`, leftRemark(name, stack, options));
     }
-    return toTakeBack(planned.name, this.program, answers, changes);
+    return [...toTakeBack(planned.name, this.program, answers, changes), ...scaled];
   }
 
   /** Forgets the answers of the masters, after an apply. */

@@ -1,9 +1,10 @@
 import type { TaskInfo } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import type { ClusterSummary } from "../../stacks/cluster-summary";
-import { plural } from "../../terminal/plural";
 import { byName, type Change, isTainted, scriptCall, triggersOf } from "./changes";
 import { type Comparison, withMasters, withPull, withState } from "./comparison";
+import type { Declaration } from "./declarations";
 import { arrival } from "./moves";
+import { firstReplicas, scalingOf } from "./scales";
 import { imageOf, labelOf } from "./settings";
 import type { ServiceAction, ServiceItem } from "./summary";
 import {
@@ -113,23 +114,23 @@ function formerName({ resource: { cluster }, definition }: Task, tasks: Tasks): 
 
 /** @param images the deployed names of images from folders, by their new ones */
 function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, string>): Effect {
-  const { name, resource, definition } = service;
+  const { name, resource } = service;
   const declarations = tasks.declaredOn(resource.cluster);
   const declaration = declarations?.get(name);
   const teardown = tasks.teardownOf(name, resource.cluster);
   if (declaration?.isJob)
-    return { action: "start", reasons: ["it was a job until now", plural(definition.replicas, "replica")] };
+    return { action: "start", reasons: ["it was a job until now", firstReplicas(service)] };
   if (declaration === undefined && teardown?.before === undefined) return start(service, tasks);
   if (declaration === undefined && declarations !== undefined)
     return {
       action: "start",
-      reasons: [plural(definition.replicas, "replica")],
+      reasons: [firstReplicas(service)],
       outcome: "the masters do not have it",
     };
   const comparison = declaration
     ? withMasters(service, declaration, tasks)
     : withPull(service, withState(service, tasks, images), tasks);
-  const effect = update(service, comparison, arrival(declaration, teardown));
+  const effect = update(service, comparison, arrival(declaration, teardown), declaration);
   if (!declaration?.isPaused) return effect;
   const reasons = changesIn(effect);
   return { action: "start", reasons, outcome: "it was stopped by hand, and this deploy starts it again" };
@@ -137,7 +138,7 @@ function effectOf(service: Task, tasks: Tasks, images: ReadonlyMap<string, strin
 
 /** Terraform stops the services that go before it starts any. */
 function start(service: Task, tasks: Tasks): Effect {
-  const replicas = plural(service.definition.replicas, "replica");
+  const replicas = firstReplicas(service);
   if (!isRenamed(service, tasks)) return { action: "start", reasons: [replicas] };
   const former = formerName(service, tasks);
   const declaration =
@@ -158,30 +159,32 @@ function start(service: Task, tasks: Tasks): Effect {
 
 /** The launcher restarts only replicas whose own definition has changed. */
 function update(
-  { resource, old, definition }: Task,
+  task: Task,
   { differs, reasons, replicas: before }: Comparison,
   moves: readonly string[],
+  declaration: Declaration | undefined,
 ): Effect {
-  const { replicas, info } = definition;
-  const scaling =
-    (before ?? replicas) === replicas ? [] : [`from ${before} to ${plural(replicas, "replica")}`];
+  const { resource, old, definition } = task;
+  const { replicas, reasons: scaling, change } = scalingOf(task, before, declaration);
   if (differs !== "no") {
     const common = {
       action: differs === "yes" ? "restart" : "may-restart",
       reasons: [...moves, ...reasons, ...scaling],
     } as const;
-    if (labelOf(info, "update") !== "STOP_FIRST")
+    if (labelOf(definition.info, "update") !== "STOP_FIRST")
       return { ...common, outcome: "rolling", hasDowntime: false };
     if (replicas > 1) return { ...common, outcome: "rolling, each replica stops first", hasDowntime: false };
     return { ...common, outcome: "not rolling, so it is down meanwhile", hasDowntime: true };
   }
-  if (scaling.length > 0)
+  if (change !== 0)
     return {
       action: "scale",
       reasons: [...moves, ...scaling],
       outcome: "the others keep running",
-      grows: replicas > (before ?? 0),
+      grows: change > 0,
     };
+  if (scaling.length > 0)
+    return { action: "check", reasons: [...moves, ...scaling], outcome: "running tasks continue" };
   const changed = old === undefined ? [] : changedTriggers(old, resource);
   const why = changed.some((name) => name.startsWith("route")) ? "new routes" : whyChecked(changed);
   return {

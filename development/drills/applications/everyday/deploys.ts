@@ -79,10 +79,8 @@ async function deployOne(project: EverydayProject): Promise<void> {
 
 async function repair(project: EverydayProject): Promise<void> {
   const file = "/opt/cdktf-mesos/launcher/tasks/hello-1.wanted";
-  const onMaster = (command: string) =>
-    project.type(`npx cdktf-mesos ssh master-1 -- sudo ${command} ${file}`);
-  await onMaster("truncate --size 0");
+  await project.master.run(["truncate", "--size", "0", file]);
   requireText("the restarted tasks", await project.restartedBy(`${DEPLOY} --repair`), "");
-  await onMaster("test -s");
+  requireText("the file", (await project.master.run(["cat", file])).stdout, /^hello-1-/);
   requireText("the plan", await project.type("npx cdktf-mesos diff"), /no changes/);
 }
