@@ -158,7 +158,7 @@ describe("the mounts of a task on its agent", () => {
     [
       "/a",
       false,
-      "the files of this task have not arrived from the master; set 'repair' to a new value and deploy\n",
+      "the files of this task have not arrived from the master; run cdktf-mesos deploy --repair\n",
     ],
   ])("fail the start if a file cannot be at %s", (target, hasArchive, stderr) => {
     fs.symlinkSync("loop", path("root/loop"));

@@ -117,7 +117,7 @@ function replicasBy(cluster: DeployedCluster, command: string): ReplicaStatus[] 
   // an empty program succeeds
   if (stdout.trim() === "")
     throw new Error(
-      `the launcher on ${host} is damaged, and prints nothing; deploy with a new value of 'repair'`,
+      `the launcher on ${host} is damaged, and prints nothing; run cdktf-mesos deploy --repair`,
     );
   return JSON.parse(stdout) as ReplicaStatus[];
 }

@@ -108,7 +108,7 @@ async function amendService(context: Context, name: string, text: string, stack:
     const [file, definition] = [definitionFile(context, id), readDefinition(context, id)];
     if (isObject(definition))
       context.files.write(file, `${JSON.stringify(amended(definition, amendment))}\n`);
-    else context.log(`${file} is damaged and stays as it is; deploy with another value of 'repair'`);
+    else context.log(`${file} is damaged and stays as it is; run cdktf-mesos deploy --repair`);
   }
   if (installed.length > 0) await context.launcher.reload(name);
   keepFormerLinks(context, name, amendment.policy);

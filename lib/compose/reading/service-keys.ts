@@ -320,7 +320,7 @@ export const SERVICE: Shape = object({
   ...idle("develop", "it is for development"),
   ...idle(
     "pull_policy pull_refresh_after",
-    "the tag latest is pulled when the service changes, and others once",
+    "a tag stays at its digest until you run cdktf-mesos deploy --pull",
   ),
   ...idle(
     "cpus cpu_count cpu_percent cpu_shares cpu_quota cpu_period cpu_rt_period cpu_rt_runtime cpuset blkio_config storage_opt",

@@ -113,7 +113,7 @@ export class AgentNetwork {
     );
     const isOver = () => fs.existsSync(`${folder}/hosts`) || !this.machine.running;
     if (runsAgentProgram(this.machine) && !(await eventually(isOver, NAMES_MS)))
-      throw new Error(`no master serves the aliases of '${application}'; deploy with a new 'repair'`);
+      throw new Error(`no master serves the aliases of '${application}'; run cdktf-mesos deploy --repair`);
   }
 
   private async answer(query: Buffer, server = "", client = ""): Promise<Buffer | undefined> {

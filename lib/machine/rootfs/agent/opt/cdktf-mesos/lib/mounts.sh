@@ -50,7 +50,7 @@ unpack_files() { # ROOT FOLDER
   config=/run/mesos/containers/${container%%/*}/config
   read -r mark parts <<<"$CDKTF_MESOS_FILES"
   if [[ -z $parts ]] || ! found=$(grep --text --byte-offset --only-matching --max-count=1 --fixed-strings "<$mark>" "$config"); then
-    echo "the files of this task have not arrived from the master; set 'repair' to a new value and deploy" >&2
+    echo "the files of this task have not arrived from the master; run cdktf-mesos deploy --repair" >&2
     return 1
   fi
   {

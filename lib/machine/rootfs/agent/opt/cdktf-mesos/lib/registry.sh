@@ -23,7 +23,7 @@ registry_find_on_masters() {
     url=$master:5050/assets/cdktf-mesos-images/$path
     if registry_curl --fail --head --output /dev/null --connect-timeout 2 --max-time 10 "$url" 2>/dev/null; then return; fi
   done
-  registry_fail "no master that answers has this version of $repository; deploy with another value of 'repair' to upload it again"
+  registry_fail "no master that answers has this version of $repository; run cdktf-mesos deploy --repair to upload it again"
 }
 
 # Ends the script. Launchers keep only the first line of a message.
