@@ -124,10 +124,14 @@ describe("the containers that get permissions", () => {
     ]);
   });
 
+  it("include a one-off task, under the name of its service", () => {
+    expect(members([], [{ ...member("db", 9), agent: "A-1" }])).toEqual([member("db", 9)]);
+  });
+
   it("include visitors, under a name that no service can have", () => {
     const visits = ["db"];
 
-    expect(members([], [{ ...member("db", 9, { visits }), agent: "A-1" }])).toEqual([
+    expect(members([], [{ ...member("db", 9, { visits }), agent: "A-1", service: undefined }])).toEqual([
       member("-", 9, { visits }),
     ]);
   });

@@ -172,6 +172,17 @@ describe("the replica web-1", () => {
     expect(await obstacle(scene)).toBeUndefined();
   });
 
+  it.each([
+    ["web.alone.1", true],
+    ["web.beside.1", false],
+    ["db.alone.1", false],
+    ["old.beside.1", true],
+  ])("waits for the one-off task %s: %s", async (name, waits) => {
+    const scene = { ...running({ id: name, tasks: [holding(name, SHARES)] }), use: beside("db") };
+
+    expect(await obstacle(scene)).toBe(waits ? inUse(name) : undefined);
+  });
+
   // prettier-ignore
   it.each<[string, Scene, string]>([
     ["another service runs with the volume", running({ id: OLD, tasks: [holding(OLD)] }), inUse(OLD)],

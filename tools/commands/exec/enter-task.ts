@@ -6,6 +6,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { text } from "node:stream/consumers";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
+import { warnOfChangedKey } from "../../cluster-client/ssh/changed-host-key";
 import { loginShellLine, outputLine } from "../../cluster-client/ssh/login-shell";
 import { printOutput } from "../../cluster-client/ssh/print-output";
 import { SSH_COULD_NOT_CONNECT, sshArgs } from "../../cluster-client/ssh/ssh-args";
@@ -57,6 +58,7 @@ export async function enterTask(cluster: DeployedCluster, host: string, entry: E
     hasTerminal && copy(filter(ssh.stdout), process.stdout),
     copy(hasTerminal ? ssh.stderr : filter(ssh.stderr), process.stderr),
   ]);
+  if (interrupt === undefined && status === SSH_COULD_NOT_CONNECT) warnOfChangedKey(login);
   return interrupt ?? status ?? SSH_COULD_NOT_CONNECT;
 }
 

@@ -1,0 +1,163 @@
+import { scalar } from "../../../launcher/commands/one-off/definition";
+import { BUSY, oneOffTask } from "../../../launcher/commands/one-off/one-off-task";
+import { CANNOT_HOLD } from "../../../launcher/commands/one-off/placement";
+import {
+  type CommandInfo,
+  IMAGE_VOLUMES_PATH,
+  LABELS,
+  parseJson,
+  type TaskInfo,
+} from "../../../launcher/model/definition";
+import { viewOf } from "../../../launcher/model/view";
+import { membersOf } from "../../../launcher/protection/members";
+import { servicesWithOneOffs, withOwnNetworks } from "../../../launcher/protection/one-offs";
+import { permissionsOf } from "../../../launcher/protection/permissions";
+import type { Policy } from "../../../launcher/protection/policies";
+import type { OneOffRequest } from "../../../lib/mesos/workloads/task-definitions/one-off-format";
+import { agentJson, definitionOf, frameworkJson, masterState, taskJson } from "../support/mesos-state";
+import { TestHost } from "../support/test-host";
+
+const ID = "web-1-20261224030000";
+const [VOLUME, SHARE] = ["volume-data", "shared-volume-data"];
+const OLD_AGENT = { cpus: 1, mem: 1024, "level-1": 1, [VOLUME]: 1, [SHARE]: 1 };
+const SECRET = { name: "KEY", type: "SECRET", secret: { type: "VALUE", value: { data: "YQ==" } } } as const;
+
+let host: TestHost;
+
+function install(command: Partial<CommandInfo> = {}, labels: Record<string, string> = {}): void {
+  const base = definitionOf(ID, { [LABELS.names]: "blog web", [LABELS.routes]: "5 80", ...labels });
+  const mount = { host_path: "/volumes/data/data", mode: "RW" } as const;
+  host.install({
+    ...base,
+    resources: [scalar("cpus", 1), scalar("mem", 512), scalar(VOLUME, 1)],
+    command: { ...base.command, environment: { variables: [SECRET] }, ...command },
+    container: {
+      ...base.container,
+      volumes: [
+        { ...mount, container_path: "/data" },
+        { ...mount, container_path: IMAGE_VOLUMES_PATH, sub_path: "web" },
+      ],
+    },
+    health_check: {},
+  });
+}
+
+function runOnAgent(...ids: string[]): void {
+  const executors = ids.map((id) => ({ id, tasks: [taskJson(id, { resources: { [VOLUME]: 1 } })] }));
+  host.mesos.agentState = async () => ({ id: "A-1", frameworks: [{ id: "F", executors }] });
+}
+
+const stop = () => host.files.put(`${host.paths.tasks}/web.paused`, "1");
+
+async function ask(request: Partial<OneOffRequest> = {}, when = "soon") {
+  const input = JSON.stringify({ service: "web", command: ["php", "-v"], isHeld: true, ...request });
+  const { code, stdout, stderr } = await host.run("one-off-task", oneOffTask, [when], { input });
+  const task = parseJson<TaskInfo>(stdout);
+  const modes = task?.container.volumes?.map(({ mode }) => mode).join();
+  return {
+    code,
+    stderr,
+    task,
+    modes,
+    claim: task?.resources.find(({ name }) => name.endsWith(VOLUME))?.name,
+  };
+}
+
+beforeEach(() => {
+  host = new TestHost();
+  host.state = masterState([], { slaves: [agentJson(1, { resources: { ...OLD_AGENT, "level-5": 1 } })] });
+  install();
+  runOnAgent();
+});
+
+describe("a one-off task", () => {
+  it("has the service's secrets, application and memory limit, but nothing that leads requests to it", async () => {
+    const { task } = await ask();
+
+    expect(task?.command.environment?.variables).toContainEqual(SECRET);
+    expect(task).toMatchObject({
+      limits: { mem: { value: 512 } },
+      labels: { labels: [] },
+      discovery: { name: "cdktf-mesos-run" },
+      container: { network_infos: [{ labels: { labels: [{ value: "blog" }] } }] },
+    });
+    expect(task?.health_check).toBeUndefined();
+  });
+
+  it.each<[Partial<CommandInfo>, Partial<OneOffRequest>, string | undefined, string]>([
+    [{ arguments: ["serve"] }, {}, undefined, "php -v"],
+    [{ arguments: ["serve"] }, { command: [] }, undefined, "serve"],
+    [{ value: "start", arguments: ["start", "serve"] }, {}, "start", "start php -v"],
+    [{ shell: true, value: "serve" }, {}, "php", "php -v"],
+    [{}, { entrypoint: [] }, "php", "php -v"],
+    [{ arguments: ["serve"] }, { entrypoint: ["sh"], command: [] }, "sh", "sh"],
+  ])("of %j with %j runs %s with the words %s", async (own, request, program, words) => {
+    install(own);
+    host.files.put(`${host.paths.tasks}/web.amendment`, '{"entrypointWords": 1}');
+
+    const command = (await ask(request)).task?.command;
+
+    expect([command?.shell, command?.value, command?.arguments?.join(" ")]).toEqual([false, program, words]);
+  });
+
+  it("only reads a volume whose service may start, even while that does not run", async () => {
+    expect(await ask()).toMatchObject({
+      modes: "RO",
+      claim: SHARE,
+      stderr: expect.stringMatching(/\/data is read-only.*--write-volumes/),
+    });
+  });
+
+  it("writes beside the service if the user or the program allows it", async () => {
+    expect(await ask({ writeVolumes: true })).toMatchObject({ modes: "RW", claim: SHARE, stderr: "" });
+    install({}, { [LABELS.concurrent]: VOLUME });
+    expect(await ask()).toMatchObject({ modes: "RW", claim: SHARE, stderr: "" });
+  });
+
+  it("takes the whole volume of a stopped service", async () => {
+    stop();
+    expect(await ask()).toMatchObject({ modes: "RW", claim: VOLUME, stderr: "" });
+  });
+
+  it.each([ID, "web.alone.1"])("does not write until %s has ended", async (other) => {
+    stop();
+    runOnAgent(other);
+    expect(await ask()).toMatchObject({ code: BUSY });
+    expect(await ask({}, "now")).toMatchObject({ modes: "RO", stderr: expect.stringContaining(other) });
+  });
+
+  it("is not held on an agent of an earlier release, which would start it at once", async () => {
+    host.state = masterState([], { slaves: [agentJson(1, { resources: OLD_AGENT })] });
+    expect(await ask()).toMatchObject({ code: CANNOT_HOLD, stderr: "" });
+    expect(await ask({ isHeld: false })).toMatchObject({ code: 0 });
+  });
+
+  it("says what is free if it has no room", async () => {
+    expect((await ask({ cpus: 2 })).stderr).toContain(
+      "room for 2 CPUs and 32 MiB: 10.0.1.1 has 1 CPUs and 1024 MiB left",
+    );
+  });
+
+  it("reaches its service and the links of that, and no other protected task", () => {
+    const ids = [ID, "web.beside.1", "db-1-20261224030000", "other-1-20261224030000"];
+    const listed = viewOf(
+      masterState(ids.map((id, at) => frameworkJson(id, taskJson(id, { address: `10.32.0.${at}` })))),
+      1,
+    );
+    const view = {
+      ...listed,
+      tasks: listed.tasks.map((one) => ({ ...one, container: one.id })),
+      visitors: listed.visitors?.map((one) => ({ ...one, container: "c" })),
+    };
+    const policies = new Map<string, Policy>([
+      ["web", { mode: "enforce", links: [{ to: "db", protocol: "tcp", port: 5432 }] }],
+      ["other", { mode: "enforce" }],
+    ]);
+
+    const of = permissionsOf(membersOf(view), withOwnNetworks(policies, servicesWithOneOffs(view)));
+
+    expect(of("web").to).toEqual({ ports: ["10.32.0.2 . tcp . 5432"], whole: ["10.32.0.0", "10.32.0.1"] });
+    expect(of("db").from.ports).toContain("10.32.0.1 . tcp . 5432");
+    expect(of("other").from).toEqual({ ports: [], whole: [] });
+  });
+});
