@@ -43,7 +43,8 @@ export function main(name: string, usualKind: ListedCommand["kind"] = "cluster")
     // loaded only here, so that commands start faster
     const { messageOf } =
       require("../cluster-client/chosen-cluster") as typeof import("../cluster-client/chosen-cluster");
-    progress(`${name}: ${await messageOf(error)}`);
+    const { explainedIn } = require("../deploy/failure") as typeof import("../deploy/failure");
+    progress(`${name}: ${await messageOf(explainedIn(process.cwd(), error))}`);
     process.exitCode = FAILED[kind];
   });
 }

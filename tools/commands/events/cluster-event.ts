@@ -35,6 +35,7 @@ const WORDS: Readonly<Record<string, string>> = {
   healthy: "is healthy",
   unhealthy: "is unhealthy",
   moving: "is moving to another agent",
+  unmeasured: "lacks a measurement of its load",
   waiting: "waits to start",
   "agent-behind": "does not follow changes",
   damaged: "has a damaged file",
@@ -47,6 +48,7 @@ const WORDS: Readonly<Record<string, string>> = {
 export function eventLine({ time, kind, task, machine, state, reason }: ClusterEvent): string {
   // Its reason is a whole sentence.
   if (kind === "refused") return `${localTime(time)} ${reason}`;
+  if (kind === "scaled") return `${localTime(time)} ${task} was scaled ${reason}`;
   const subject = task?.replace(/-\d{14}$/, "") ?? machine;
   const place = task !== undefined && machine !== undefined && kind !== "moving" ? ` on ${machine}` : "";
   const why = reason ?? (kind === "failed" ? state : undefined);

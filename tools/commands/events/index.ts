@@ -38,6 +38,7 @@ asked. With a service or job, events of masters and agents are left out.
 --json prints a line for each event, with those of these fields that apply:
   time             in seconds since 1970
   kind             started, healthy, unhealthy, moving, ended, failed, waiting,
+                   scaled, unmeasured (the load of a service that scales by it),
                    refused (a connection), damaged (a file of a master), leader,
                    agent-lost, agent-back or agent-behind
   service, task    the name of the service or job, and the id of the task

@@ -15,6 +15,7 @@ import {
   routeStates,
   routeTable,
 } from "../../cluster-client/routes";
+import { scaleRemarks } from "../../cluster-client/scales";
 import { onMaster } from "../../cluster-client/ssh/run";
 import {
   askVolumes,
@@ -136,6 +137,7 @@ async function fullReport(cluster: DeployedCluster, json: boolean): Promise<Repo
     ...machines,
     ...launcherRemarks(replicas, machines),
     ...leftRemarks([...replicas, ...jobs]),
+    ...scaleRemarks(replicas),
     ...protectionRemarks(replicas),
     ...volumeRemarks(volumes),
     ...routeRemarks(routers),

@@ -94,7 +94,7 @@ function damageRemarks(name: string, { stdout }: RemoteRun): string[] {
   if (first === undefined) return [];
   const files =
     others.length === 0 ? `a damaged file, ${first}` : `${others.length + 1} damaged files, such as ${first}`;
-  return [`${name} has ${files}; deploy with a new value of 'repair'`];
+  return [`${name} has ${files}; run cdktf-mesos deploy --repair`];
 }
 
 function diskRemarks(name: string, { stdout }: RemoteRun): string[] {

@@ -118,7 +118,8 @@ function rowsOf(words: StatusWords, replica: ReplicaStatus): string[][] {
   const { restarts, mesos } = replica;
   const name = replicaName(replica);
   if (mesos.length === 0) {
-    const what = isStopped(replica) ? "stopped" : words.notRunning(lastStateOf(replica));
+    const stopped = replica.scale?.replicas === 0 ? "scaled to 0" : "stopped";
+    const what = isStopped(replica) ? stopped : words.notRunning(lastStateOf(replica));
     return [[name, hasCompleted(replica) ? "completed" : what, "-", "-", "-", String(restarts)]];
   }
   return mesos.map((one) => [

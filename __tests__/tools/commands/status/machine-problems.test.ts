@@ -60,8 +60,8 @@ describe("the remarks of status on machines", () => {
     expect(
       await remarks({ m1: { stdout: "damaged /l/a\n" }, m3: { stdout: "damaged /l/b\ndamaged /l/c\n" } }),
     ).toEqual([
-      "master-1 has a damaged file, /l/a; deploy with a new value of 'repair'",
-      "master-3 has 2 damaged files, such as /l/b; deploy with a new value of 'repair'",
+      "master-1 has a damaged file, /l/a; run cdktf-mesos deploy --repair",
+      "master-3 has 2 damaged files, such as /l/b; run cdktf-mesos deploy --repair",
     ]);
   });
 
