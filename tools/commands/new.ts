@@ -11,6 +11,7 @@ import {
 } from "../new-project/cluster-options";
 import { TOOLS_COMMAND } from "../terminal/command-name";
 import { print } from "../terminal/print";
+import { timedLine } from "../terminal/timed-line";
 
 const require = createRequire(__filename);
 
@@ -70,6 +71,7 @@ export const command: Command = new Command("new")
   .option("--public", "let everyone open the page")
   .addHelpText("after", HELP)
   .action(async (folder: string, options: ClusterOptions & { readonly compose?: string[] }) => {
+    print(timedLine(process.uptime(), "loading the library"));
     const { newProject } =
       require("../new-project/new-project") as typeof import("../new-project/new-project");
     const interrupt = new AbortController();

@@ -4,6 +4,7 @@ import { EXEC_AND_RUN } from "./exec-and-run";
 import { SCALE } from "./scale";
 import { SERVICES } from "./services";
 import { UPKEEP } from "./upkeep";
+import { UPGRADE } from "./upgrade";
 
 /** All drills of the part, in the order in which they are played. */
 export const DRILLS: readonly EverydayDrill[] = [
@@ -12,4 +13,5 @@ export const DRILLS: readonly EverydayDrill[] = [
   ...DEPLOYS,
   ...SCALE,
   ...UPKEEP,
+  ...UPGRADE,
 ];

@@ -1,14 +1,12 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { DefaultsVersion, HealthCheck, MesosCluster, MesosJob, MesosTask, Network } from "cdktf-mesos";
+import { DefaultsVersion, HealthCheck, MesosCluster, MesosJob, MesosTask } from "cdktf-mesos";
 import { CostReport, TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
 const region = "eu-west-1";
 new AwsProvider(stack, "Aws", { region });
-new NullProvider(stack, "Null");
 new CostReport(stack, "Costs", { region });
 
 // Before you deploy, put in your own address, your key pair and its private key.
@@ -17,7 +15,7 @@ const cluster = new MesosCluster(stack, "Mesos", {
   keyName: "my-key-pair", ssh: { privateKeyFile: "~/.ssh/id_ed25519" }, adminCidrs: myAddresses,
   router: { cidrs: ["0.0.0.0/0"] },
   mastersRunTasks: true, masterType: "t3.small", agentCount: 0, // one machine; to grow, raise it and choose an agentType
-  clusterName: "my-app", network: new Network(stack, "Network", { networkName: "my-app" }), defaultsVersion: DefaultsVersion.V10,
+  clusterName: "my-app", defaultsVersion: DefaultsVersion.V10,
 });
 
 const password = TaskSecret.fromVariable(stack, "database_password"); // the values are in secrets.auto.tfvars

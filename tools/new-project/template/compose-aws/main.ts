@@ -1,13 +1,11 @@
 import { AwsProvider } from "@cdktf/provider-aws/lib/provider";
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
-import { ComposeApplication, CostReport, DefaultsVersion, MesosCluster, Network } from "cdktf-mesos";
+import { ComposeApplication, CostReport, DefaultsVersion, MesosCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
 const region = "eu-west-1";
 new AwsProvider(stack, "Aws", { region });
-new NullProvider(stack, "Null");
 new CostReport(stack, "Costs", { region });
 
 // Before you deploy, put in your own address, your key pair and its private key.
@@ -18,7 +16,6 @@ const cluster = new MesosCluster(stack, "Mesos", {
   adminCidrs: myAddresses,
   router: { cidrs: myAddresses },
   clusterName: "my-app",
-  network: new Network(stack, "Network", { networkName: "my-app" }),
   mastersRunTasks: true,
   masterType: "t3.small",
   agentCount: 0, // one machine; to grow, raise it and choose an agentType

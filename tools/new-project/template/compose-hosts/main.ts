@@ -1,10 +1,8 @@
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { ComposeApplication, DefaultsVersion, HostCluster } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
-new NullProvider(stack, "Null");
 
 // Before you deploy, put in the addresses of your machines, your user there, your private key and your own address.
 const cluster = new HostCluster(stack, "Mesos", {

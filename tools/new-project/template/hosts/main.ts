@@ -1,11 +1,9 @@
-import { NullProvider } from "@cdktf/provider-null/lib/provider";
 import { App, TerraformStack } from "cdktf";
 import { DefaultsVersion, HealthCheck, HostCluster, MesosJob, MesosTask } from "cdktf-mesos";
 import { TaskImage, TaskSecret, VolumeBackup } from "cdktf-mesos";
 
 const app = new App();
 const stack = new TerraformStack(app, "my-app");
-new NullProvider(stack, "Null");
 
 // Before you deploy, put in the addresses of your three machines, your user there and your private key.
 const cluster = new HostCluster(stack, "Mesos", {
