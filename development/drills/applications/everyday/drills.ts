@@ -1,3 +1,4 @@
+import { COPIES } from "./cp";
 import { DEPLOYS } from "./deploys";
 import type { EverydayDrill } from "./everyday-project";
 import { EXEC_AND_RUN } from "./exec-and-run";
@@ -9,6 +10,7 @@ import { UPGRADE } from "./upgrade";
 /** All drills of the part, in the order in which they are played. */
 export const DRILLS: readonly EverydayDrill[] = [
   ...SERVICES,
+  ...COPIES,
   ...EXEC_AND_RUN,
   ...DEPLOYS,
   ...SCALE,
