@@ -5,7 +5,7 @@ import { hashOfArchive } from "./task-files";
 
 type Store = Pick<Host, "files" | "paths">;
 
-export const REPAIR = "deploy with a new value of 'repair'";
+export const REPAIR = "run cdktf-mesos deploy --repair";
 
 const isObject = (text: string): boolean => typeof parseJson(text) === "object";
 const hasLines = (text: string): boolean => text.endsWith("\n") && !text.includes("\0");

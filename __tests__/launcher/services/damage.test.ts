@@ -75,7 +75,7 @@ describe("the launcher's process", () => {
 
     expect(host.started).toEqual([]);
     expect(JSON.parse(await report(host, "status"))).toMatchObject([
-      { damaged: [path], why: `${path} is damaged on this master; deploy with a new value of 'repair'` },
+      { damaged: [path], why: `${path} is damaged on this master; run cdktf-mesos deploy --repair` },
     ]);
     expect(await report(host, "tell-status")).toContain(`${path} is damaged`);
     expect(new EventReader(host).next().filter(({ kind }) => kind === "damaged")).toMatchObject([
@@ -125,7 +125,7 @@ describe.each([`${TASK}.json`, "web-1.wanted"])("with a damaged %s", (file) => {
   ])("%s ends no task, and advises a repair", async (name, args) => {
     expect(await master.command(name, args)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining("'repair'"),
+      stderr: expect.stringContaining("--repair"),
     });
     expect(master.tornDown).toEqual([]);
   });

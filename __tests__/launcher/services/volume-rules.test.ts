@@ -1,5 +1,5 @@
 import { VolumeClaims } from "../../../launcher/daemon/volume-claims";
-import { LABELS, type Mount, type TaskInfo } from "../../../launcher/model/definition";
+import { IMAGE_VOLUMES_PATH, LABELS, type Mount, type TaskInfo } from "../../../launcher/model/definition";
 import { parseTaskId, type TaskId } from "../../../launcher/model/ids";
 import type { AgentJson, AgentState, Executor, TaskJson } from "../../../launcher/model/mesos-json";
 import { viewOf } from "../../../launcher/model/view";
@@ -264,4 +264,17 @@ describe("the start of old-1 claims its volume", () => {
 
     expect(rival()).toBeUndefined();
   });
+});
+
+test.each<[number | undefined, string[], string[]]>([
+  [2, [IMAGE_VOLUMES_PATH], ["web"]],
+  [1, [IMAGE_VOLUMES_PATH], []],
+  [undefined, [IMAGE_VOLUMES_PATH], []],
+  [2, [IMAGE_VOLUMES_PATH, "/data"], []],
+])("scaled to %p, a service that writes to %j shares its volume with %j", (replicas, paths, sharers) => {
+  const host = new TestHost();
+  if (replicas !== undefined) host.files.put(`${host.paths.tasks}/web.scale`, JSON.stringify({ replicas }));
+  const mounts = paths.map((path) => ({ ...mount("RW"), container_path: path }));
+
+  expect(readVolumeUse(host, "web", definition(mounts))).toEqual(beside(...sharers));
 });

@@ -67,7 +67,7 @@ export class MesosTask extends Construct {
         ...launcherTriggers(launcher),
         ...generationTrigger(),
         ...volumeTriggers(spec),
-        ...(spec.autoscaling && { autoscaling: loadPolicyOf(spec.autoscaling) }),
+        ...(spec.autoscaling && { autoscaling: JSON.stringify(loadPolicyOf(spec.autoscaling)) }),
         ...(routes !== undefined && routeTriggers(routes, definitionTokens(upload))),
       },
       lifecycle: KEEP_GENERATION,

@@ -1,9 +1,10 @@
 /** The numbers of replicas in a plan. The state knows nothing of `scale` and of scaling by load, so they come from the masters. */
-import { parseLoadPolicy } from "../../../lib/mesos/workloads/task-definitions/definition-format";
+import type { LoadPolicy } from "../../../lib/mesos/workloads/task-definitions/definition-format";
 import { policyWords } from "../../cluster-client/scales";
 import { plural } from "../../terminal/plural";
 import { type Change, scriptCall, triggersOf } from "./changes";
 import type { Answers, Declaration } from "./declarations";
+import { parsed } from "./definitions";
 import { isInstalled, type Task } from "./tasks";
 
 /**
@@ -47,7 +48,7 @@ export function scalingOf(
   declaration?: Declaration,
 ): Scaling {
   const [was, text] = [old && triggersOf(old)[0].autoscaling, triggersOf(resource)[1].autoscaling];
-  const [policy, most] = [parseLoadPolicy(text), definition.replicas];
+  const [policy, most] = [parsed<LoadPolicy>(text), definition.replicas];
   // Of a service that scales by load, the state has only the maximum.
   const isUnknown = was !== undefined && declaration === undefined;
   const before = isUnknown ? undefined : known;

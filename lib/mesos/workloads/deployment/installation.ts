@@ -12,6 +12,7 @@ import type { Launcher } from "./launcher";
 import { sshConnection, UPLOADS } from "../../ssh/connection";
 import { checkHostKeys } from "../../ssh/host-keys";
 import type { MesosHost } from "../../ssh/mesos-host";
+import { type LoadPolicy, loadPolicyText } from "../task-definitions/definition-format";
 import { FilesAsset } from "../task-definitions/files-asset";
 import { SecretRights } from "../task-definitions/secret-rights";
 import { definitionHash, definitionText } from "../task-definitions/task-definition";
@@ -67,7 +68,7 @@ export interface Uploads {
   /** The definitions. */
   readonly json: string;
   /** Its `autoscaling`, which goes in an option and not in a file. */
-  readonly policy?: string;
+  readonly policy?: LoadPolicy;
 }
 
 /** Linux allows 128 KiB in a variable of the environment, and macOS little more in all together. */
@@ -100,7 +101,7 @@ export function installOnLaunchers(
   const own = {
     DEFINITIONS: byScript ? json : "",
     ONLY_DEFINITIONS: isAll ? "yes" : "",
-    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}${policy ? ` --autoscaling=${policy}` : ""}`,
+    DEPLOY_OPTIONS: `${launcher.ownerOption}${unamended}${policy ? ` --autoscaling=${loadPolicyText(policy)}` : ""}`,
     SSH_TIMEOUT_SEC: `${launcher.ssh.connectTimeoutSec}`,
   };
   return [...uploads, { ...run, environment: { ...run.environment, ...own } }];
