@@ -66,13 +66,9 @@ export async function askWorkloads(cluster: DeployedCluster): Promise<Workloads>
 /** Stops the tasks cleanly, while the old passwords still work. */
 export async function stopWorkloads(cluster: DeployedCluster, workloads: Workloads): Promise<void> {
   await onMasters(cluster, "note", ...workloads.services, ...workloads.jobs);
-  try {
-    await forEach(cluster, "pause-service", workloads);
-  } catch (error) {
-    // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
-    if (mesosAnswers(cluster)) throw error;
-    progress("  Mesos does not answer; any task that still runs is restarted later");
-  }
+  // After an interruption, or with a wrong secret, Mesos only works again once this command has finished.
+  if (mesosAnswers(cluster)) await forEach(cluster, "pause-service", workloads);
+  else progress("  Mesos does not answer, so no task can be stopped; going on");
 }
 
 export async function stopMesos(cluster: DeployedCluster): Promise<void> {
