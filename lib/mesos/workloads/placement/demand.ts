@@ -37,3 +37,8 @@ export const DIMENSIONS = [
   { property: "cpus", unit: "cpus" },
   { property: "memoryMiB", unit: "MiB" },
 ] as const;
+
+/** The property that sets the greatest number of replicas, for messages. */
+export function replicasProperty({ autoscaling }: Pick<Demand, "autoscaling">): string {
+  return autoscaling ? "autoscaling.maxReplicas" : "replicas";
+}

@@ -1,6 +1,5 @@
-import { replicasProperty } from "../task-properties/task-autoscaling";
 import { type AgentPool, agentsOf } from "./agent-pool";
-import { type Demand } from "./demand";
+import { type Demand, replicasProperty } from "./demand";
 import { suitable } from "./groups";
 
 /** Greatest number of the resource: so many that two tasks hardly ever need the same one. */

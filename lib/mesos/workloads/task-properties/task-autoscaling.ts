@@ -95,8 +95,3 @@ export function validateAutoscalingUse(scope: Construct, { autoscaling, replicas
 export function leastReplicas({ autoscaling, replicas }: Scaled): number {
   return (autoscaling ? autoscaling.minReplicas : replicas) ?? 1;
 }
-
-/** The property that sets the greatest number of replicas, for messages. */
-export function replicasProperty({ autoscaling }: { readonly autoscaling?: object }): string {
-  return autoscaling ? "autoscaling.maxReplicas" : "replicas";
-}

@@ -6,7 +6,7 @@ import { validateKnown } from "../../../private/known-at-synth";
 import { validateKind } from "../../../private/property-kinds";
 import type { IVolume } from "../volumes/volume";
 import { UpdateStrategy } from "./update-strategy";
-import { replicasProperty } from "./task-autoscaling";
+import { replicasProperty } from "../placement/demand";
 
 /** A volume of a task, and where the task finds it. */
 export interface TaskVolume {

@@ -14,7 +14,7 @@ import { Executor } from "./executor";
 import { faultOf } from "./faults";
 import { OwnImages } from "./own-images";
 import { endingFrameworkJson } from "./volumes";
-import { processUsage } from "../../mesos/task/process-usage";
+import { processUsage } from "../../aws/account/process-usage";
 
 /** Options for a cluster that may differ from run to run. */
 export interface ClusterOptions extends Pick<NetworkOptions, "filterFolders"> {

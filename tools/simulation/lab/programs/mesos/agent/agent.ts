@@ -22,7 +22,7 @@ import { callExecutor, destroyContainer, startContainer } from "./container";
 import { ImageStore } from "./image-store";
 import type { MasterLink } from "./master-link";
 import { Networks } from "./network/container-network";
-import { processUsage } from "../../../../mesos/task/process-usage";
+import { processUsage } from "../../../../aws/account/process-usage";
 
 /** Interval at which it checks that its executors still run, in milliseconds. */
 const WATCH_MS = 1000;

@@ -1,4 +1,4 @@
-import { descendantsOf, processFile } from "../../aws/account/process-family";
+import { descendantsOf, processFile } from "./process-family";
 
 /** Ticks of the kernel's clock in a second, and bytes of a page, on simulated machines. */
 const [TICKS, PAGE] = [100, 4096];
