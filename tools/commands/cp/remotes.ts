@@ -4,9 +4,10 @@ import type { Remote } from "../../../agent/copy/system/local-end";
 import type { DeployedCluster } from "../../cluster-client/deployed-cluster";
 import { findHost } from "../../cluster-client/nodes";
 import { askReplicas, replicaName, type ReplicaStatus, type TaskStatus } from "../../cluster-client/replicas";
-import { fullName, serviceNames } from "../../cluster-client/service-names";
+import { serviceNames, UnknownService } from "../../cluster-client/service-names";
 import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { warn } from "../../terminal/print";
+import { chosenReplicas } from "../exec/chosen-replicas";
 import { type Ends, stoppedView, type VolumeView, volumeView } from "./places";
 
 const SCRIPT = join(__dirname, "../exec/bin/enter-task");
@@ -70,20 +71,12 @@ function runs({ state, reachable }: TaskStatus): boolean {
   return state === "TASK_RUNNING" && reachable !== false;
 }
 
-/** The replicas of a service, or else the replica of this name, if there is one. */
+/** There are none if the name is no service's, and so may be a volume's. */
 function replicasNamed(all: readonly ReplicaStatus[], name: string, index?: number): ReplicaStatus[] {
-  const service = fullName(name, all);
-  const single = service
-    ? undefined
-    : fullName(
-        name,
-        all.map((one) => ({ ...one, service: replicaName(one) })),
-      );
-  const named = all.filter((one) => one.service === service || replicaName(one) === single);
-  const chosen = named.filter((one) => !index || replicaName(one) === `${one.service}-${index}`);
-  if (chosen.length === 0 && named.length > 0)
-    throw new Error(
-      `--index must be the number of one of ${named.map(replicaName).join(", ")}, got ${index}`,
-    );
-  return chosen;
+  try {
+    return chosenReplicas(all, name, index);
+  } catch (error) {
+    if (error instanceof UnknownService) return [];
+    throw error;
+  }
 }
