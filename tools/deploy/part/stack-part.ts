@@ -68,8 +68,9 @@ export function stackPart(
   const blocks = new Map(
     allResourcesOf(template).map(({ address, args }) => [address, args as Record<string, unknown>]),
   );
-  for (const block of [...own].flatMap((address) => blocks.get(address) ?? []))
-    block.depends_on &&= listOf(block.depends_on).filter((one) => !others.has(String(one)));
+  for (const [address, block] of blocks)
+    if (own.has(address))
+      block.depends_on &&= listOf(block.depends_on).filter((one) => !others.has(String(one)));
   for (const change of changes) {
     const [block, stopped] = [blocks.get(blockOf(change.address)), stoppedBy(change)];
     if (block === undefined || change.action === undefined) continue;
