@@ -42,6 +42,7 @@ mount_devices() {
     : >"$root/dev/$device"
     mount --bind "/dev/$device" "$root/dev/$device"
   done
+  mount -t devpts -o newinstance,ptmxmode=0666 devpts "$root/dev/pts"
 }
 
 mount_proc() {

@@ -6,8 +6,11 @@ import { Login } from "./authorized-keys";
 import { Machine } from "./machine";
 import { MachineCommand } from "./machine-command";
 
+/** The rows and columns that Terraform asks for with every script. */
+const TERRAFORM_TERMINAL = "80x40";
+
 /**
- * Serves one session of a connection: variables and one command. Only a person gets a terminal: Terraform asks for one without echo.
+ * Serves one session of a connection: variables and one command. Terraform's requests for a terminal succeed, but create none.
  *
  * A command keeps running when its client disconnects, as under sshd without a terminal.
  */
@@ -26,7 +29,7 @@ export function serveSession(session: Session, machine: Machine, { user, home }:
     (accept as (() => void) | undefined)?.();
   });
   session.on("pty", (accept, _reject, info) => {
-    if (info.modes.ECHO === 1) terminal = info;
+    if (`${info.rows}x${info.cols}` !== TERRAFORM_TERMINAL) terminal = info;
     (accept as (() => void) | undefined)?.();
   });
   session.on("window-change", (accept) => (accept as (() => void) | undefined)?.());

@@ -50,6 +50,7 @@ const DIRECTORIES = [
 /** Links every Linux has in `/dev`; bash's process substitution needs the first. */
 const DEVICE_LINKS: Readonly<Record<string, string>> = {
   fd: "/proc/self/fd",
+  ptmx: "pts/ptmx",
   stdin: "/proc/self/fd/0",
   stdout: "/proc/self/fd/1",
   stderr: "/proc/self/fd/2",
