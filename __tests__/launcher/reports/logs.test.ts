@@ -135,7 +135,11 @@ describe("unit-log", () => {
     };
     for (const [replica, decision] of Object.entries(decisions)) {
       host.install(definitionOf(`${replica}-20260101000000`));
-      record(host, `${replica}-20260101000000`, { decision, earlier: ["one", "two"], output: ["three"] });
+      record(host, `${replica}-20260101000000`, {
+        decision,
+        earlier: ["one", "two"],
+        output: ["three", "I20260101 11:25:46.311609 27718 scheduler.cpp:189] Version: 1.11.0"],
+      });
     }
 
     expect((await host.run("unit-log", unitLog, ["web", "2"])).stdout).toBe(

@@ -152,7 +152,7 @@ async function rebootAll(
 }
 
 function leftAfter(machines: number): string {
-  return `then ${plural(machines, "is", "are")} left`;
+  return machines === 0 ? "it is the last one" : `then ${plural(machines, "is", "are")} left`;
 }
 
 /** @throws Error if the window is closed */

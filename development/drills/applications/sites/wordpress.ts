@@ -36,11 +36,17 @@ async function setUp(browser: Browser): Promise<void> {
   });
   requireText("the installation", body, /Success!/);
   await browser.submit("/wp-login.php", { log: "anna", pwd: PASSWORD });
+  // `read` sees only the front page, which has 10 posts by default
+  await browser.submit(`${await apiOf(browser)}/settings`, { posts_per_page: "100" });
+}
+
+async function apiOf(browser: Browser): Promise<string> {
+  const nonce = await browser.get("/wp-admin/admin-ajax.php?action=rest-nonce");
+  return `/?_wpnonce=${nonce}&rest_route=/wp/v2`;
 }
 
 async function store(browser: Browser, entry: string): Promise<void> {
-  const nonce = await browser.get("/wp-admin/admin-ajax.php?action=rest-nonce");
-  const api = `/?_wpnonce=${nonce}&rest_route=/wp/v2`;
+  const api = await apiOf(browser);
   const { body } = await browser.submit(
     `${api}/media`,
     {},
