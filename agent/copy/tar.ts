@@ -118,10 +118,11 @@ export async function* writeTar(pieces: Pieces, name: string): AsyncGenerator<Bu
 }
 
 function headersOf(
-  { path: inner, type, target: linkpath = "", time, mode, uid, gid, size }: Entry,
+  { path: inner, type, target = "", time, mode, uid, gid, size }: Entry,
   name: string,
 ): Buffer[] {
   const path = (joined(name, inner) || ".") + (type === "folder" ? "/" : "");
+  const linkpath = type === "hard link" ? joined(name, target) : target;
   const long = (flag: string, text: string) =>
     text.length <= FIELDS.path[1]
       ? []

@@ -70,7 +70,7 @@ describe("a copy", () => {
     await push("site", "/");
     await pull("site", "back");
     expect([state("volume/data/site"), state("back/site")]).toEqual([state("site"), state("site")]);
-    expect([sh("stat -c %Y back/site/a"), warnings]).toEqual(["1000\n", []]);
+    expect([sh("stat -c %Y:%h back/site/a"), warnings]).toEqual(["1000:2\n", []]);
   });
 
   it.each(["--format=gnu", "--format=pax --gzip"])(
@@ -207,6 +207,12 @@ describe("a copy", () => {
     sh("chmod 600 site/a");
     await push("site/a", container("/a"));
     expect(inside("stat -c %u:%a a")).toBe("1234:600\n");
+  });
+
+  it("makes two files of a hard link that would cross mounts", async () => {
+    sh("mkdir site/data; ln site/a site/data/a");
+    await push("site/.", container("/"));
+    expect(inside("cat a data/a")).toBe("new\nnew\n");
   });
 
   it("cleans the volume if the task ends meanwhile", async () => {

@@ -30,7 +30,14 @@ function whySkipped(site: Site, path: string, type: string): string | undefined 
   return site.barred?.(path) ?? (type === "other" ? "a socket, a pipe or a device" : undefined);
 }
 
-function* entriesOf(site: Site, root: string, path: string, warn: Warn): Generator<Entry> {
+/** @param linked the first path of each file that has several */
+function* entriesOf(
+  site: Site,
+  root: string,
+  path: string,
+  warn: Warn,
+  linked = new Map<string, string>(),
+): Generator<Entry> {
   const [{ tree }, whole] = [site, joined(root, path)];
   const stats = tree.stats(whole);
   if (stats === undefined) return warn(`${site.shown(whole)} was deleted during the copy`);
@@ -38,9 +45,17 @@ function* entriesOf(site: Site, root: string, path: string, warn: Warn): Generat
   const reason = whySkipped(site, whole, type);
   if (type === "other" || reason !== undefined)
     return warn(`skipped ${site.shown(whole)}, which is ${reason}`);
+  if (type === "file" && stats.nlink > 1) {
+    // The number of an inode may be too large for a float.
+    const { dev, ino } = tree.at(whole, (file) => fs.lstatSync(file, { bigint: true }));
+    const key = `${dev} ${ino} ${stats.ctimeMs}`;
+    const target = linked.get(key);
+    if (target !== undefined) return yield { path, type: "hard link", ...factsOf(stats), size: 0, target };
+    linked.set(key, path);
+  }
   yield { path, type, ...factsOf(stats), ...(type === "link" && { target: tree.link(whole) }) };
   for (const name of type === "folder" ? tree.names(whole) : [])
-    if (!name.startsWith(STAGE)) yield* entriesOf(site, root, joined(path, name), warn);
+    if (!name.startsWith(STAGE)) yield* entriesOf(site, root, joined(path, name), warn, linked);
 }
 
 function factsOf(stats: fs.Stats): Omit<Entry, "path" | "type"> {

@@ -178,12 +178,23 @@ export class Staging {
       const first = this.locate(joined(this.root, entryPath(target))).waiting;
       if (tree.type(first) !== "file")
         throw new Error("it is a hard link to a file that is not in the archive");
-      tree.between(first, waiting, fs.linkSync);
+      unless(["EXDEV", ...UNSUPPORTED], () => tree.between(first, waiting, fs.linkSync));
+      if (tree.type(waiting) === undefined)
+        closing(tree.open(first), (file) => this.duplicate(file, entry, waiting));
+      else if (replaces) closing(tree.open(waiting), fs.fsyncSync);
     } else {
       const descriptor = tree.at(waiting, (file) => fs.openSync(file, "wx", 0o600));
       this.file = { descriptor, entry, replaces, left: entry.size };
       this.append(Buffer.alloc(0));
     }
+  }
+
+  /** Writes a second file where a hard link is impossible. */
+  private duplicate(file: number, entry: Entry, waiting: string): void {
+    const buffer = Buffer.alloc(1 << 16);
+    this.create({ ...entry, type: "file", size: fs.fstatSync(file).size }, waiting, true);
+    for (let length; (length = fs.readSync(file, buffer, 0, buffer.length, null)) > 0;)
+      this.append(buffer.subarray(0, length));
   }
 
   private append(chunk: Buffer): void {
