@@ -79,7 +79,7 @@ export function stackPart(
     if (stopped === undefined) continue;
     const keys = block.for_each as Record<string, string>;
     if (change.action === "destroy") keys[stopped] = stopped;
-    else if (change.action === "create" && !names.includes(stopped)) delete keys[stopped];
+    else if (change.action === "create" && !names.includes(stopped)) Reflect.deleteProperty(keys, stopped);
   }
 
   const dependencies = dependenciesOf(template);

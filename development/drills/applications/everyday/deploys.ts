@@ -1,8 +1,12 @@
+import * as fs from "node:fs";
 import { within } from "../../../../tools/simulation/lab/within";
+import { repositoryFolder } from "../../../../tools/simulation/mesos/registry/image-archive";
+import { parseImageName } from "../../../../tools/simulation/mesos/registry/image-name";
 import { requireText } from "../../require-text";
 import type { EverydayDrill, EverydayProject } from "./everyday-project";
 
 const DEPLOY = "npx cdktf-mesos deploy --auto-approve";
+const STABLE = "example/hello:stable";
 
 /** Pulls, deploys of one service, and repairs. */
 export const DEPLOYS: readonly EverydayDrill[] = [
@@ -30,9 +34,12 @@ async function pull(project: EverydayProject): Promise<void> {
     within(30, text, async () => requireText("the answer", (await project.hello.get("/")).trim(), text));
   const restarts = async (line: string, names: string) =>
     requireText("the restarted tasks", await project.restartedBy(line), names);
-  const digest = await project.moveTag("release-pulled");
   try {
-    project.declare({ hello: { ...hello, environment: { CHANGED: "yes" } } });
+    await moveTags(project, first);
+    project.declare({ hello: { ...hello, image: STABLE } });
+    await project.type(DEPLOY);
+    const digest = await moveTags(project, "release-pulled");
+    project.declare({ hello: { ...hello, image: STABLE, environment: { CHANGED: "yes" } } });
     await restarts(DEPLOY, "hello");
     await answers(first);
     requireText(
@@ -42,7 +49,7 @@ async function pull(project: EverydayProject): Promise<void> {
     );
     await restarts(`${DEPLOY} --pull hello`, "hello");
     await answers("release-pulled");
-    requireText("the plan", await project.type("npx cdktf-mesos diff --pull"), /no changes/);
+    requireText("the plan", await project.type("npx cdktf-mesos diff --pull hello"), /no changes/);
     await restarts("npx cdktf-mesos rollback hello", "hello");
     await answers(first);
   } finally {
@@ -50,6 +57,14 @@ async function pull(project: EverydayProject): Promise<void> {
     await project.type(DEPLOY);
   }
   await answers(first);
+}
+
+/** Moves the tags `latest` and `stable` to a new image, and returns its digest. */
+async function moveTags(project: EverydayProject, release: string): Promise<string> {
+  const digest = await project.moveTag(release);
+  const manifests = `${repositoryFolder(project.setting.registries, parseImageName(STABLE))}/manifests`;
+  fs.copyFileSync(`${manifests}/latest`, `${manifests}/stable`);
+  return digest;
 }
 
 /** WordPress starts after its database, so Terraform's own `-target` would take that along. */
