@@ -88,10 +88,13 @@ export function wantsTerminal({ TTY, tty = true }: ContainerOptions): boolean {
 function nextOperand(args: readonly string[], from: number, options: readonly Option[]): number {
   const takesValue = (flag: string) =>
     options.some((one) => one.required && [one.short, one.long].includes(flag));
+  const known = ["-h", "--help", ...options.flatMap((one) => [one.short, one.long])];
   for (let at = from; at < args.length && args[at] !== "--"; at++) {
     const word = args[at] ?? "";
     if (!word.startsWith("-")) return at;
     const flags = word.startsWith("--") ? [word] : [...word.slice(1)].map((letter) => `-${letter}`);
+    // After the name, it is for the entrypoint, as in `run --entrypoint sh web -c date`.
+    if (from > 0 && !known.includes(flags[0]?.split("=")[0] ?? "")) return at;
     if (flags.findIndex(takesValue) === flags.length - 1) at++;
   }
   return args.length;

@@ -23,7 +23,8 @@ Put the options before the command.
 A service's command runs in a new container with its image, entrypoint,
 variables, secrets, files, volumes and links, and with your input and terminal.
 It gets none of the service's requests. Volumes that allow only one writer are
-read-only, unless the service is stopped or you add --write-volumes.
+read-only, unless the service is stopped or you add --write-volumes. If the
+entrypoint fails on them, skip it with --entrypoint "".
 
 A job runs as it was deployed, and goes on after Ctrl-C.
 

@@ -23,6 +23,8 @@ describe("the command line of exec and run", () => {
     ["exec web ls --stack x", "web ls", { stack: "x" }],
     ["exec web ls -- -l", "web ls -l", {}],
     ["exec -- web ls -l", "web ls -l", {}],
+    ["run web -c date", "web -c date", {}],
+    ["run web --user=app id", "web id", { user: "app" }],
     ["run web npm test -- --watch", "web npm test -- --watch", {}],
     ["run alpine --env A -- sed -e p", "alpine sed -e p", { env: ["A"] }],
   ])("reads %s", (line, words, options) => {
