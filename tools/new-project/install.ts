@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { lockedPackages, type Versions, withDependencies } from "./lock-file";
+import { lockedPackages, withDependencies } from "./lock-file";
 import type { Origin } from "./packages";
-import { readJson, writeJson } from "./json-file";
+import { readJson, type Versions, writeJson } from "./json-file";
 import { runStep } from "./run-step";
 
 /** Packages that a project needs besides ours. It gets the versions with which the library is tested. */

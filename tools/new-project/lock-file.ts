@@ -1,10 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Origin } from "./packages";
-import { readJson } from "./json-file";
-
-/** Versions of packages, by name, as in package.json. */
-export type Versions = Readonly<Record<string, string>>;
+import { readJson, type Versions } from "./json-file";
 
 /** A package in a lock file. */
 interface Locked {

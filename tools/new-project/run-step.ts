@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { basename } from "node:path";
 
 /** Number of lines shown from the end of a failed program's output. */
 const SHOWN = 25;
@@ -24,7 +25,7 @@ export function runStep(
     child.once("close", (code) => {
       const end = `${output.stdout}${output.stderr}`.trimEnd().split("\n").slice(-SHOWN).join("\n");
       if (code === 0) resolve(output.stdout);
-      else reject(new Error(`${program} ${args[0]} failed:\n${end}`));
+      else reject(new Error(`${basename(program, ".js")} ${args[0]} failed:\n${end}`));
     });
   });
 }

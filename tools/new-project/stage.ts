@@ -2,8 +2,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { isStray } from "../system/stray-files";
-import type { Versions } from "./lock-file";
-import { readJson, writeJson } from "./json-file";
+import { readJson, type Versions, writeJson } from "./json-file";
 import { type ImportRoutes, stageReleasedPaths } from "./released-paths";
 
 /** Documents that are published with the code. */

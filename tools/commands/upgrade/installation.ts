@@ -1,7 +1,6 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { readJson } from "../../new-project/json-file";
-import type { Versions } from "../../new-project/lock-file";
+import { readJson, type Versions } from "../../new-project/json-file";
 import { runStep } from "../../new-project/run-step";
 import { readCdktfJson } from "../../stacks/cdktf-json";
 
