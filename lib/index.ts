@@ -16,6 +16,7 @@ export { ClusterHost } from "./mesos/cluster/hosts/cluster-host";
 export { HostCluster } from "./mesos/cluster/hosts/host-cluster";
 export { HostClusterProps } from "./mesos/cluster/hosts/host-cluster-props";
 export { MesosClusterAttributes } from "./mesos/cluster/imported/imported-cluster";
+export { ClusterReferenceOptions, ProjectReferenceOptions } from "./mesos/cluster/imported/reference-options";
 export { LauncherOptions } from "./mesos/workloads/deployment/launcher";
 export { IMesosCluster } from "./mesos/workloads/i-mesos-cluster";
 export { MesosCluster } from "./mesos/cluster/aws/mesos-cluster";

@@ -53,6 +53,7 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import { importedCluster, testCluster, testNetwork, testStack } from "../support/stacks";
 import type { Case } from "./case";
 import { COMPOSE_NUMBERS, COMPOSE_TEXTS } from "./compose-cases";
+import { REFERENCE_TEXTS } from "./reference-cases";
 
 export type { Case };
 
@@ -231,6 +232,7 @@ const backup = (stack: TerraformStack, props: Partial<VolumeBackupProps>) =>
 /** Every way of a text. */
 export const TEXTS: Places<string> = {
   ...COMPOSE_TEXTS,
+  ...REFERENCE_TEXTS,
   "AgentGroupProps.agentType": {
     like: ["c5.large"],
     put: (stack, agentType) => group(stack, "Big", { agentType }),

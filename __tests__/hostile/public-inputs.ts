@@ -56,5 +56,5 @@ function parametersOf({ name, members }: ts.ClassDeclaration): string[] {
 function isCallable(method: ts.MethodDeclaration): boolean {
   const hidden =
     ts.getCombinedModifierFlags(method) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected);
-  return !hidden && !/^(?:[_#[]|fromAttributes$)/.test(method.name.getText());
+  return !hidden && !/^(?:[_#[]|from(?:Attributes|Cluster|Project)$)/.test(method.name.getText());
 }

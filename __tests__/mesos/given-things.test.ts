@@ -165,7 +165,7 @@ describe("a task", () => {
 
     expect(() => new MesosTask(other, "Web", { cluster, taskName: "web", image: "web:1" })).toThrow(
       new Error(
-        `other/Web: 'cluster' must be in the stack "other", got one in "mesos"; import it into this stack with MesosCluster.fromAttributes`,
+        `other/Web: 'cluster' must be in the stack "other", got one in "mesos"; import it into this stack with MesosCluster.fromCluster`,
       ),
     );
   });

@@ -41,6 +41,18 @@ export function synthesizedProject(options: SynthOptions): DeployedProject {
   return deployedProject();
 }
 
+/** The same project for a command that changes machines or disks. Its `cluster` refuses one that another project creates. */
+export function owningMachines(project: DeployedProject): DeployedProject {
+  const own = async () => {
+    const found = await project.cluster();
+    if (found.otherProject === undefined) return found;
+    throw new Error(
+      `the cluster's machines belong to the project in ${resolve(found.otherProject)}; run this command there`,
+    );
+  };
+  return { ...project, cluster: own };
+}
+
 /** Name of the stack with that cluster. A fresh clone is synthesized first. */
 export function stackOf(project: string): string {
   requireSimulatedShell(project);

@@ -5,6 +5,7 @@ import {
   type MachineOutput,
   type StackOutputs,
 } from "./outputs/cluster-outputs";
+import { withHomeOutputs } from "./outputs/home-outputs";
 import { keyFileOf } from "./outputs/key-file";
 import { missingOutputs } from "./outputs/missing-outputs";
 import { readOutputs } from "./outputs/read-outputs";
@@ -16,6 +17,8 @@ import { type DeployedVolume, uploadsIn, volumesIn } from "./volumes/deployed-vo
 export interface DeployedCluster {
   /** Absent if the program describes the cluster in outputs of its own. */
   readonly name?: string;
+  /** Folder of the project that creates it, if that is another one. */
+  readonly otherProject?: string;
   readonly user: string;
   /** Hosts of the masters. A host is an address, or the name of a machine that shares its address with another. */
   readonly masters: readonly string[];
@@ -66,7 +69,8 @@ export function findCluster(project: string, stack: string, wanted?: string): De
   const outputs = readOutputs(project, stack);
   const cluster = chooseCluster(outputs, wanted);
   if (cluster === undefined) throw missingOutputs(project, stack, { status: 0, printed: "" });
-  return clusterOf(cluster, stackFolder(project, stack), outputs);
+  const [current, all] = withHomeOutputs(project, cluster, outputs);
+  return clusterOf(current, stackFolder(project, stack), all);
 }
 
 /**
@@ -94,6 +98,7 @@ export function clusterOf(
   const own = machines.filter((one) => (one.name ?? one.port ?? one.user ?? one.key_file) !== undefined);
   return {
     name,
+    otherProject: cluster.home?.project,
     user: cluster.ssh_user,
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),

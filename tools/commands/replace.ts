@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { synthesizedProject } from "../cluster-client/chosen-cluster";
+import { owningMachines, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedProject } from "../cluster-client/deployed-cluster";
 import { skipSynthOption } from "../command-line/synth-option";
 import { MachineStack } from "../deploy/machines/machine-stack";
@@ -35,7 +35,7 @@ export const command: Command = new Command("replace")
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action((nodes: string[], options: SynthOptions & { accept?: boolean }) =>
-    replace(synthesizedProject(options), nodes, options),
+    replace(owningMachines(synthesizedProject(options)), nodes, options),
   );
 
 /**

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { Command } from "commander";
-import { deployedProject, synthesizedProject } from "../cluster-client/chosen-cluster";
+import { deployedProject, owningMachines, synthesizedProject } from "../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../cluster-client/deployed-cluster";
 import { skipSynthOption } from "../command-line/synth-option";
 import { applyKeepingMachines } from "../deploy/machines/machine-stack";
@@ -44,7 +44,12 @@ export const command: Command = new Command("restore")
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
   .action((name: string, id: string | undefined, options: RestoreOptions) =>
-    restore(id?.startsWith("snap-") ? synthesizedProject(options) : deployedProject(), name, id, options),
+    restore(
+      id?.startsWith("snap-") ? owningMachines(synthesizedProject(options)) : deployedProject(),
+      name,
+      id,
+      options,
+    ),
   );
 
 /**

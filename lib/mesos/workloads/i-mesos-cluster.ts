@@ -4,7 +4,7 @@ import { DefaultsVersion } from "./task-properties/defaults-version";
 import type { Protection } from "./task-properties/protection-options";
 import type { AgentPool } from "./placement/agent-pool";
 
-/** A Mesos cluster: a new one (`MesosCluster`) or existing hosts (`MesosCluster.fromAttributes`). */
+/** A Mesos cluster: a new one (`MesosCluster`, `HostCluster`), or the result of `MesosCluster.fromCluster`, `fromProject` or `fromAttributes`. */
 export interface IMesosCluster extends IConstruct {
   /** Name of the cluster. */
   readonly clusterName: string;
@@ -19,7 +19,7 @@ export interface IMesosCluster extends IConstruct {
    */
   readonly agentCount?: number;
   /**
-   * Version of the defaults for tasks on this cluster. Give it to `MesosCluster.fromAttributes` in other stacks.
+   * Version of the defaults for tasks on this cluster.
    *
    * @default - that of release 0.1.0
    */

@@ -34,6 +34,20 @@ export interface ClusterOutput {
   readonly reboot_hours?: string;
   /** URLs of its load balancers, or of the shop. */
   readonly urls: readonly string[];
+  /** Set if another project creates the cluster. */
+  readonly home?: ClusterHome;
+}
+
+/** The place of a cluster that `MesosCluster.fromProject` refers to. */
+export interface ClusterHome {
+  /** Folder of that project, relative to this one. */
+  readonly project: string;
+  readonly stack: string;
+  readonly workspace: string;
+  /** Name of the cluster's output there. */
+  readonly output: string;
+  /** Whether this project logs in differently. */
+  readonly own_ssh: boolean;
 }
 
 /** Outputs with which a program describes a cluster itself, as the app does. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
-import { synthesizedProject } from "../../cluster-client/chosen-cluster";
+import { owningMachines, synthesizedProject } from "../../cluster-client/chosen-cluster";
 import type { DeployedCluster, DeployedProject } from "../../cluster-client/deployed-cluster";
 import { skipSynthOption } from "../../command-line/synth-option";
 import { MachineStack } from "../../deploy/machines/machine-stack";
@@ -55,7 +55,9 @@ export const command: Command = new Command("renew")
   )
   .addOption(skipSynthOption())
   .addHelpText("after", CLUSTER_HELP)
-  .action((options: RenewOptions & SynthOptions) => renew(synthesizedProject(options), options));
+  .action((options: RenewOptions & SynthOptions) =>
+    renew(owningMachines(synthesizedProject(options)), options),
+  );
 
 /**
  * Replaces the machines that differ from what the stack declares, or changes them in place if they are hosts of your own, and reboots

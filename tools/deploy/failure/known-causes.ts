@@ -18,6 +18,12 @@ const KNOWN: readonly (readonly [RegExp, Explanation])[] = [
     /^Saved plan is stale/,
     () => ({ text: "another deploy has changed the state since the plan was made, so nothing was applied" }),
   ],
+  [
+    /^Unable to find remote state/,
+    () => ({
+      text: "it reads the state of a stack that is not deployed; deploy the stack or project with the cluster first",
+    }),
+  ],
   [/^Failed to persist state to backend/, unsavedState],
   [/ provisioner error$/, changedHostKey],
 ];

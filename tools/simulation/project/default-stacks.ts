@@ -1,4 +1,5 @@
 import { readCdktfJson } from "../../stacks/cdktf-json";
+import { stageOtherProjects } from "./other-projects";
 import type { SimulatedProject } from "./simulated-project";
 
 /** `projectId` of the app in this repository. */
@@ -14,5 +15,6 @@ export function defaultStacks(project: SimulatedProject, usual: readonly string[
   if (readCdktfJson(project.project).projectId === OWN_APP) return usual;
   project.synthesize();
   const all = project.stacks();
-  return usual.every((stack) => all.includes(stack)) ? usual : all;
+  const own = usual.every((stack) => all.includes(stack)) ? usual : all;
+  return [...new Set([...stageOtherProjects(project), ...own])];
 }

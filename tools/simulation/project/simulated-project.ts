@@ -74,7 +74,7 @@ const ACCOUNT =
   /^(AWS_|TF_[^V]|TF_VAR_(.*_)?(access_key|secret_key|session_token|token)$|SSH_AUTH_SOCK$|SSH_AGENT_PID$)/;
 
 /** Key of the context by which `TaskImage.fromFolder` finds folders outside the copy of a project. */
-const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
+export const ORIGINAL_PROJECT = "cdktf-mesos:originalProject";
 
 const CDKTF_MESOS = path.join(__dirname, "../../bin/cdktf-mesos.js");
 
@@ -153,12 +153,12 @@ export class SimulatedProject<A extends SimulatedAccount = SimulatedAccount> {
   }
 
   /**
-   * Synthesizes the copy.
+   * Synthesizes the copy, or that of another project.
    *
    * @throws Error with the program's output, if it fails
    */
-  public synthesize(): void {
-    synthesize(this.project, this.environment());
+  public synthesize(folder = this.project): void {
+    synthesize(folder, this.environment());
   }
 
   /** Runs the project's own `cdktf`. */

@@ -57,7 +57,8 @@ function linkOutOfCopy(project: string, file: string): string | undefined {
   return LEFT_OUT.test(top) && fs.existsSync(target) ? target : undefined;
 }
 
-function changeContext(file: string, context: Readonly<Record<string, unknown>>): void {
+/** Adds context to the cdktf.json of a copy. */
+export function changeContext(file: string, context: Readonly<Record<string, unknown>>): void {
   const config = readCdktfJson(path.dirname(file));
   // without this setting, states are kept in files
   delete config.context?.state;

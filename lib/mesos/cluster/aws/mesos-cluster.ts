@@ -35,6 +35,9 @@ import { Nodes } from "./nodes";
 import { Outbound } from "../../access/firewall/outbound";
 import { usableRegistryAuth } from "../common/registry-auth";
 import { ImportedCluster, type MesosClusterAttributes } from "../imported/imported-cluster";
+import { referToCluster } from "../imported/cluster-reference";
+import { referToProject } from "../imported/project-reference";
+import type { ClusterReferenceOptions, ProjectReferenceOptions } from "../imported/reference-options";
 import { Launcher } from "../../workloads/deployment/launcher";
 import { keepDefaultNetwork } from "../live-cluster-rules/kept-default-network";
 import { keepClusterRegion } from "../live-cluster-rules/kept-region";
@@ -70,6 +73,38 @@ export class MesosCluster extends Construct implements IMesosCluster {
     attributes: MesosClusterAttributes,
   ): IMesosCluster {
     return new ImportedCluster(scope, id, attributes);
+  }
+
+  /**
+   * Uses a `MesosCluster` or `HostCluster` of another stack in this program, with its SSH access, defaults and protection.
+   *
+   * @throws ValidationError if the cluster is in the same stack
+   */
+  public static fromCluster(
+    scope: Construct,
+    id: string,
+    cluster: IMesosCluster,
+    options: ClusterReferenceOptions = {},
+  ): IMesosCluster {
+    return new ImportedCluster(scope, id, (own) => referToCluster(own, cluster, options));
+  }
+
+  /**
+   * Uses the `MesosCluster` or `HostCluster` of another project, with its SSH access, defaults and protection.
+   *
+   * The synth reads that project's last synth, and each plan reads the current machines from its state. A plan fails if the cluster is not
+   * deployed.
+   *
+   * @param folder the folder with that project's cdktf.json, like `../infra`
+   * @throws ValidationError if that project is not synthesized, or it is not clear which cluster is meant
+   */
+  public static fromProject(
+    scope: Construct,
+    id: string,
+    folder: string,
+    options: ProjectReferenceOptions = {},
+  ): IMesosCluster {
+    return new ImportedCluster(scope, id, (own) => referToProject(own, folder, options));
   }
 
   public readonly clusterName: string;

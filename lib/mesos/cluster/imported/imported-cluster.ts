@@ -5,11 +5,12 @@ import { refuseErroredState } from "../../../private/errored-state";
 import { validateIdentifier } from "../../../private/identifier";
 import { validateOwnerName } from "../../../private/owner-name";
 import { validateKind } from "../../../private/property-kinds";
+import type { TerraformData } from "../../../private/terraform-data";
 import type { MachineSize } from "../../../machine/instance-type";
 import { validateWholeNumber } from "../../../private/whole-number";
 import { warnOfUnknownProperties } from "../../../private/unknown-properties";
 import { validateAgentResources, validateInstanceType } from "../common/agent-size";
-import { Launcher, type LauncherOptions } from "../../workloads/deployment/launcher";
+import { Launcher, type LauncherOptions, type LauncherProps } from "../../workloads/deployment/launcher";
 import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
 import { otherKeyFiles, validateLogins } from "../../ssh/host-logins";
 import { type MesosHost, nameOf } from "../../ssh/mesos-host";
@@ -76,7 +77,16 @@ export interface MesosClusterAttributes extends LauncherOptions {
   readonly agentRoleArns?: string[];
 }
 
-/** A cluster of existing hosts, made by `MesosCluster.fromAttributes`. */
+/** A cluster of this library in another stack or project. */
+export interface ClusterReference {
+  readonly attributes: MesosClusterAttributes;
+  /** Details that attributes cannot express, such as groups of agents. */
+  readonly launcher?: Pick<LauncherProps, "agents" | "agentRoleArns" | "mirror" | "borrowed">;
+  /** A check for which all resources wait. */
+  readonly check?: TerraformData;
+}
+
+/** A cluster whose machines are made elsewhere: the result of `MesosCluster.fromAttributes`, `fromCluster` and `fromProject`. */
 export class ImportedCluster extends Construct implements IMesosCluster {
   public readonly clusterName: string;
   public readonly masterUrl: string;
@@ -85,13 +95,16 @@ export class ImportedCluster extends Construct implements IMesosCluster {
   /** @internal */
   public readonly _launcher: Launcher;
 
-  constructor(scope: Construct, id: string, attributes: MesosClusterAttributes) {
+  constructor(
+    scope: Construct,
+    id: string,
+    source: MesosClusterAttributes | ((cluster: Construct) => ClusterReference),
+  ) {
     super(scope, id);
+    const { attributes, launcher, check }: ClusterReference =
+      typeof source === "function" ? source(this) : { attributes: source };
     warnOfUnknownProperties(this, "MesosClusterAttributes", attributes);
     refuseErroredState(this);
-    if (attributes.masters.length === 0) {
-      throw new ValidationError(this, "'masters' must name at least one host, got []");
-    }
     validateMasters(this, attributes.masters);
     validateMasterUrl(this, attributes.masterUrl);
     warnOfPassword(this, attributes.masterUrl);
@@ -109,7 +122,6 @@ export class ImportedCluster extends Construct implements IMesosCluster {
     this.clusterName = attributes.clusterName;
     this.masterUrl = attributes.masterUrl;
     this.masters = attributes.masters;
-    this.agentCount = agentCount;
     const hosts = withOwnIds(attributes.masters);
     const ssh = { ...resolveSshAccess(this, attributes.ssh, "ubuntu"), hosts };
     validateLogins(this, { masters: hosts }, ssh);
@@ -124,9 +136,12 @@ export class ImportedCluster extends Construct implements IMesosCluster {
       masterType,
       masterRoleArn,
       agentRoleArns: () => agentRoleArns,
+      ...launcher,
     });
+    this.agentCount = this._launcher.agentCount;
     this._launcher.upload();
-    waitFor(checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh)), [this]);
+    waitFor(checkPrivateKey(this, ssh.privateKeyFile, otherKeyFiles(ssh)), [this], check);
+    if (check !== undefined) waitFor(check, [this]);
   }
 
   /** Version of the defaults for tasks on this cluster. */
@@ -160,6 +175,7 @@ function withOwnIds(masters: readonly MesosHost[]): MesosHost[] {
 }
 
 function validateMasters(scope: Construct, masters: MesosHost[]): void {
+  if (masters.length === 0) throw new ValidationError(scope, "'masters' must name at least one host, got []");
   for (const { host, instanceId } of masters) {
     validateHost(scope, "masters.host", host);
     if (instanceId !== undefined) validateIdentifier(scope, "masters.instanceId", instanceId);

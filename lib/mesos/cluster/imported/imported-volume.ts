@@ -13,7 +13,7 @@ export class Volume {
   /**
    * Lets tasks use a volume that the stack of their cluster has added. Deploy that stack first.
    *
-   * @param cluster the result of `MesosCluster.fromAttributes`, with the `clusterName` of that cluster
+   * @param cluster the result of `MesosCluster.fromCluster` or `fromProject`, or of `fromAttributes` with the `clusterName` of that cluster
    * @param volumeId `volumeId` of the volume, like `notes-data@agent-1`
    * @throws ValidationError when the cluster is not imported, or the id is not valid
    */

@@ -3,6 +3,7 @@ import { Construct } from "constructs";
 import { terraformLiteral } from "../../../private/terraform-literal";
 import { machineOutput, type MesosHost } from "../../ssh/mesos-host";
 import type { ResolvedSshAccess } from "../../ssh/ssh-access";
+import { type SharedCluster, sharedOutput } from "./shared-cluster";
 
 /** Properties for `ClusterOutput`. */
 export interface ClusterOutputProps {
@@ -19,12 +20,16 @@ export interface ClusterOutputProps {
   readonly outdated?: string[];
   /** Hours in which machines reboot for updates, if they do. */
   readonly rebootHours?: string;
+  /** Values for other projects, unless the cluster is imported. */
+  readonly shared?: SharedCluster;
+  /** Parts of the output that come from the project that creates the cluster. */
+  readonly borrowed?: object;
 }
 
 /**
  * The output in which the command `cdktf-mesos` finds a cluster; `tools/cluster-client/outputs/cluster-outputs.ts` reads it.
  *
- * It has only addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
+ * It has only settings, addresses, names and the path of the key, which the state has in resources too, so none of them is ephemeral. It is marked
  * sensitive because Terraform would otherwise refuse it if one of them comes from a sensitive variable.
  */
 export class ClusterOutput extends Construct {
@@ -46,6 +51,8 @@ export class ClusterOutput extends Construct {
       outdated,
       reboot_hours: props.rebootHours,
       urls: this.urls,
+      shared: props.shared && sharedOutput(props.shared),
+      ...props.borrowed,
     });
     new TerraformOutput(this, "Resource", {
       description: "Addresses of the cluster, for the command cdktf-mesos",

@@ -15,7 +15,7 @@ import { terraformLiteral } from "../../../private/terraform-literal";
 import { Applications } from "./applications";
 import { AgentCheck } from "./agent-check";
 import { Amendments } from "../task-definitions/amendments";
-import type { AgentPool } from "../placement/agent-pool";
+import { type AgentPool, fixedCount } from "../placement/agent-pool";
 import { ClusterOutput, type ClusterOutputProps } from "./cluster-output";
 import { type ClusterSummary, clusterSummary, SummaryComment } from "./cluster-summary";
 import { DeclaredTasks } from "./declared-tasks";
@@ -42,6 +42,7 @@ import {
 import { validateFlag } from "../task-properties/flag-check";
 import { validateProtection } from "../task-properties/protection-checks";
 import type { Protection } from "../task-properties/protection-options";
+import type { SharedCluster } from "./shared-cluster";
 import { TaskPolicies } from "./task-policies";
 import { validatePlainText } from "../task-properties/text-checks";
 import { Teardown } from "./teardown";
@@ -117,6 +118,8 @@ export interface LauncherProps {
   readonly openPorts?: readonly OpenPort[];
   /** Data for the output, which only a cluster that creates its machines has. */
   readonly machines?: Pick<ClusterOutputProps, "agents" | "addresses" | "outdated" | "rebootHours">;
+  /** Data for the output, from the project that creates the cluster. */
+  readonly borrowed?: object;
 }
 
 /** The process on each master that starts tasks with `mesos-execute`, its commands, and the resource that stops their services. */
@@ -198,12 +201,10 @@ export class Launcher extends Construct implements ClusterLauncher {
       forget,
     });
     new SummaryComment(this, "Summary", scope.node.path, () => this.summary());
-    const { clusterName, ssh, hosts: masters, machines } = props;
+    const { clusterName, ssh, hosts: masters, machines, borrowed } = props;
     this.output = new ClusterOutput(this, "Output", {
-      cluster: scope,
-      clusterName,
-      ssh,
-      masters,
+      ...{ cluster: scope, clusterName, ssh, masters, borrowed },
+      shared: machines && props,
       ...machines,
     });
     provideNullProvider(this);
@@ -290,6 +291,11 @@ export class Launcher extends Construct implements ClusterLauncher {
       .filter((one) => TerraformStack.of(one) !== TerraformStack.of(this) && place(one) === place(this));
   }
 
+  /** The values with which another stack runs tasks on the cluster. */
+  public get shared(): SharedCluster {
+    return this.props;
+  }
+
   /** Name of the cluster. */
   public get clusterName(): string {
     return this.props.clusterName;
@@ -297,7 +303,7 @@ export class Launcher extends Construct implements ClusterLauncher {
 
   /** Number of agents, with those of groups, if it is known. Those that AWS scales do not count. */
   public get agentCount(): number | undefined {
-    return this.agents.members?.length ?? this.agents.count;
+    return this.agents.members?.length ?? fixedCount(this.agents);
   }
 
   /** Whether masters are known to be agents too. */

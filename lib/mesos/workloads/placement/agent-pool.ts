@@ -69,6 +69,15 @@ export function kindsOf(agents: AgentPool): readonly AgentKind[] {
   return [masters, ...(agents.count === 0 ? [] : [agents]), ...groups];
 }
 
+/** The number of agents that AWS does not scale, if it is known. */
+export function fixedCount(agents: AgentPool): number | undefined {
+  if (agents.count === undefined) return undefined;
+  return kindsOf(agents).reduce(
+    (sum, { count = 0, maxCount }) => sum + (maxCount === undefined ? count : 0),
+    0,
+  );
+}
+
 /** The number of agents in words, with their group if they are all in one: `3 agents of the group "Big"`. */
 export function agentsOf(kinds: readonly AgentKind[]): string {
   const [{ group } = {}, ...others] = kinds;

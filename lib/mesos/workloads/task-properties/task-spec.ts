@@ -66,7 +66,7 @@ function validateStack(scope: Construct, { cluster }: MesosTaskProps): void {
     throw new ValidationError(
       scope,
       `'cluster' must be in the stack ${JSON.stringify(own.node.path)}, got one in ${JSON.stringify(other.node.path)}; ` +
-        "import it into this stack with MesosCluster.fromAttributes",
+        "import it into this stack with MesosCluster.fromCluster",
     );
   }
 }

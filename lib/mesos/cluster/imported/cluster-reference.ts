@@ -1,0 +1,56 @@
+import { TerraformStack } from "cdktf";
+import type { Construct } from "constructs";
+import { ValidationError } from "../../../errors";
+import { ownProps, warnOfUnknownProperties } from "../../../private/unknown-properties";
+import { Launcher } from "../../workloads/deployment/launcher";
+import type { SharedCluster } from "../../workloads/deployment/shared-cluster";
+import type { IMesosCluster } from "../../workloads/i-mesos-cluster";
+import type { ClusterReference } from "./imported-cluster";
+import type { ClusterReferenceOptions } from "./reference-options";
+
+/**
+ * Refers to a cluster in another stack of the program, which is then deployed first.
+ *
+ * @throws ValidationError if it is no cluster of another stack
+ */
+export function referToCluster(
+  scope: Construct,
+  cluster: IMesosCluster,
+  options: ClusterReferenceOptions,
+): ClusterReference {
+  warnOfUnknownProperties(scope, "ClusterReferenceOptions", options);
+  if ((cluster as Partial<IMesosCluster> | undefined)?._launcher === undefined) {
+    throw new ValidationError(
+      scope,
+      `'cluster' must be a MesosCluster or a HostCluster, got a value of type ${typeof cluster}; for a folder, use MesosCluster.fromProject`,
+    );
+  }
+  const [own, home] = [TerraformStack.of(scope), TerraformStack.of(cluster)];
+  if (own === home) {
+    throw new ValidationError(
+      scope,
+      `'cluster' must be in another stack, got ${JSON.stringify(cluster.node.path)}; give it to your tasks directly`,
+    );
+  }
+  own.addDependency(home);
+  return referenceTo(Launcher.of(cluster).shared, options);
+}
+
+/** Combines a cluster's own values with the options of a stack that uses it. */
+export function referenceTo(shared: SharedCluster, options: ClusterReferenceOptions): ClusterReference {
+  const { clusterName, hosts, masterUrl, masterType, masterRoleArn, agents, agentRoleArns, mirror } = shared;
+  const { defaultsVersion, protection, fixedAddresses, directory } = shared.options;
+  return {
+    attributes: ownProps({
+      ...{ defaultsVersion, protection, fixedAddresses, directory, ...given(options) },
+      ...{ clusterName, masters: hosts, masterUrl, masterType, masterRoleArn },
+      ssh: { ...shared.ssh, ...given(options.ssh ?? {}) },
+    }),
+    // only the cluster's own stack drains its machines
+    launcher: { agents: { ...agents, members: undefined }, agentRoleArns, mirror },
+  };
+}
+
+function given<T extends object>(options: T): Partial<T> {
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as Partial<T>;
+}

@@ -1,0 +1,54 @@
+import { Token } from "cdktf";
+import type { MesosHost } from "../../ssh/mesos-host";
+import type { SshAccess } from "../../ssh/ssh-access";
+import type { AgentPool } from "../placement/agent-pool";
+import type { ProtectionChoice } from "./protection-warning";
+
+/** Everything that another stack needs to run tasks on a cluster. `LauncherProps` describes the properties. */
+export interface SharedCluster {
+  readonly clusterName: string;
+  readonly hosts: MesosHost[];
+  readonly ssh: SshAccess;
+  readonly masterUrl: string;
+  readonly options: ProtectionChoice & { readonly fixedAddresses?: boolean; readonly directory?: string };
+  readonly mirror?: string;
+  readonly agents: AgentPool;
+  readonly masterType?: string;
+  readonly masterRoleArn?: string;
+  readonly agentRoleArns?: (agentGroup?: string) => readonly string[];
+}
+
+/** The part of a cluster's output that only `MesosCluster.fromProject` reads. That may be of another release, so only add to it. */
+export interface SharedOutput extends Pick<SharedCluster, "options" | "agents" | "mirror"> {
+  readonly master_url: string;
+  readonly master_type?: string;
+  readonly master_role?: string;
+  /** ARNs by the name of a group, or `ALL_AGENTS`. */
+  readonly agent_roles: Readonly<Record<string, readonly string[]>>;
+  readonly connect_timeout_sec?: number;
+}
+
+/** A key that is the name of no group. */
+export const ALL_AGENTS = "all_agents";
+
+/** Describes a cluster for other projects. */
+export function sharedOutput(cluster: SharedCluster): SharedOutput {
+  const { agents, mirror, agentRoleArns = () => [] } = cluster;
+  const { defaultsVersion, protection, fixedAddresses, directory } = cluster.options;
+  const groups = [undefined, ...(agents.groups ?? []).map(({ group }) => group)];
+  return {
+    options: { defaultsVersion, protection, fixedAddresses, directory },
+    agents: { ...agents, members: undefined },
+    // a URL may contain a password
+    mirror: mirror?.includes("@") ? undefined : known(mirror),
+    master_url: cluster.masterUrl,
+    master_type: known(cluster.masterType),
+    master_role: cluster.masterRoleArn,
+    agent_roles: Object.fromEntries(groups.map((group) => [group ?? ALL_AGENTS, agentRoleArns(group)])),
+    connect_timeout_sec: known(cluster.ssh.connectTimeoutSec),
+  };
+}
+
+function known<T>(value: T): T | undefined {
+  return Token.isUnresolved(value) ? undefined : value;
+}
