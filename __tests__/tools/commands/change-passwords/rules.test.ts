@@ -7,7 +7,7 @@ describe("the resources with passwords", () => {
   it("are found for three masters and all kinds of agents on AWS", () => {
     const stack = testStack();
     const cluster = testCluster(stack, { masterCount: 3, agentCount: 1, router: { cidrs: ["0.0.0.0/0"] } });
-    cluster.addAgentGroup("Big", { agentType: "t3.large", count: 1 });
+    cluster.addAgentGroup("Big", { agentType: "t3.large", agentCount: 1 });
     cluster.addScalingGroup("Burst", { agentType: "t3.large", minCount: 1, maxCount: 2 });
     stack.prepareStack();
 
