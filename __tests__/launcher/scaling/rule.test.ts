@@ -1,6 +1,5 @@
 import type { LoadPolicy } from "../../../launcher/model/definition";
 import { nextNumber, type Sample, type Situation } from "../../../launcher/scaling/rule";
-import { seedsOr } from "../../support/seeds";
 import { Random } from "../simulation/world/random";
 
 const POLICY: LoadPolicy = { minReplicas: 2, cpuPercent: 100, upSec: 20, downSec: 30 };
@@ -67,7 +66,7 @@ test("the reason names the period, the load and the target", () => {
 });
 
 test("with noise, missing measurements and changes of leader, the number reaches each load and never turns back", () => {
-  for (const seed of seedsOr(Array.from({ length: 100 }, (_, index) => index))) {
+  for (let seed = 0; seed < 100; seed++) {
     const random = new Random(seed);
     const policy = {
       ...POLICY,

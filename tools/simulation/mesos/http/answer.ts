@@ -45,7 +45,7 @@ export interface Answer {
 export const NOT_FOUND: Answer = { status: 404 };
 
 /** An answer with JSON. */
-export function jsonAnswer(json: JsonObject): Answer {
+export function jsonAnswer(json: JsonObject | readonly JsonObject[]): Answer {
   return { status: 200, headers: { "Content-Type": "application/json" }, body: JSON.stringify(json) };
 }
 
