@@ -116,7 +116,7 @@ export class VolumeHost extends Construct {
     const scope = this.node.scope as Construct;
     const files = sharedFiles(scope, "BackupFiles", "backups");
     // for packages.sh, which installs a package so that it goes with the node
-    const libraries = sharedFiles(scope, "PackageFiles", "../routes/node/lib");
+    const libraries = sharedFiles(scope, "PackageFiles", "../../access/routes/node/lib");
     const upload = `${UPLOADS}/backups`;
     const installed = new NullResource(this, "Backups", {
       triggers: { instance_id: machine.instanceId ?? machine.host, files: files.assetHash },
