@@ -112,6 +112,8 @@ describe("the public API", () => {
       "HostCluster",
       "HostClusterProps",
       "MesosClusterAttributes",
+      "ClusterReferenceOptions",
+      "ProjectReferenceOptions",
       "LauncherOptions",
       "IMesosCluster",
       "MesosCluster",

@@ -1,5 +1,5 @@
 import { LAST_RELEASE, THIRD_RELEASE } from "../../development/package/extract-commit";
-import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
+import { openFront, type Front } from "../../tools/simulation/rehearsal/front";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
 import { ReleasedCluster } from "./released-cluster";
@@ -11,12 +11,12 @@ describe.each([THIRD_RELEASE, LAST_RELEASE])(
   "a cluster with volumes and routes, made by release %s",
   (release) => {
     let cluster: ReleasedCluster;
-    let shop: Shop;
+    let shop: Front;
     let customer: Shopper;
 
     beforeAll(async () => {
       cluster = await ReleasedCluster.start(release, true);
-      shop = await openShop(cluster.project.account);
+      shop = await openFront(cluster.project.account);
       await cluster.deploy(SHAPE);
       customer = new Shopper(shop.url, "early");
       await customer.visit();

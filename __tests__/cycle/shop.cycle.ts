@@ -11,7 +11,7 @@ import {
   type RehearsedProject,
   startRehearsedProject,
 } from "../../tools/simulation/rehearsal/rehearsed-project";
-import { openShop, type Shop } from "../../tools/simulation/rehearsal/shop";
+import { openFront, type Front } from "../../tools/simulation/rehearsal/front";
 import { VISIT } from "../../tools/sock-shop/visit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { expectInDocs } from "./transcript";
@@ -24,7 +24,7 @@ const COMMANDS_PAGE = join(SOURCE, "docs/commands.md");
 
 let directory: string;
 let project: RehearsedProject;
-let shop: Shop;
+let shop: Front;
 /** A customer with one order. */
 let regular: Shopper;
 
@@ -33,7 +33,7 @@ beforeAll(async () => {
   project = await startRehearsedProject({ source: SOURCE, directory, connected: true });
   const { code, output } = await withoutCli(project, "deploy", ["mesos", "sock-shop"]);
   if (code !== 0) throw new Error(output);
-  shop = await openShop(project.account);
+  shop = await openFront(project.account);
   regular = new Shopper(shop.url, "regular");
   expect(await sockShop("health")).toMatchObject({ code: 0 });
   await regular.visit();

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { RehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
-import { openShop } from "../../tools/simulation/rehearsal/shop";
+import { openFront } from "../../tools/simulation/rehearsal/front";
 import { FIRST_RELEASE, SECOND_RELEASE } from "../../development/package/extract-commit";
 import { Shopper } from "../tools/sock-shop/shopper";
 import { plans } from "./deploy-output";
@@ -76,7 +76,7 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
       const sockShop = async (...args: string[]) =>
         (await promisify(execFile)(process.execPath, [COMMAND, ...args], { cwd: project.project, env }))
           .stdout;
-      const shop = await openShop(project.account);
+      const shop = await openFront(project.account);
       try {
         const customer = new Shopper(shop.url, "early");
         await customer.visit();
@@ -105,7 +105,7 @@ describe.each([FIRST_RELEASE, SECOND_RELEASE])("a cluster made by release %s", (
       expect(await cluster.identities()).toMatchObject({ machines, tasks: Object.fromEntries(kept) });
       expect(project.account.placements().filter(({ task }) => task.startsWith("edge-router"))).toEqual([]);
       expect(project.account.routers()).toHaveLength(3);
-      const shop = await openShop(project.account);
+      const shop = await openFront(project.account);
       await new Shopper(shop.url, "early").expectOrders(1).finally(() => shop.close());
 
       const forgotten = await withoutCli(project, "deploy", ["mesos"], env);

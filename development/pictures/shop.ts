@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { requirePrograms } from "../../tools/simulation/rehearsal/needed-programs";
 import { startRehearsedProject } from "../../tools/simulation/rehearsal/rehearsed-project";
 import { makeRehearsalDirectory } from "../../tools/simulation/rehearsal/run-directory";
-import { openShop } from "../../tools/simulation/rehearsal/shop";
-import { SHOP_URL_VARIABLE } from "../../tools/terminal/shop-url";
+import { openFront } from "../../tools/simulation/rehearsal/front";
+import { urlEnvironment } from "../../tools/terminal/cluster-url";
 import { record, saveAnimation, saveStill } from "./terminal";
 
 const REPOSITORY = join(__dirname, "../..");
@@ -17,10 +17,10 @@ export async function shopPictures(folder: string): Promise<void> {
   requirePrograms();
   const directory = await makeRehearsalDirectory(REPOSITORY);
   const project = await startRehearsedProject({ source: REPOSITORY, directory, connected: true });
-  const shop = await openShop(project.account);
+  const shop = await openFront(project.account);
   try {
     const shell = { folder: project.project, environment: join(directory, "environment.sh") };
-    project.writeEnvironment(shell.environment, { [SHOP_URL_VARIABLE]: shop.url });
+    project.writeEnvironment(shell.environment, urlEnvironment(shop.url));
     saveAnimation(await record("npx cdktf-mesos deploy", shell), SOME_RUN, join(folder, "deploy.svg"));
     const customers = await record("npx sock-shop load-test --duration 5", shell);
     const status = await record("npx cdktf-mesos status", shell);

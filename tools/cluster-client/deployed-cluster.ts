@@ -26,8 +26,8 @@ export interface DeployedCluster {
   readonly agents: readonly string[];
   /** Addresses by which Mesos knows the masters, and then the agents, if the stack names them. */
   readonly nodeAddresses?: readonly string[];
-  /** URLs of the shop or the routers: those of the load balancers, or else of the agents. */
-  readonly shopUrls: readonly string[];
+  /** URLs at which it answers: those of the load balancers, or else of the agents. */
+  readonly fronts: readonly string[];
   /** Whether the stack outputs these URLs. If so, something answers there even without routes. */
   readonly hasFront?: boolean;
   readonly privateKeyFile: string;
@@ -103,7 +103,7 @@ export function clusterOf(
     masters: masters.map(hostOf),
     agents: agents.map(hostOf),
     nodeAddresses: cluster.node_addresses,
-    shopUrls: frontsOf(cluster),
+    fronts: frontsOf(cluster),
     hasFront: urls.length > 0,
     privateKeyFile: keyFileOf(cluster, folder),
     sshPort: String(cluster.ssh_port),

@@ -1,4 +1,4 @@
-import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
+import { givenUrl } from "../terminal/cluster-url";
 import type { ClusterOutput } from "./outputs/cluster-outputs";
 
 /** A route of a task. */
@@ -9,11 +9,11 @@ export interface KnownRoute {
 }
 
 /**
- * URLs at which a cluster answers: `SOCK_SHOP_URL` if it is set, or else those of its load balancers, or of its agents. On AWS only
+ * URLs at which a cluster answers: `CDKTF_MESOS_URL` if it is set, or else those of its load balancers, or of its agents. On AWS only
  * masters keep their addresses, so those that are agents too stand for all.
  */
 export function frontsOf({ urls, masters, agents }: ClusterOutput): readonly string[] {
-  const { [SHOP_URL_VARIABLE]: url } = process.env;
+  const url = givenUrl();
   if (url) return [url];
   const instances = masters.map(({ instance_id: id = "" }) => id).filter((id) => /^i-[0-9a-f]{17}$/.test(id));
   const fixed = agents.filter(({ instance_id: id = "" }) => instances.includes(id));
@@ -28,7 +28,7 @@ export function frontsOf({ urls, masters, agents }: ClusterOutput): readonly str
  */
 export function urlsOf(
   routes: readonly KnownRoute[],
-  { shopUrls: fronts, hasFront }: { readonly shopUrls: readonly string[]; readonly hasFront?: boolean },
+  { fronts, hasFront }: { readonly fronts: readonly string[]; readonly hasFront?: boolean },
 ): { readonly urls: readonly string[]; readonly note?: string } {
   if (routes.length === 0) return { urls: hasFront ? fronts : [] };
   const isBehindHttps = fronts.some((url) => url.startsWith("https:"));

@@ -9,7 +9,7 @@ import { makeSnapshot } from "../cluster-client/volumes/snapshots";
 import { startVolumeData } from "../cluster-client/volumes/volume-data";
 import { VOLUMES } from "../cluster-client/volumes/volume-states";
 import { CLUSTER_HELP } from "../command-line/help";
-import { IS_NEUTRAL } from "../terminal/command-name";
+import { COMMAND } from "../terminal/command-name";
 import { print, progress } from "../terminal/print";
 
 const HELP = `
@@ -45,9 +45,7 @@ async function backup(
     names.length > 0 ? names.map((name) => volumeNamed(cluster, name)) : (cluster.volumes ?? []);
   if (volumes.length === 0)
     throw new Error(
-      IS_NEUTRAL
-        ? "the cluster has no volumes; give a task 'volumes', and deploy"
-        : "the cluster has no volumes; for those of the shop, run: npx sock-shop move-data",
+      `the cluster has no volumes; give a task 'volumes', and deploy; to keep the data of live tasks, see: npx ${COMMAND} move-data --help`,
     );
   const failed: string[] = [];
   for (const volume of volumes) {

@@ -16,7 +16,7 @@ Examples:
   $ npx ${TOOLS_COMMAND} deploy web
   $ npx ${TOOLS_COMMAND} deploy --pull
   $ npx ${TOOLS_COMMAND} deploy --repair
-  $ npx ${TOOLS_COMMAND} deploy sock-shop --auto-approve`;
+  $ npx ${TOOLS_COMMAND} deploy services --auto-approve`;
 
 export const command: Command = planCommand("deploy")
   .description("Show what would change, ask, and deploy the stacks in the order of their dependencies.")

@@ -14,7 +14,7 @@ ${APPLY_HELP}
 
 Examples:
   $ npx ${TOOLS_COMMAND} destroy
-  $ npx ${TOOLS_COMMAND} destroy sock-shop`;
+  $ npx ${TOOLS_COMMAND} destroy services`;
 
 export const command: Command = stackCommand("destroy")
   .description("Show what would be lost, ask, and destroy the stacks, the services before their cluster.")

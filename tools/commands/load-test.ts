@@ -59,7 +59,7 @@ export const command: Command = new Command("load-test")
   .addHelpText("after", HELP)
   .action(async (url: string | undefined, options: LoadTestOptions) => {
     if (options.onCluster) await testOnCluster(await cluster(), options);
-    else await loadTest(url ?? (await cluster()).shopUrls[0] ?? "", options);
+    else await loadTest(url ?? (await cluster()).fronts[0] ?? "", options);
   });
 
 async function loadTest(given: string, options: LoadTestOptions): Promise<void> {

@@ -5,9 +5,9 @@ import { requireLinux } from "../simulation/aws/account/namespace";
 import { requirePrograms } from "../simulation/rehearsal/needed-programs";
 import { type RehearsedProject, startRehearsedProject } from "../simulation/rehearsal/rehearsed-project";
 import { makeRehearsalDirectory } from "../simulation/rehearsal/run-directory";
-import { openShop } from "../simulation/rehearsal/shop";
+import { openFront } from "../simulation/rehearsal/front";
 import { LATE_MODULES } from "../stacks/cdktf-cli";
-import { SHOP_URL_VARIABLE } from "../terminal/shop-url";
+import { urlEnvironment } from "../terminal/cluster-url";
 import { guideEnvironment } from "./guide-environment";
 import type { GuideReport } from "./guide-report";
 import { GuideRun, type GuideRunOptions } from "./guide-run";
@@ -79,11 +79,11 @@ async function play(
   project: RehearsedProject,
   { source, others, onStart, ...options }: RehearseGuideOptions & Pick<GuideRunOptions, "onStepEnd">,
 ): Promise<GuideReport> {
-  const shop = await openShop(project.account);
+  const shop = await openFront(project.account);
   const presets = {
     ...MADE_UP,
     ...project.variables(),
-    ...{ SHOP_URL: shop.url, [SHOP_URL_VARIABLE]: shop.url },
+    ...{ SHOP_URL: shop.url, ...urlEnvironment(shop.url) },
     // the guide calls cdktf by itself
     NODE_OPTIONS: `--require ${JSON.stringify(LATE_MODULES)}`,
   };

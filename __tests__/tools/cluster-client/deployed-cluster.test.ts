@@ -63,7 +63,7 @@ describe("findCluster", () => {
       masters: [host],
       agents: ["nas"],
       volumes: [{ host: "nas" }],
-      shopUrls: [`http://${host}`],
+      fronts: [`http://${host}`],
     });
     expect([host, "nas"].map((one) => machineLogin(cluster, one))).toEqual([
       { address: host, port: "22", user: "ubuntu", keyFile: "/key", record: host },

@@ -8,7 +8,7 @@ describe("urlsOf", () => {
   ];
 
   it("uses HTTPS for names with a certificate, and each agent for a route without a name", () => {
-    expect(urlsOf(routes, { shopUrls: ["http://192.0.2.7", "http://192.0.2.8"] })).toEqual({
+    expect(urlsOf(routes, { fronts: ["http://192.0.2.7", "http://192.0.2.8"] })).toEqual({
       urls: [
         "https://notes.example.com/api",
         "http://*.example.com",
@@ -20,14 +20,14 @@ describe("urlsOf", () => {
   });
 
   it("uses HTTPS for all if a load balancer ends it", () => {
-    expect(urlsOf(routes.slice(1), { shopUrls: ["https://example.com"] }).urls).toEqual([
+    expect(urlsOf(routes.slice(1), { fronts: ["https://example.com"] }).urls).toEqual([
       "https://*.example.com",
       "https://example.com/files",
     ]);
   });
 
   it("gives those of the load balancers without routes, but not those of the agents", () => {
-    const shopUrls = ["http://192.0.2.7"];
-    expect([true, false].map((hasFront) => urlsOf([], { shopUrls, hasFront }).urls)).toEqual([shopUrls, []]);
+    const fronts = ["http://192.0.2.7"];
+    expect([true, false].map((hasFront) => urlsOf([], { fronts, hasFront }).urls)).toEqual([fronts, []]);
   });
 });

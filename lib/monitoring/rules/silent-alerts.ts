@@ -3,7 +3,7 @@ import { type Alert, COMMAND, WHO } from "./alert";
 import { fillsUp, NO_LEADER } from "./machine-alerts";
 import { relabel } from "./promql";
 
-/** Days before the end of a certificate from which it is reported, the same as in `sock-shop status`. */
+/** Days before the end of a certificate from which it is reported, the same as in `cdktf-mesos status`. */
 const CERTIFICATE_DAYS = 14;
 
 /** Messages that Alertmanager has given up, by channel. Before version 0.27, it only knows their kind. */

@@ -32,7 +32,7 @@ export interface ClusterOutput {
   readonly outdated: readonly string[];
   /** Absent if machines do not reboot by themselves. */
   readonly reboot_hours?: string;
-  /** URLs of its load balancers, or of the shop. */
+  /** URLs of its load balancers, or those that the program outputs itself. */
   readonly urls: readonly string[];
   /** Set if another project creates the cluster. */
   readonly home?: ClusterHome;
@@ -52,6 +52,12 @@ export interface ClusterHome {
 
 /** Outputs with which a program describes a cluster itself, as the app does. */
 const DECLARED = ["cluster", "agent_addresses", "exports"] as const;
+
+/** The optional output with the URLs of such a cluster. Deployed states have it under this name. */
+const DECLARED_URLS = "shop_urls";
+
+/** All outputs of such a program that are for commands and scripts, and not for people. */
+export const DESCRIBING_OUTPUTS: readonly string[] = [...DECLARED, DECLARED_URLS, "master_addresses", "ssh"];
 
 const OWN = /^mesos_cluster_.+_[0-9a-f]{8}$/;
 
@@ -101,7 +107,7 @@ function declaredCluster(outputs: StackOutputs): ClusterOutput | undefined {
     agents: hosts.map(
       (host, index) => [agents[index], ...agents].find((agent) => agent?.host === host) ?? { host },
     ),
-    urls: (outputs.shop_urls?.value as readonly string[] | undefined) ?? same?.urls ?? [],
+    urls: (outputs[DECLARED_URLS]?.value as readonly string[] | undefined) ?? same?.urls ?? [],
   };
 }
 

@@ -1,12 +1,7 @@
-import * as fs from "node:fs";
-import * as path from "node:path";
 import type { DeployedProject } from "../../cluster-client/deployed-cluster";
-import { readCdktfJson } from "../../stacks/cdktf-json";
 import { clusterSummaries } from "../../stacks/cluster-summary";
 import { readStack, stackFolder, stackNames } from "../../stacks/stack-files";
-import { synthesize } from "../../stacks/synthesize";
 import { resourcesOf, type Template } from "../../stacks/template";
-import { progress } from "../../terminal/print";
 
 /** A task with volumes, as the comment of a synthesized stack lists it. */
 export interface DeclaredTask {
@@ -15,29 +10,8 @@ export interface DeclaredTask {
   readonly volumes: readonly { readonly name: string; readonly path: string; readonly subPath?: string }[];
 }
 
-/** The tasks with volumes on the cluster. In the app, it first switches on those of the shop if there are none. */
-export function declareVolumes(project: DeployedProject): DeclaredTask[] {
-  const { folder, stack } = project;
-  const isApp = readStack(stackFolder(folder, stack)).variable?.shop_volumes !== undefined;
-  const declared = declaredTasks(project);
-  // The monitoring has a volume also in a shop without any.
-  if (declared.some(({ name }) => name !== "monitoring") || !isApp) return declared;
-  progress('setting "shopVolumes" in cdktf.json, and synthesizing');
-  const settings = readCdktfJson(folder);
-  settings.context = { ...settings.context, shopVolumes: true };
-  const file = path.join(folder, "cdktf.json");
-  const before = fs.readFileSync(file);
-  fs.writeFileSync(file, `${JSON.stringify(settings, undefined, 2)}\n`);
-  try {
-    synthesize(folder);
-  } catch (error) {
-    fs.writeFileSync(file, before);
-    throw new Error(`cdktf.json stays as it was, because ${(error as Error).message}`, { cause: error });
-  }
-  return declaredTasks(project);
-}
-
-function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
+/** The tasks with volumes on the cluster. */
+export function declaredTasks({ folder, stack: home }: DeployedProject): DeclaredTask[] {
   const summaries = (stack: string) =>
     clusterSummaries(readStack(stackFolder(folder, stack))).map(([, summary]) => summary);
   const clusters = summaries(home).map(({ name }) => name);

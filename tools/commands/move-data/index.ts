@@ -13,9 +13,9 @@ import { volumeNamed } from "../../cluster-client/volumes/deployed-volumes";
 import { startVolumeData, switchData, unpack } from "../../cluster-client/volumes/volume-data";
 import { pause } from "../../cluster-client/volumes/volume-users";
 import { CLUSTER_HELP } from "../../command-line/help";
-import { IS_NEUTRAL } from "../../terminal/command-name";
+import { STATELESS_IMAGES, switchOnVolumes } from "../../sock-shop/shop-data";
 import { print, progress } from "../../terminal/print";
-import { type DeclaredTask, declareVolumes, offersIn, refuseShared } from "./declared-volumes";
+import { type DeclaredTask, declaredTasks, offersIn, refuseShared } from "./declared-volumes";
 import { makingRoom } from "./make-room";
 
 /** Interval of the keep-alive that makes an agent keep its task frozen, in milliseconds. */
@@ -24,14 +24,14 @@ const ALIVE_MS = 10_000;
 const HELP = `
 It deploys the volumes, pauses each task, copies its data through this
 computer, and deploys the services. If the copying fails, the task goes on as
-before. It refuses services with several replicas.
+before. It refuses services with several replicas. In the Sock Shop app, it
+declares the volumes of the databases itself.
 ${CLUSTER_HELP}`;
 
 export const command: Command = new Command("move-data")
   .description(
     "Give live tasks the volumes that the stacks declare, with the data of their containers. " +
-      "Run it instead of a deploy." +
-      (IS_NEUTRAL ? "" : " For the shop's databases, it declares the volumes itself."),
+      "Run it instead of a deploy.",
   )
   .addOption(skipSynthOption())
   .addHelpText("after", HELP)
@@ -44,7 +44,8 @@ export const command: Command = new Command("move-data")
  */
 async function moveData(project: DeployedProject): Promise<void> {
   const replicas = askReplicas(await project.cluster());
-  const tasks = declareVolumes(project).filter(({ name }) =>
+  switchOnVolumes(project, declaredTasks(project));
+  const tasks = declaredTasks(project).filter(({ name }) =>
     replicas.some(({ service, volumes }) => service === name && volumes === undefined),
   );
   if (tasks.length === 0) {
@@ -63,7 +64,11 @@ async function moveData(project: DeployedProject): Promise<void> {
     throw error;
   }
   for (const stack of new Set(tasks.map((task) => task.stack)))
-    await makingRoom(await project.cluster(), deploy(StackRunner.open(project.folder, stack)));
+    await makingRoom(
+      await project.cluster(),
+      deploy(StackRunner.open(project.folder, stack)),
+      STATELESS_IMAGES,
+    );
   print(`done; these have volumes now: ${tasks.map(({ name }) => name).join(", ")}`);
 }
 

@@ -6,28 +6,28 @@ import { askRouters, routeStates } from "../../cluster-client/routes";
 import { urlsOf } from "../../cluster-client/urls";
 import { CLUSTER_HELP } from "../../command-line/help";
 import { portNumber } from "../../command-line/parsers";
-import { IS_NEUTRAL } from "../../terminal/command-name";
+import { OPENS_ADDRESSES } from "../../sock-shop/alias";
 import { print, progress } from "../../terminal/print";
 import { openMonitoring } from "./monitoring-page";
 
 export const command: Command = new Command("open")
-  .description(
-    IS_NEUTRAL
-      ? "Print the URLs of the application's routes."
-      : "Print the shop's URLs: SOCK_SHOP_URL if set, otherwise the load balancer or each agent.",
+  .description("Print the URLs of the application's routes.")
+  .option(
+    "--addresses",
+    "print where the cluster answers instead: CDKTF_MESOS_URL if set, otherwise the load balancer or each agent",
+    OPENS_ADDRESSES,
   )
   .option("--monitoring", "print the URL of the monitoring page instead, and forward it until Ctrl-C")
   .option("--port <number>", "local port of the monitoring page", portNumber, 9090)
   .addHelpText("after", CLUSTER_HELP)
-  .action(async (options: { monitoring?: boolean; port: number }) =>
+  .action(async (options: { addresses?: boolean; monitoring?: boolean; port: number }) =>
     options.monitoring === true
       ? openMonitoring(await cluster(), options.port)
-      : (IS_NEUTRAL ? openRoutes : open)(await cluster()),
+      : (options.addresses ? printFronts : openRoutes)(await cluster()),
   );
 
-/** Prints the URLs of the shop. */
-function open({ shopUrls }: DeployedCluster): void {
-  for (const url of shopUrls) print(url);
+function printFronts({ fronts }: DeployedCluster): void {
+  for (const url of fronts) print(url);
 }
 
 /**

@@ -4,7 +4,7 @@ import { nodeNames, serviceHost } from "../../cluster-client/nodes";
 import { askReplicas } from "../../cluster-client/replicas";
 import { forwardPort } from "../../cluster-client/ssh/forward-port";
 import { firstToAnswer } from "../../cluster-client/ssh/run";
-import { COMMAND, IS_NEUTRAL } from "../../terminal/command-name";
+import { COMMAND } from "../../terminal/command-name";
 import { progress } from "../../terminal/print";
 
 /** The tasks that serve the page, the same as in `lib/monitoring/names.ts`. Only the first one has the whole history. */
@@ -53,8 +53,7 @@ function servingTask(cluster: DeployedCluster): string {
     );
   }
   throw new Error(
-    IS_NEUTRAL
-      ? "monitoring is not deployed; add the construct Monitoring to your stack, and deploy"
-      : 'monitoring is not deployed; add "monitoring": true to "context" in cdktf.json, or to your SockShop, and deploy',
+    'monitoring is not deployed; add the construct Monitoring to your stack, or "monitoring": true to "context" in cdktf.json ' +
+      "if your program has that setting, and deploy",
   );
 }

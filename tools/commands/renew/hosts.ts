@@ -8,7 +8,7 @@ import type { Plan } from "../../terraform/plan";
 
 /** A host of your own whose files or settings differ from what its stack declares. */
 export interface OutdatedHost {
-  /** As in `sock-shop ssh`: `agent-2`. */
+  /** As in `cdktf-mesos ssh`: `agent-2`. */
   readonly name: string;
   /** Address in Terraform of the resource that sets it up. */
   readonly address: string;

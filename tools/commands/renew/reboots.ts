@@ -8,7 +8,7 @@ import { shellWord } from "../../terminal/shell-word";
 
 /** A machine that needs a reboot, because updates of its kernel or libraries have no effect before. */
 export interface WaitingMachine {
-  /** As in `sock-shop ssh`: `agent-2`. */
+  /** As in `cdktf-mesos ssh`: `agent-2`. */
   readonly name: string;
   readonly host: string;
 }

@@ -1,4 +1,8 @@
-import { hasDeclared, type StackOutputs } from "../../cluster-client/outputs/cluster-outputs";
+import {
+  DESCRIBING_OUTPUTS,
+  hasDeclared,
+  type StackOutputs,
+} from "../../cluster-client/outputs/cluster-outputs";
 import { outputsInLocalState } from "../../stacks/local-state";
 import { hasStack, readStack, stackFolder } from "../../stacks/stack-files";
 import type { Template } from "../../stacks/template";
@@ -11,9 +15,6 @@ import { type NamedTemplate, servingClusters, type ServingCluster, urlLines } fr
 
 /** Outputs that the library and cdktf add for programs. */
 const INTERNAL = /^(?:mesos_cluster_.+_[0-9a-f]{8}$|mesos_volumes_|mesos_upload_|cross-stack-output-)/;
-
-/** Outputs of the library's app, which the commands read. */
-const OF_APP = ["cluster", "master_addresses", "agent_addresses", "ssh", "exports", "shop_urls"];
 
 /** The end of a deploy: the user's own outputs, and the URLs. Remote states are read while Terraform plans. */
 export class Results {
@@ -109,7 +110,7 @@ export class Results {
 
 /** Names of the outputs that the user has declared, and that are not sensitive. */
 export function ownOutputNames({ output = {} }: Template): string[] {
-  const ofApp = hasDeclared(output) ? OF_APP : [];
+  const ofApp = hasDeclared(output) ? DESCRIBING_OUTPUTS : [];
   return Object.entries(output as Record<string, { sensitive?: boolean; description?: string }>)
     .filter(([name, { sensitive }]) => !sensitive && !INTERNAL.test(name) && !ofApp.includes(name))
     .filter(([name, { description }]) => name !== "services" || description !== "Names of the services")

@@ -2,7 +2,7 @@ import { chooseCluster, hasDeclared, type StackOutputs } from "../../cluster-cli
 import { frontsOf, type KnownRoute, urlsOf } from "../../cluster-client/urls";
 import { clusterSummaries, type Task } from "../../stacks/cluster-summary";
 import { allResourcesOf, blocksOf, type Template } from "../../stacks/template";
-import { SHOP_URL_VARIABLE } from "../../terminal/shop-url";
+import { givenUrl } from "../../terminal/cluster-url";
 
 /** A synthesized stack. */
 export interface NamedTemplate {
@@ -82,8 +82,7 @@ export function urlLines(
   const cluster = (declared?.path ?? path) === path ? declared : chooseCluster(outputs, path);
   if (cluster === undefined) return [];
   // whatever answers at that URL instead of the routers gets no certificates
-  const isOrdered = (route: string) =>
-    !process.env[SHOP_URL_VARIABLE] && !uncertified.has(route.split("/")[0] ?? "");
+  const isOrdered = (route: string) => !givenUrl() && !uncertified.has(route.split("/")[0] ?? "");
   const known: KnownRoute[] = routes
     // only Terraform knows the value of an expression
     .filter(({ route }) => !route.includes("${"))
@@ -91,7 +90,7 @@ export function urlLines(
       route,
       hasCertificate: certificate === "own" || (certificate === "automatic" && isOrdered(route)),
     }));
-  const fronts = { shopUrls: frontsOf(cluster), hasFront: cluster.urls.length > 0 && routes.length === 0 };
+  const fronts = { fronts: frontsOf(cluster), hasFront: cluster.urls.length > 0 && routes.length === 0 };
   const { urls, note } = urlsOf(known, fronts);
   const isPart = urls.length > SHOWN || known.length < routes.length;
   return [

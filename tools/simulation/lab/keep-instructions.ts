@@ -21,7 +21,7 @@ export interface KeptLab {
 /** Instructions for working on a lab that stays up and for looking into its machines, with commands to copy. */
 export function howToReach({ project, directory, stacks, settings, url }: KeptLab): readonly string[] {
   const lab = project.account;
-  const [title = "", ...lines] = howToDeploy(project, stacks, { directory, shopUrl: url });
+  const [title = "", ...lines] = howToDeploy(project, stacks, { directory, url });
   return [
     title,
     "",

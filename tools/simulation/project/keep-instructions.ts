@@ -2,7 +2,7 @@ import * as path from "node:path";
 import type { SimulatedAccount } from "../aws/account/simulated-account";
 import { stackFolder } from "../../stacks/stack-files";
 import { shellWord } from "../../terminal/shell-word";
-import { SHOP_URL_VARIABLE } from "../../terminal/shop-url";
+import { urlEnvironment } from "../../terminal/cluster-url";
 import type { SimulatedProject } from "./simulated-project";
 
 /** Options with which ssh asks no questions and records no host keys: the machines are soon gone. */
@@ -14,23 +14,23 @@ export interface KeptProject {
   /** The project's folder, where the environment file for the shell is written. */
   readonly directory: string;
   /**
-   * URL of the shop.
+   * URL of the application.
    *
    * @default - the addresses in the stacks' outputs
    */
-  readonly shopUrl?: string;
+  readonly url?: string;
 }
 
 /** Instructions for deploying again onto machines that stay up, and for destroying what runs there. */
 export function howToDeploy(
   project: SimulatedProject,
   stacks: readonly string[],
-  { directory, shopUrl }: KeptProject,
+  { directory, url }: KeptProject,
 ): readonly string[] {
   const environment = path.join(directory, "environment.sh");
   const names = stacks.map(shellWord).join(" ");
   const folders = stacks.map((stack) => path.relative(project.project, stackFolder(project.project, stack)));
-  project.writeEnvironment(environment, shopUrl === undefined ? {} : { [SHOP_URL_VARIABLE]: shopUrl });
+  project.writeEnvironment(environment, url === undefined ? {} : urlEnvironment(url));
   return [
     "Everything keeps running until you press Ctrl-C here, and is then destroyed. In another shell (bash):",
     "",

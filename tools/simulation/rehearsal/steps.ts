@@ -16,7 +16,7 @@ import type { RehearsalStep, RehearsedService } from "./rehearsal-report";
 import type { RehearsedProject } from "./rehearsed-project";
 import { serviceStatus } from "./service-status";
 import { PublishedPorts } from "./router/published-ports";
-import { openShop } from "./shop";
+import { openFront } from "./front";
 
 /** Options for the steps of a rehearsal. */
 export interface PlayOptions extends DisplayOptions {
@@ -84,7 +84,7 @@ export class Play {
     return [
       ...(first ? [first] : []),
       [first ? "deploy again" : "deploy", () => this.deploy()],
-      ...(visit ? [["visit", () => this.visitShop(visit)] as const] : []),
+      ...(visit ? [["visit", () => this.visit(visit)] as const] : []),
       ...(keep ? [["keep", () => this.keepUp()] as const] : []),
       ["destroy", () => this.destroy()],
     ];
@@ -157,19 +157,19 @@ export class Play {
     return asExpected && printedAll;
   }
 
-  private async visitShop(visit: Visit): Promise<boolean> {
-    const shop = await openShop(this.project.account);
-    return visit(shop.url, this.options.print).finally(() => shop.close());
+  private async visit(visit: Visit): Promise<boolean> {
+    const front = await openFront(this.project.account);
+    return visit(front.url, this.options.print).finally(() => front.close());
   }
 
   private async keepUp(): Promise<boolean> {
     const { print, stacks, directory } = this.options;
     print("");
-    const shop = await openShop(this.project.account);
-    howToReach(this.project, stacks, { directory, shopUrl: shop.url }).forEach(print);
-    print(`Your application: ${shop.url}`);
+    const front = await openFront(this.project.account);
+    howToReach(this.project, stacks, { directory, url: front.url }).forEach(print);
+    print(`Your application: ${front.url}`);
     if (this.project.account.routers().length > 0)
-      print(`Any route, over HTTP: curl --header 'Host: NAME' ${shop.url}`);
+      print(`Any route, over HTTP: curl --header 'Host: NAME' ${front.url}`);
     const ports = new PublishedPorts(this.project.account);
     const follow = async () => (await ports.follow()).forEach((line) => print(line));
     await follow();
@@ -180,7 +180,7 @@ export class Play {
     await this.interrupt.wait();
     clearInterval(following);
     ports.close();
-    shop.close();
+    front.close();
     return true;
   }
 

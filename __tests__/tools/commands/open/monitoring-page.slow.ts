@@ -76,8 +76,8 @@ describe("the command sock-shop open --monitoring", () => {
       status: 2,
       stdout: "",
       stderr:
-        'sock-shop: monitoring is not deployed; add "monitoring": true to "context" in cdktf.json, or to your ' +
-        "SockShop, and deploy\n",
+        'sock-shop: monitoring is not deployed; add the construct Monitoring to your stack, or "monitoring": true to "context" in cdktf.json ' +
+        "if your program has that setting, and deploy\n",
     });
   });
 

@@ -16,7 +16,7 @@ const CLUSTER = {
   user: "ubuntu",
   masters: [MACHINE.host],
   agents: [],
-  shopUrls: [],
+  fronts: [],
   privateKeyFile: "",
   sshPort: "",
   instanceIds: new Map<string, string>(),

@@ -128,7 +128,7 @@ export function planScalingGroup(scope: Construct, name: string, props: ScalingG
 }
 
 /**
- * Refuses a group after the first task, because services like Sock Shop's edge router count the agents, and one whose name the cluster
+ * Refuses a group after the first task, because a service may count the agents, and one whose name the cluster
  * uses already, because machines and constructs have the name of their group.
  *
  * @param tasks names of the tasks so far
