@@ -7,7 +7,7 @@ import { ITEMS, priceTable } from "../../lib/guard/prices";
 import { appStacks } from "../support/app";
 import { type Block, configurationOf } from "../support/template";
 
-const PAGE = readFileSync(join(__dirname, "../../docs/costs.md"), "utf8");
+const PAGE = readFileSync(join(__dirname, "../../docs/reference/costs.md"), "utf8");
 
 const HOURS_A_MONTH = 730;
 
@@ -31,7 +31,7 @@ function hourlyPrice(env: Record<string, string>): number {
   return machines.reduce((sum, one) => sum + one, ofAddresses);
 }
 
-describe("docs/costs.md", () => {
+describe("docs/reference/costs.md", () => {
   it.each([
     ["t3.small", "t3.small"],
     ["t3.large", "t3.large"],

@@ -16,7 +16,7 @@ import { GUIDE_FILE, POLICY_BLOCK } from "../support/documented-permissions";
 import { type Block, configurationOf } from "../support/template";
 
 const DOCS = join(__dirname, "../../docs");
-const PAGE = readFileSync(join(DOCS, "settings.md"), "utf8");
+const PAGE = readFileSync(join(DOCS, "reference/settings.md"), "utf8");
 
 /** Cells of the rows about settings and variables, which have at least four, by the name in the first one. */
 const ROWS = new Map(
@@ -27,10 +27,10 @@ const ROWS = new Map(
 
 const SETTINGS = Object.keys(SETTING_VARIABLES) as SettingName[];
 
-/** Types of resources whose permissions are in docs/settings.md, and not in the guide. */
+/** Types of resources whose permissions are in docs/reference/settings.md, and not in the guide. */
 const OF_SETTINGS = /^aws_(?:autoscaling|cloudwatch|iam_role_policy|lb|route53|secretsmanager)/;
 
-describe("docs/settings.md", () => {
+describe("docs/reference/settings.md", () => {
   it.each(SETTINGS)("has the variable and default of the setting %s", (name) => {
     const value = SETTING_VARIABLES[name].default;
 

@@ -5,7 +5,7 @@ import type { Level } from "../../lib/compose/reading/findings";
 import { SERVICE } from "../../lib/compose/reading/service-keys";
 import type { Shape } from "../../lib/compose/reading/shapes";
 
-const PAGE = join(__dirname, "../../docs/compose-keys.md");
+const PAGE = join(__dirname, "../../docs/reference/compose-keys.md");
 
 const BETWEEN_MARKS = /(?<=<!-- keys-start -->\n)[\s\S]*(?=<!-- keys-end -->)/;
 

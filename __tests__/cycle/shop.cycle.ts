@@ -19,8 +19,8 @@ import { withoutCli } from "./without-cli";
 
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
-const SHOP_PAGE = join(SOURCE, "docs/sock-shop.md");
-const COMMANDS_PAGE = join(SOURCE, "docs/commands.md");
+const SHOP_PAGE = join(SOURCE, "docs/reference/sock-shop.md");
+const COMMANDS_PAGE = join(SOURCE, "docs/reference/commands.md");
 
 let directory: string;
 let project: RehearsedProject;

@@ -19,7 +19,7 @@ import { withoutCli } from "./without-cli";
 
 const SOURCE = join(__dirname, "../..");
 const COMMAND = join(SOURCE, "tools/bin/sock-shop.js");
-const PAGE = join(SOURCE, "docs/commands.md");
+const PAGE = join(SOURCE, "docs/reference/commands.md");
 const CLUSTER = { CDKTF_MESOS_MASTER_COUNT: "3", CDKTF_MESOS_AGENT_COUNT: "2" };
 
 describeTerraform("the command sock-shop, on a cluster of three masters", () => {

@@ -76,7 +76,7 @@ describe("a group that AWS scales", () => {
     ]);
   });
 
-  // If it needs another one, correct docs/costs.md.
+  // If it needs another one, correct docs/reference/costs.md.
   it("has its files in two more secrets, which machines can read before they look for it", () => {
     const { aws_secretsmanager_secret: secrets, aws_secretsmanager_secret_version: versions } =
       configurationOf(stack).resource;

@@ -6,7 +6,7 @@ import { rootfsFiles } from "../../lib/machine/rootfs";
 import { PORT_RULES, type Role } from "../../lib/mesos/node/ports";
 import { shipped } from "./sandbox";
 
-const DOC = readFileSync(join(__dirname, "../../docs/machines.md"), "utf8");
+const DOC = readFileSync(join(__dirname, "../../docs/reference/machines.md"), "utf8");
 
 /** Tables of files, by their heads, and the folder their names are in. */
 const TABLES = {
@@ -70,7 +70,7 @@ function allowed(): string[] {
   );
 }
 
-describe("docs/machines.md", () => {
+describe("docs/reference/machines.md", () => {
   test.each(ROLES)("has a row for each file on a machine: %s", (role) => {
     const names = told(role);
 

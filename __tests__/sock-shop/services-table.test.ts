@@ -5,7 +5,7 @@ import { SOCK_SHOP_SERVICES } from "../../lib/sock-shop/services";
 import type { SockShopService } from "../../lib/sock-shop/sock-shop-service";
 import { imageName } from "../../lib/sock-shop/image-name";
 
-const FILE = join(__dirname, "../../docs/services.md");
+const FILE = join(__dirname, "../../docs/reference/services.md");
 
 const HEAD = [
   "| service | image | cpus | MiB | listens on | health check | talks to |",
@@ -26,7 +26,7 @@ function checkOf({ healthCheck }: SockShopService): string {
   return http ? `\`${http.path}\`` : "TCP";
 }
 
-describe("docs/services.md", () => {
+describe("docs/reference/services.md", () => {
   it("holds the table of the services as it is", () => {
     const table = [...HEAD, ...SOCK_SHOP_SERVICES.map(row), ""].join("\n");
     if (process.env.UPDATE_GOLDEN === "1") {

@@ -4,7 +4,7 @@ import { SCENARIOS } from "../../development/drills/scenarios";
 import { SERVICE_EVENTS } from "./events";
 import { LOST_MASTERS_EVENTS } from "./lost-masters-events";
 
-const DOC = readFileSync(join(__dirname, "../../docs/services.md"), "utf8");
+const DOC = readFileSync(join(__dirname, "../../docs/reference/services.md"), "utf8");
 
 const SHARED = SCENARIOS.map(({ name }) => name);
 
@@ -68,7 +68,7 @@ function rows(): string[] {
   return [...section.matchAll(/^\| (.+?) \| /gm)].map(([, event]) => event as string).slice(1);
 }
 
-describe("docs/services.md", () => {
+describe("docs/reference/services.md", () => {
   it("tells what comes of each event that is played, in the same order", () => {
     expect(rows()).toEqual(expect.arrayContaining(IN_SIMULATED_TIME));
     expect(rows().filter((row) => !IN_SIMULATED_TIME.includes(row))).toEqual([

@@ -19,7 +19,7 @@ export function guideActions(): string[] {
 
 /** API actions that the manual names for the other settings. */
 export function settingsActions(): string[] {
-  const page = readFileSync(join(DOCS, "settings.md"), "utf8");
+  const page = readFileSync(join(DOCS, "reference/settings.md"), "utf8");
   const section = /\n## AWS permissions\n[^]*?(?=\n## |$)/.exec(page)?.[0] ?? "";
   return [...section.matchAll(/`([a-z0-9]+:[A-Z*][A-Za-z*]*)`/g)].map(([, action = ""]) => action);
 }

@@ -35,7 +35,7 @@ export interface SockShopServiceOptions {
   /**
    * Memory of each replica, in MiB.
    *
-   * @default - the service's own value, listed in docs/services.md
+   * @default - the service's own value, listed in docs/reference/services.md
    */
   readonly memoryMiB?: number;
   /**

@@ -48,8 +48,8 @@ const include = orText(
 /** The shape of a whole file. */
 export const FILE: Shape = object({
   services: carried(mappingOf(SERVICE), "tasks and jobs"),
-  volumes: carried(mappingOf(volume), "[folders of a volume](compose.md#data-and-files)"),
-  networks: carried(mappingOf(network), "[`networks`](isolation.md)"),
+  volumes: carried(mappingOf(volume), "[folders of a volume](../compose.md#data-and-files)"),
+  networks: carried(mappingOf(network), "[`networks`](../isolation.md)"),
   secrets: carried(mappingOf(object(SOURCES)), "secret `files`"),
   configs: carried(mappingOf(object({ ...SOURCES, content: carried(text, "its content") })), "`files`"),
   include: carried(listOf(include), "read as by Compose, from local files"),
