@@ -35,7 +35,7 @@ const GROUPS: Readonly<Record<string, readonly [name: string, kind: Kind, summar
   ],
   Data: [
     ["cp", "cluster", "Copy files to or from a container or a volume"],
-    ["backup", "cluster", "Back up volumes, or list their backups"],
+    ["backup", "cluster", "Back up volumes"],
     ["restore", "cluster", "Restore a volume from a backup"],
     ["upload", "cluster", "Settle conflicts between your files and a volume's"],
     ["move-volume", "cluster", "Move a volume to another agent"],
