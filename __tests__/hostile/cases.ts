@@ -546,31 +546,31 @@ export const TEXTS: Places<string> = {
     like: ["zk://there:2181/x"],
     put: (stack, masterUrl) => void importedCluster(stack, { masterUrl }),
   },
-  "MesosClusterProps.adminCidrs": {
+  "MesosClusterOptions.adminCidrs": {
     like: ["198.18.7.0/24"],
     put: (stack, cidr) => cluster(stack, { adminCidrs: [cidr] }),
   },
-  "MesosClusterProps.agentType": {
+  "MesosClusterOptions.agentType": {
     like: ["c5.large"],
     put: (stack, agentType) => cluster(stack, { agentType }),
   },
-  "MesosClusterProps.bastionSecurityGroupId": {
+  "MesosClusterOptions.bastionSecurityGroupId": {
     like: ["sg-77"],
     put: (stack, bastionSecurityGroupId) => cluster(stack, { bastionSecurityGroupId }),
   },
-  "MesosClusterProps.clusterName": {
+  "MesosClusterOptions.clusterName": {
     like: ["a-cluster"],
     put: (stack, clusterName) => cluster(stack, { clusterName }),
   },
-  "MesosClusterProps.keyName": {
+  "MesosClusterOptions.keyName": {
     like: ["a key's name"],
     put: (stack, keyName) => cluster(stack, { keyName }),
   },
-  "MesosClusterProps.masterType": {
+  "MesosClusterOptions.masterType": {
     like: ["c5.large"],
     put: (stack, masterType) => cluster(stack, { masterType }),
   },
-  "MesosClusterProps.volumeKeyArn": {
+  "MesosClusterOptions.volumeKeyArn": {
     like: ["arn:aws:kms:eu-west-1:1:key/7"],
     put: (stack, volumeKeyArn) => cluster(stack, { volumeKeyArn }),
   },
@@ -1248,12 +1248,12 @@ export const NUMBERS: Places<number> = {
     like: [2],
     put: (stack, agentCount) => group(stack, "Big", { agentCount }),
   },
-  "MesosClusterProps.taskLogDays": {
+  "MesosClusterOptions.taskLogDays": {
     like: [7],
     put: (stack, taskLogDays) => cluster(stack, { taskLogDays }),
   },
-  "MesosClusterProps.agentCount": { like: [2], put: (stack, agentCount) => cluster(stack, { agentCount }) },
-  "MesosClusterProps.masterCount": {
+  "MesosClusterOptions.agentCount": { like: [2], put: (stack, agentCount) => cluster(stack, { agentCount }) },
+  "MesosClusterOptions.masterCount": {
     like: [3],
     put: (stack, masterCount) => cluster(stack, { masterCount }),
   },

@@ -32,9 +32,10 @@ function isPublic({ name }: { readonly name?: ts.Identifier }): boolean {
   return name !== undefined && new RegExp(`\\b${name.text}\\b`).test(INDEX);
 }
 
-/** An `I…`, and an interface with the name of a class, list the outputs of a construct. */
+/** An `I…`, `AgentGroup`, and an interface with the name of a class, list the outputs of a construct. */
 function propertiesOf({ name, members, parent }: ts.InterfaceDeclaration): string[] {
-  if (/^I[A-Z]/.test(name.text) || new RegExp(`\\bclass ${name.text}\\b`).test(parent.getText())) return [];
+  if (/^I[A-Z]|^AgentGroup$/.test(name.text) || new RegExp(`\\bclass ${name.text}\\b`).test(parent.getText()))
+    return [];
   return members
     .filter(ts.isPropertySignature)
     .filter(({ type }) => OPEN.test(type?.getText() ?? ""))

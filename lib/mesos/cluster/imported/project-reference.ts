@@ -44,7 +44,7 @@ export function referToProject(
   };
   return {
     attributes,
-    launcher: { ...launcher, borrowed },
+    launcher: launcher && { ...launcher, borrowed },
     check: checkDeployed(scope, title, state, values),
   };
 }
