@@ -82,7 +82,8 @@ function isNews(run: Run, known: Run): boolean {
  * The runs in an answer to `GET_TASKS`.
  *
  * A master counts a task as killed or lost while its processes may still run, so its own statuses do not count. An agent lists a task as
- * completed once they have ended, with the last state that it has heard of.
+ * completed once they have ended, with the last state that it has heard of. It reports a task that never reached it as lost, by
+ * reconciliation. That does not count either, or it would use up a try.
  */
 export function runsIn(answer: GetTasks, of: "leader" | "agent", now: number): Run[] {
   return Object.entries(answer).flatMap(([list, tasks = []]) => {
@@ -96,7 +97,8 @@ function runOf(json: TaskV1, isOver: boolean, now: number): Run | undefined {
   const task = labelIn(labels, "job") === undefined ? undefined : parseTaskId(json.task_id.value);
   if (task === undefined || task.isFill) return undefined;
   const own = statusesOf(json).filter(
-    ({ source, state }) => source !== "SOURCE_MASTER" || state === "TASK_ERROR",
+    ({ source, state, reason }) =>
+      (source !== "SOURCE_MASTER" && reason !== "REASON_RECONCILIATION") || state === "TASK_ERROR",
   );
   const last: Omit<StatusV1, "task_id"> = own[own.length - 1] ?? { state: "TASK_STAGING" };
   const first = own.find(({ state }) => state === "TASK_RUNNING") ?? own[0];

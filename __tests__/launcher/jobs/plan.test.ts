@@ -275,6 +275,7 @@ describe("at 99 s, a run in an answer of Mesos", () => {
     ["has begun when it first ran", "agent", "launched_tasks", RAN, { state: "TASK_RUNNING", began: 2 }],
     ["ends with its last status", "leader", "tasks", [status("STARTING", 1), status("FAILED", 3, { message: "no image", reason: "WHY" })], { state: "TASK_FAILED", began: 1, ended: 3, message: "no image (WHY)" }],
     ["goes on if only the master has ended it", "leader", "completed_tasks", [...RAN, status("KILLED", 3, MASTER)], { state: "TASK_RUNNING", began: 2 }],
+    ["is still staging if its agent has never got it", "leader", "completed_tasks", [status("LOST", 3, { source: "SOURCE_AGENT", reason: "REASON_RECONCILIATION" })], { state: "TASK_STAGING", began: 99 }],
     ["ends if the master has refused it", "leader", "completed_tasks", [status("ERROR", 3, MASTER)], { state: "TASK_ERROR", began: 3, ended: 3 }],
     ["was killed if its agent has completed it without an end", "agent", "completed_tasks", RAN, { state: "TASK_KILLED", began: 2, ended: 2 }],
     ["was killed if its agent has terminated it without a status", "agent", "terminated_tasks", [], { state: "TASK_KILLED", began: 99, ended: 99 }],
